@@ -536,8 +536,8 @@ spec:
                   maxLength: 127
                 capacity:
                   description: >-
-                    Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign
-                    and the requests of lost tasks.
+                    Resources that Mezzo may offer: the allocatable resources of the node minus
+                    status.foreign, the requests of lost tasks, and idle devices that are paused.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -616,6 +616,31 @@ spec:
                     agent. Set only where memory may be lent.
                   type: string
                   maxLength: 1024
+                devicePauses:
+                  description: Devices whose Pods the kubelet rejects. The DevicesReady condition has the details.
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: object
+                    required:
+                      - resource
+                      - count
+                      - until
+                    properties:
+                      resource:
+                        description: Name of the device resource.
+                        type: string
+                        maxLength: 317
+                      count:
+                        description: Pauses in a row.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      until:
+                        description: When the node gets the next task with this resource, as a trial.
+                        type: string
+                        maxLength: 64
+                  x-kubernetes-list-type: atomic
                 agentHeartbeat:
                   description: When the node agent last reported.
                   type: string

@@ -1,6 +1,7 @@
 /** Plays fixed situations with the whole operator in simulated time, and prints how each ends. */
 
 import { COUNT, report, runBenchmark } from '../harness.ts';
+import { BROKEN_NODE_ROWS } from './brokenNodeRows.ts';
 import { BURST_ROWS } from './burstRows.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
 import { GANG_ROWS } from './gangRows.ts';
@@ -16,6 +17,7 @@ import { Trial } from './trial.ts';
 const ROWS = [
   ...PREEMPTION_ROWS,
   ...MOVE_ROWS,
+  ...BROKEN_NODE_ROWS,
   ...SHARE_ROWS,
   ...QUEUE_ROWS,
   ...PACKING_ROWS,

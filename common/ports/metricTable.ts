@@ -168,6 +168,10 @@ export const OPERATOR_METRICS = {
     NONE,
   ),
   mezzo_silent_agents: gauge('Agents whose node agent reports nothing, or no usage.', NONE),
+  mezzo_rejecting_agents: gauge(
+    'Agents whose devices are paused, since their kubelet has rejected several Pods in a row.',
+    NONE,
+  ),
   mezzo_suspect_agents: gauge(
     'Agents that get no new tasks, since their node agent has just stopped reporting.',
     NONE,

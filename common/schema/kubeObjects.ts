@@ -1,3 +1,4 @@
+import type { DeviceFaults } from '../model/devicePause.ts';
 import type { Guest } from '../model/guest.ts';
 import type { RolePath } from '../model/ids.ts';
 import type { LabelSelector, NodeSelectorTerm } from '../model/podPlacement.ts';
@@ -439,6 +440,8 @@ export interface Node extends KubeObject {
      * the node has just become usable, and the room that is held for replacements.
      */
     readonly daemons?: { readonly isOpening: boolean; readonly held: Resources };
+    /** Set only in the operator's cache, after the kubelet has rejected Pods with devices. */
+    readonly deviceFaults?: DeviceFaults;
     /** Set only in the operator's cache, unless the node is in the default pool. */
     readonly pool?: Pool;
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];

@@ -54,6 +54,7 @@ export const CHECK_TEXTS = {
   GangDomain: "Outside the gang's domain %",
   Claim: 'Volume of % is elsewhere',
   TaskRefused: 'The node refused it: %',
+  DevicesPaused: 'Devices are paused',
   NodeNotReady: 'Node is not ready',
   AgentSuspect: 'Node may be down',
   AwaitingDaemonSets: 'Node is starting',

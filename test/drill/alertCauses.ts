@@ -6,6 +6,7 @@ import { ADMISSION_GATE, GUEST_SETTING } from '../../common/model/guest.ts';
 import { TASK_FINALIZER } from '../../common/model/labels.ts';
 import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
   type AgentObject,
@@ -263,4 +264,44 @@ export const leaderChanges = (seat: OperatorSeat): Cause => ({
     for (let change = 0; change < 5; change += 1) await seat.replace();
   },
   end: NOTHING,
+});
+
+/** The drill plays the kubelet of a further node, and rejects three Pods with a GPU. */
+export const rejectingNode = (all: OperatorCluster): Cause => ({
+  begin: async () => {
+    const allocatable = { cpu: '30m', memory: '1Gi', pods: '10', 'nvidia.com/gpu': '3' };
+    const conditions = [{ type: 'Ready', status: 'True' }];
+    const labels = { 'kubernetes.io/hostname': 'rejecting', 'kubernetes.io/os': 'linux' };
+    const status = { allocatable, capacity: allocatable, conditions };
+    await all.kube.create<Node>(NODES, {
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: 'rejecting', labels },
+      status,
+    });
+    await all.kube.patch(NODES, { name: 'rejecting' }, 'merge', { spec: { taints: null } });
+    await all.make(SERVICE_JOBS, 'rejected', {
+      role: ROLE,
+      instances: 3,
+      template: template('10m', { resources: { cpus: '10m', mem: '64Mi', gpus: '1' } }),
+    });
+    const pods = await eventually('three Pods on the node', async () => {
+      const { items } = await all.kube.list<Pod>(PODS, {
+        fieldSelector: 'spec.nodeName=rejecting',
+      });
+      return items.length === 3 ? items : undefined;
+    });
+    const rejection = { status: { phase: 'Failed', reason: 'UnexpectedAdmissionError' } };
+    for (const { metadata } of pods)
+      await all.kube.patch(PODS, metadata, 'merge', rejection, { subresource: 'status' });
+  },
+  end: async () => {
+    await all.remove(SERVICE_JOBS, 'rejected');
+    await all.cluster.kubectl([
+      'delete',
+      'node/rejecting',
+      'magent/rejecting',
+      '--ignore-not-found',
+    ]);
+  },
 });

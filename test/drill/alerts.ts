@@ -11,6 +11,7 @@ import {
   ROLE,
   refusedPod,
   refusedWrites,
+  rejectingNode,
   restoredBackup,
   rush,
   starvingRole,
@@ -71,7 +72,10 @@ async function makeTrouble(
     watch.show(['PreemptionStorm'], rush(all)),
     watch.show(['MezzoJournalBehind'], lateJournal(all)),
   ]);
-  await watch.show(['RevocableMemoryWithdrawn'], withdrawnMemory(all));
+  await Promise.all([
+    watch.show(['RevocableMemoryWithdrawn'], withdrawnMemory(all)),
+    watch.show(['NodeRejectsPods'], rejectingNode(all)),
+  ]);
   // This cause blocks capacity for all other roles, so the earlier causes must have ended.
   await watch.show(
     ['GuaranteesAboveCapacity', 'GuaranteeUnmet', 'RoleStarved', 'ProductionPending'],

@@ -68,6 +68,7 @@ const HARMLESS: { readonly [name: string]: Notes } = {
     commands: { 'kubectl get events…': { findsNothing: 'all objects are readable' } },
   },
   NodeAgentSilent: { values: NODE },
+  NodeRejectsPods: { values: NODE },
   OffersHoarded: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
   PodsRefused: {
     values: { NAMESPACE: 'default', REASON: 'RoleNotFound' },

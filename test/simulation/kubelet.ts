@@ -9,9 +9,15 @@ import { type Amounts, amountsOf, exceeds, NOTHING, plus, requestsOf, show } fro
 export const NEVER_STOPS = 'sim.mezzo.dev/never-stops';
 /** Annotation of a Pod that stays Pending on its node, as with a wrong image. */
 export const FAILS_TO_START = 'sim.mezzo.dev/fails-to-start';
+/** Annotation of a Pod that every kubelet rejects with `UnexpectedAdmissionError` and this text. */
+export const REJECTED_WITH = 'sim.mezzo.dev/rejected-with';
 const DAY_MS = 86_400_000;
 
+/** A Ready node lets each new program exit with 1 after 5 s, or rejects each Pod with GPUs. */
+export type NodeDefect = 'failsPrograms' | 'rejectsPods';
+
 interface Machine {
+  defect?: NodeDefect | undefined;
   readonly skewMs: number;
   readonly allocatable: Amounts;
 }
@@ -49,6 +55,11 @@ export class SeededKubelets extends Kubelets {
     this.#api.create(NODES, node, { by: `kubelet ${name}` });
   }
 
+  setDefect(name: string, defect: NodeDefect | undefined): void {
+    const machine = this.#machines.get(name);
+    if (machine) machine.defect = defect;
+  }
+
   override remove(name: string): void {
     super.remove(name);
     this.#machines.delete(name);
@@ -59,7 +70,15 @@ const seededWorkloads = (rng: Rng, machines: ReadonlyMap<string, Machine>): Work
   admission: {
     afterMs: () => 20 + rng.int(200),
     refusal(pod, admitted) {
-      const { allocatable = NOTHING } = machines.get(pod.spec.nodeName ?? '') ?? {};
+      const { allocatable = NOTHING, defect } = machines.get(pod.spec.nodeName ?? '') ?? {};
+      const isLost =
+        defect === 'rejectsPods' && pod.spec.containers[0]?.resources?.requests?.['nvidia.com/gpu'];
+      const cause = isLost ? 'nvml: GPU is lost' : pod.metadata.annotations?.[REJECTED_WITH];
+      if (cause)
+        return {
+          refused: 'UnexpectedAdmissionError',
+          message: `Pod was rejected: Allocate failed due to ${cause}, which is unexpected`,
+        };
       const total = [pod, ...admitted].map(requestsOf).reduce(plus);
       if (!exceeds(total, allocatable)) return undefined;
       return {
@@ -69,7 +88,10 @@ const seededWorkloads = (rng: Rng, machines: ReadonlyMap<string, Machine>): Work
     },
   },
   startMs: (pod) => (pod.metadata.annotations?.[FAILS_TO_START] ? DAY_MS : 200 + rng.int(2500)),
-  lifeOf: stepsOf,
+  lifeOf: (pod) =>
+    machines.get(pod.spec.nodeName ?? '')?.defect === 'failsPrograms'
+      ? [{ afterMs: 5000, exitCode: 1 }]
+      : stepsOf(pod),
   // Containers stop within the grace period, and occasionally at its very end.
   stopMs(pod, isAdmitted) {
     if (isAdmitted && pod.metadata.annotations?.[NEVER_STOPS] !== undefined) return undefined;

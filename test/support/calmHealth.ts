@@ -12,6 +12,7 @@ export const CALM_CLUSTER: ClusterHealth = {
   heldTasks: 0,
   silentAgents: 0,
   suspectAgents: 0,
+  rejectingAgents: 0,
 };
 export const CALM_PROCESS: ProcessHealth = {
   leaderChanges: 0,

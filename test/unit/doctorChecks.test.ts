@@ -129,6 +129,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['CertificateExpired', { gates: [{ name: 'blue-gate', isComplete: true, expiresMs: NOW_MS }] }],
   ['CertificateExpires', health({ selfChecks: { certificates: { api: NOW_MS + 1 } } })],
   ['NodeAgentSilent', agents('UsageNotReported')],
+  ['NodeRejectsPods', agents('DevicesPaused')],
   ['JournalBehind', health({ journalBehindSeconds: 301 })],
   ['WatchStale', health({ watches: { pods: 421 } })],
   ['UnreadableObjects', health({ unreadable: { Role: 1 } })],

@@ -419,6 +419,18 @@ groups:
             For a quarter of an hour the operator has received nothing, or no usage, from {{ $value }} node
             agents: what their nodes use is unknown.
           runbook: docs/runbooks/NodeAgentSilent.md
+      - alert: NodeRejectsPods
+        # The range spans the trial between two pauses.
+        expr: max(max_over_time(mezzo_rejecting_agents[2m]) and on (instance) (mezzo_leader == 1)) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} nodes reject Pods with devices.'
+          description: >-
+            {{ $value }} nodes are Ready, but have rejected several Pods in a row. Their devices get no tasks
+            until a trial succeeds.
+          runbook: docs/runbooks/NodeRejectsPods.md
       - alert: MezzoUnreadableObjects
         expr: max by (kind) (mezzo_unreadable_objects) > 0
         for: 5m

@@ -11,6 +11,7 @@ tests:
       - {series: 'mezzo_missed_runs_total{instance="a",namespace="apps",cron_job="tick"}', values: '5x130'}
       - {series: 'mezzo_held_tasks{instance="a"}', values: '0x130'}
       - {series: 'mezzo_silent_agents{instance="a"}', values: '0x130'}
+      - {series: 'mezzo_rejecting_agents{instance="a"}', values: '0x130'}
       - {series: 'mezzo_quarantine_seconds{instance="a"}', values: '0x130'}
       - {series: 'mezzo_process_memory_bytes{instance="a"}', values: '800x130'}
       - {series: 'mezzo_process_memory_limit_bytes{instance="a"}', values: '1000x130'}
@@ -21,6 +22,7 @@ tests:
       - {eval_time: 2h, alertname: CronRunsMissed, exp_alerts: []}
       - {eval_time: 2h, alertname: TasksHeld, exp_alerts: []}
       - {eval_time: 2h, alertname: NodeAgentSilent, exp_alerts: []}
+      - {eval_time: 2h, alertname: NodeRejectsPods, exp_alerts: []}
       - {eval_time: 2h, alertname: RestoredBackup, exp_alerts: []}
       - {eval_time: 2h, alertname: MezzoMemoryHigh, exp_alerts: []}
       - {eval_time: 2h, alertname: MezzoReconcileErrors, exp_alerts: []}
@@ -38,6 +40,8 @@ tests:
       - {series: 'mezzo_missed_runs_total{instance="b",namespace="apps",cron_job="tick"}', values: '0x10 2x190'}
       - {series: 'mezzo_held_tasks{instance="a"}', values: '3x50 0x10'}
       - {series: 'mezzo_silent_agents{instance="a"}', values: '2x50 0x10'}
+      # A trial runs in minute 30.
+      - {series: 'mezzo_rejecting_agents{instance="a"}', values: '2x29 0 2x14 0x14'}
       - {series: 'mezzo_quarantine_seconds{instance="a"}', values: '300 240 180 120 60 0x55'}
       - {series: 'mezzo_process_memory_bytes{instance="a"}', values: '950x50 500x150'}
       - {series: 'mezzo_process_memory_limit_bytes{instance="a"}', values: '1000x200'}
@@ -81,6 +85,15 @@ tests:
               description: 'For a quarter of an hour the operator has received nothing, or no usage, from 2 node agents: what their nodes use is unknown.'
               runbook: docs/runbooks/NodeAgentSilent.md
       - {eval_time: 55m, alertname: NodeAgentSilent, exp_alerts: []}
+      - eval_time: 30m
+        alertname: NodeRejectsPods
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 2 nodes reject Pods with devices.
+              description: 2 nodes are Ready, but have rejected several Pods in a row. Their devices get no tasks until a trial succeeds.
+              runbook: docs/runbooks/NodeRejectsPods.md
+      - {eval_time: 55m, alertname: NodeRejectsPods, exp_alerts: []}
       - eval_time: 30m
         alertname: MezzoMemoryHigh
         exp_alerts:

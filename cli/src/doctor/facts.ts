@@ -165,7 +165,7 @@ export interface Facts {
     readonly namespace: string;
     readonly name: string;
   }[];
-  /** The agents that are not ready. */
+  /** The conditions `Ready` and `DevicesReady` of agents that are false. */
   readonly agents: readonly { readonly name: string; readonly ready: Condition }[];
 }
 

@@ -9,6 +9,10 @@ export const AGENT_REASONS = [
       Offering: 'Free capacity is offered.',
       NodeNotFound: 'No node has this name. Delete the Agent if the name is misspelt.',
       ...AGENT_FAULTS,
+      DevicesPaused:
+        'In `DevicesReady`, the kubelet has rejected several Pods in a row, so the node gets no task with those devices for a time. Check its device plugin.',
+      DevicesOnTrial:
+        'In `DevicesReady`, the pause is over, and the next task with those devices shows whether the node is repaired.',
       OnlyDaemons: 'In `Dedicated`, only tasks and daemons run on the node.',
       OtherPods:
         'In `Dedicated`, other Pods run there too. Move them, or set `spec.mode` to Shared.',

@@ -74,11 +74,13 @@ export const AgentSpec = z
   })
   .describe('How Mezzo treats the node.');
 
+export const MAX_DEVICE_PAUSES = 16;
+
 export const AgentStatus = StatusBase.extend({
   hardware: HardwareInventory.optional(),
   pool: text(127, 'Name of the pool of the agent. Absent in the pool default.').optional(),
   capacity: ResourceAmounts.optional().describe(
-    'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign and the requests of lost tasks.',
+    'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign, the requests of lost tasks, and idle devices that are paused.',
   ),
   foreign: ResourceAmounts.optional().describe('Requests of Pods that are not tasks.'),
   allocated: ResourceAmounts.optional().describe('Resources allocated to tasks.'),
@@ -111,6 +113,23 @@ export const AgentStatus = StatusBase.extend({
     .optional()
     .describe(
       'How far the memory usage of Pods rose above their previous peak, as observed by the node agent. Set only where memory may be lent.',
+    ),
+  devicePauses: z
+    .array(
+      z.object({
+        resource: text(317, 'Name of the device resource.'),
+        count: count('Pauses in a row.'),
+        until: time('When the node gets the next task with this resource, as a trial.'),
+      }),
+    )
+    .max(MAX_DEVICE_PAUSES)
+    .optional()
+    .meta(
+      kube({
+        description:
+          'Devices whose Pods the kubelet rejects. The DevicesReady condition has the details.',
+        list: 'atomic',
+      }),
     ),
   agentHeartbeat: time('When the node agent last reported.').optional(),
   tasks: count('Live tasks on the agent.').optional(),

@@ -29,6 +29,8 @@ export interface Need extends Size, Pick<TaskGroup, 'role' | 'tier'> {
   readonly tolerations: readonly Toleration[];
   /** The pools whose agents a search reads. Default: all. */
   readonly pools?: ReadonlySet<string> | undefined;
+  /** A pool in which the role already pays for the task, through a hold that the task may leave. */
+  readonly paidIn?: string | undefined;
   /** A quick test that lets a search skip the agents that can never take the task. */
   readonly maySuit: (agent: AllocatorAgent) => boolean;
 }
@@ -239,6 +241,8 @@ export class RoomSearch {
 
   #hasQuotaIn(pool: PoolSums | undefined, backing: number, paidOf = (_k: number) => 0): boolean {
     if (!this.#core.ledger.isBoundByQuotas) return true;
+    const { paidIn } = this.#need;
+    if (paidIn !== undefined && this.#core.ledger.pools.find(paidIn) === pool) return true;
     const hasQuota =
       this.#isAllowed(backing, (k) => (this.#size[k] as number) - paidOf(k), pool) &&
       this.#isAllowed(REVOCABLE_ROW, (k) => this.#revocable[k] as number, pool);

@@ -1,3 +1,4 @@
+import type { DeviceFaults } from '../../../common/model/devicePause.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
@@ -67,6 +68,9 @@ export interface AllocatorAgent {
   readonly isWindows?: boolean;
   /** Resources that external frameworks are not offered: huge pages, and devices by claim. */
   readonly onlyForJobs?: readonly string[];
+  readonly deviceFaults?: DeviceFaults;
+  /** The idle devices that are paused. `total` leaves them out, so they are in no offer or share. */
+  readonly paused?: Resources;
 }
 
 /** Policy of one role. Roles without a spec have weight 1.0, no guarantees and no limits. */

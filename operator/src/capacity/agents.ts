@@ -77,7 +77,10 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     byClaim?.foreign ?? NO_RESOURCES,
     input.node.status?.daemons?.held ?? NO_RESOURCES,
   ]);
-  const total = subtract(capacity, sumOf([foreign, ...lost.map((task) => task.resources)]));
+  const usable = subtract(capacity, sumOf([foreign, ...lost.map((task) => task.resources)]));
+  const deviceFaults = input.node.status?.deviceFaults;
+  const paused = deviceFaults && pausedIn(usable, input);
+  const total = paused ? subtract(usable, paused) : usable;
   const reason = unschedulableReason(input, id);
   const onlyForJobs = [
     ...Object.keys(byClaim?.total ?? {}),
@@ -97,7 +100,15 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     hasGpus: amountOf(advertisedCapacity(input.node), 'gpus') > 0,
     ...(input.node.metadata.labels?.['kubernetes.io/os'] === 'windows' && { isWindows: true }),
     ...(onlyForJobs.length > 0 && { onlyForJobs }),
+    ...(paused && { deviceFaults, paused }),
   };
+}
+
+function pausedIn(usable: Resources, { node, ledger }: AgentInput): Resources {
+  const tasks = ledger.tasks.filter(({ agent }) => agent === node.metadata.name);
+  const idle = subtract(usable, sumOf(tasks.map((task) => task.resources)));
+  const names = node.status?.deviceFaults?.paused.map(({ resource }) => resource) ?? [];
+  return resources(Object.fromEntries(names.map((name) => [name, amountOf(idle, name)])));
 }
 
 /** A closed node's reservations use no quota, so that their tasks can start on other nodes. */

@@ -27,6 +27,8 @@ import * as kinds from '../../../common/schema/mezzoKinds.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { DAEMON_INDEXERS, DaemonBook } from '../capacity/daemonBook.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
+import { PauseBook } from '../capacity/devices/pauseBook.ts';
+import { FailureBook } from '../capacity/failureBook.ts';
 import { PoolBook } from '../capacity/poolBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { OwnerReads } from '../guests/ownerReads.ts';
@@ -79,6 +81,7 @@ export class Watches {
   >();
   #reflectors: { readonly kind: string; readonly reflector: Reflector<KubeObject> }[] = [];
   readonly #ownerReads: OwnerReads;
+  readonly #pauses: PauseBook;
   readonly world: World;
   /** Changes a derived field of a cached Pod. */
   readonly revisePod: Cache<Pod>['revise'];
@@ -87,8 +90,10 @@ export class Watches {
   constructor(options: WatchesOptions) {
     this.#options = options;
     const nodesAndPods = this.#nodesAndPods();
+    this.#pauses = new PauseBook({ ...nodesAndPods, clock: options.clock });
     this.world = {
       ...nodesAndPods,
+      failuresOf: new FailureBook(nodesAndPods.pods, options.clock).of,
       canGrow: options.canGrow,
       gangsOf: options.gangsOf,
       namespaces: this.#cache(NAMESPACES),
@@ -124,7 +129,9 @@ export class Watches {
     }));
     for (const { reflector } of this.#reflectors) reflector.start();
     const synced = await Promise.all(this.#reflectors.map((entry) => entry.reflector.whenSynced()));
-    return synced.every(Boolean) && (await this.#ownerReads.start());
+    if (!synced.every(Boolean)) return false;
+    this.#pauses.start(this.world.agents.list());
+    return await this.#ownerReads.start();
   }
 
   /**
@@ -153,6 +160,7 @@ export class Watches {
 
   async stop(): Promise<void> {
     this.#ownerReads.stop();
+    this.#pauses.stop();
     await Promise.all(this.#reflectors.map((entry) => entry.reflector.stop()));
   }
 
@@ -206,12 +214,18 @@ export class Watches {
     return new Map(this.#reflectors.map((entry) => [entry.kind, entry.reflector.stalenessMs()]));
   }
 
-  #nodesAndPods(): Pick<World, 'nodes' | 'pools' | 'devices'> & { readonly pods: Cache<Pod> } {
+  #nodesAndPods(): Pick<World, 'pools' | 'devices'> & {
+    readonly nodes: Cache<Node>;
+    readonly pods: Cache<Pod>;
+  } {
     const podCache = podCacheIn(() => this.world);
     const { deviceResources: byClass = {}, log, clock } = this.#options;
     let devices: DeviceBook | undefined;
     const nodes = this.#cache<Node>(NODES, {
-      decode: (raw) => poolBook.withPool(daemons.withDaemons(devices?.withCapacity(raw) ?? raw)),
+      decode: (raw) =>
+        this.#pauses.withFaults(
+          poolBook.withPool(daemons.withDaemons(devices?.withCapacity(raw) ?? raw)),
+        ),
     });
     const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
     const poolBook: PoolBook = new PoolBook({ nodes, pools });

@@ -160,7 +160,8 @@ export class Operations {
 
   /**
    * True if an agent is unavailable for a reason that kube-scheduler cannot see: a freeze, a
-   * maintenance window, an unresponsive node or a reservation. kube-scheduler sees only taints.
+   * maintenance window, an unresponsive node, paused devices or a reservation.
+   * kube-scheduler sees only taints.
    */
   #hasMezzoOnlyRestrictions(): boolean {
     const { world, inMaintenance, suspects, reservations } = this.#options;
@@ -168,6 +169,7 @@ export class Operations {
       inMaintenance().size > 0 ||
       (suspects?.().size ?? 0) > 0 ||
       reservations().size > 0 ||
+      world.nodes.list().some(({ status }) => status?.deviceFaults) ||
       world.agents.list().some(({ spec }) => spec?.freeze === true)
     );
   }

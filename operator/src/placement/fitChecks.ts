@@ -1,3 +1,4 @@
+import { isPausedFor } from '../../../common/model/devicePause.ts';
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import {
@@ -20,7 +21,9 @@ export interface Host {
     AllocatorAgent,
     'id' | 'schedulable' | 'unschedulableReason' | 'taints' | 'pool'
   > &
-    Partial<Pick<AllocatorAgent, 'total' | 'hasGpus' | 'onlyForJobs' | 'attributes'>>;
+    Partial<
+      Pick<AllocatorAgent, 'total' | 'hasGpus' | 'onlyForJobs' | 'attributes' | 'deviceFaults'>
+    >;
   readonly role: RolePath;
   readonly resources: Resources;
   /** The part of `resources` that is reserved. */
@@ -47,6 +50,8 @@ export interface FitContext {
    */
   readonly rules: PlacementRules | undefined;
   readonly refusals: ReadonlyMap<AgentId, Refusal> | undefined;
+  /** The workload's recent failures by agent. Read it with `failuresOn`. */
+  readonly failures?: ReadonlyMap<string, number> | undefined;
   readonly attributesOf: (agent: AgentId) => AllocatorAgent['attributes'];
   /** Counts the job's tasks on agents with this attribute value. */
   readonly sameJobPerValue: (attribute: string, value: string) => number;
@@ -104,6 +109,12 @@ const FIT_CHECKS: readonly FitCheck[] = [
     name: 'NodeRules',
     reads: 'agent',
     veto: ({ agent }, { rules }) => rules?.nodeFault(agent.id),
+  },
+  {
+    name: 'DevicesPaused',
+    reads: 'agent',
+    veto: ({ agent }, { group }) =>
+      isPausedFor(agent.deviceFaults, group.resources) ? { code: 'DevicesPaused' } : undefined,
   },
   {
     name: 'PodRules',

@@ -3,6 +3,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../common/model/pools.ts';
 import { amountOf, NO_RESOURCES } from '../../../common/model/resources.ts';
 import { type DeviceFit, deviceFit, isPackedService } from './deviceFit.ts';
+import { blameOn, failuresOn } from './failures.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
 import { stepRank } from './poolSteps.ts';
 import { compareDamage } from './preemption/damage.ts';
@@ -34,6 +35,9 @@ interface Candidate<H> {
   reserved: number;
   /** True if the agent has refused a task of the job before, which makes it the last choice. */
   readonly hasRefused: boolean;
+  /** See `blameOn` and `failuresOn`. */
+  readonly blame: number;
+  readonly failures: number;
   /** The `stepRank` of the agent's pool. */
   readonly step: number;
   /**
@@ -81,14 +85,15 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
  * 1. The agent has not refused a task of the job.
  * 2. The agent's pool is in an earlier `PoolStep`.
  * 3. The agent has the higher score from the Pod template's preferences.
- * 4. The agent has fewer kinds of scarce devices that the task does not use.
- * 5. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
+ * 4. The job has failed less often on the agent. For a service this may come after 6 (`blameOn`).
+ * 5. The agent has fewer kinds of scarce devices that the task does not use.
+ * 6. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
  *    fewer. A service with devices (`isPackedService`) spreads only while it is on one agent.
- * 6. The task's room is held on the agent.
- * 7. Reservations cover more of the task (`reservedPart`).
- * 8. The agent's pool comes first within its step (`byOrder`).
- * 9. The host has the better `DeviceFit`.
- * 10. The host has less room left after the task is placed (best fit).
+ * 7. The task's room is held on the agent.
+ * 8. Reservations cover more of the task (`reservedPart`).
+ * 9. The agent's pool comes first within its step (`byOrder`).
+ * 10. The host has the better `DeviceFit`.
+ * 11. The host has less room left after the task is placed (best fit).
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
@@ -128,6 +133,8 @@ export class JobPlaces<H extends Host> {
         reserved: reservedPart(host, group),
         devices: this.#deviceFit(host),
         hasRefused: refusals?.has(agent) === true,
+        blame: blameOn(this.#context, agent),
+        failures: failuresOn(this.#context, agent),
         step: stepRank(poolOf(host.agent), group),
         nodePoints,
         unusedDevices: unusedDevices(scarceDevices, agent, group),
@@ -179,6 +186,7 @@ export class JobPlaces<H extends Host> {
     if (candidate.hasRefused !== other.hasRefused) return other.hasRefused;
     if (candidate.step !== other.step) return candidate.step < other.step;
     if (candidate.points !== other.points) return candidate.points > other.points;
+    if (candidate.blame !== other.blame) return candidate.blame < other.blame;
     if (candidate.unusedDevices !== other.unusedDevices)
       return candidate.unusedDevices < other.unusedDevices;
     const byHold = Number(other.host.agent.id === held) - Number(candidate.host.agent.id === held);
@@ -186,7 +194,8 @@ export class JobPlaces<H extends Host> {
     const byPool = pool.name === otherPool.name ? 0 : byOrder(pool, otherPool);
     const apart = bySpread(candidate, other) || this.#nearness(candidate) - this.#nearness(other);
     const byReserved = other.reserved - candidate.reserved;
-    return (apart || byHold || byReserved || byPool || byFit(candidate, other)) < 0;
+    const byFailures = candidate.failures - other.failures;
+    return (apart || byFailures || byHold || byReserved || byPool || byFit(candidate, other)) < 0;
   }
 
   /** Returns 2 for the only agent of a packed service, 1 for the rest of its zone, and else 0. */

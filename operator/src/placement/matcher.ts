@@ -1,3 +1,4 @@
+import { usesAnyOf } from '../../../common/model/devicePause.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../common/model/memo.ts';
@@ -5,10 +6,12 @@ import { DEFAULT_POOL, POOL_ATTRIBUTE, poolOf } from '../../../common/model/pool
 import { fits, isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { Room, RoomSearch, Rooms } from '../allocator/rooms.ts';
 import type { Allocation, Charge } from '../allocator/types.ts';
-import { type Hold, isUsable } from '../capacity/hold.ts';
+import { type Hold, isUsable, PURPOSES } from '../capacity/hold.ts';
 import type { LimitUse } from '../capacity/limits.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
+import { blameOn } from './failures.ts';
 import { failedCheck } from './fitChecks.ts';
+import { gangDomainOf } from './gangStarts.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { isGuarded } from './heldQuota.ts';
 import { JobPlaces } from './jobPlaces.ts';
@@ -32,6 +35,8 @@ export interface MatchInput extends Omit<SimulationInput<Room>, 'hosts' | 'quota
   readonly ledger: () => QuotaLedger;
   /** False if no agent has a Reservation that the role may use. */
   readonly mayUseReservations: (role: string) => boolean;
+  /** True while the agent's kubelet has yet to accept or reject a task with devices. */
+  readonly awaitsKubelet?: (agent: AgentId) => boolean;
   /** Called at most once, and only if a task finds room. */
   readonly guarantees?: (() => GuaranteeInput | undefined) | undefined;
   /** Returns the outstanding offers whose answer the task may still wait for. */
@@ -98,6 +103,8 @@ export class Matcher {
   readonly #rankings = new Map<TaskGroup, JobPlaces<Room>>();
   readonly #checks = lazy(() => checksOf(this.#input));
   readonly #limits: RoundLimits;
+  /** The agents that have got their trial in this round. */
+  readonly #tried = new Set<AgentId>();
 
   /** `mayStart` says which of the holders will be tried. */
   constructor(input: MatchInput, mayStart: (holder: PendingTask) => boolean) {
@@ -118,7 +125,11 @@ export class Matcher {
     const hold = this.#input.holders.get(task);
     const nominate = (by: 1 | -1) =>
       hold && this.#checks().simulation.nominate(task.group, hold.agent, by);
-    const search = new StepSearch(this.#input.rooms, task.group);
+    const search = new StepSearch(
+      this.#input.rooms,
+      task.group,
+      this.#paidPoolOf(task.group, hold),
+    );
     nominate(-1);
     const found = this.#choose(task, search, scope);
     if (scope.among === undefined) this.scanned += search.scanned;
@@ -127,6 +138,17 @@ export class Matcher {
     nominate(1);
     if (!('kind' in found)) return { kind: 'elsewhere', pool: poolOf(found.agent).name };
     return search.isOverQuota ? { ...found, allowance: search.whole.allowance } : found;
+  }
+
+  /** A retry takes the quota of its whole hold along, if that is where the workload has failed. */
+  #paidPoolOf(group: TaskGroup, hold: Hold | undefined): string | undefined {
+    if (!hold || !this.served.has(hold) || this.#blameOn(group, hold.agent) === 0) return undefined;
+    if (hold.role !== group.role || !fits(group.resources, hold.resources)) return undefined;
+    return this.#input.attributesOf(hold.agent)[POOL_ATTRIBUTE] ?? DEFAULT_POOL.name;
+  }
+
+  #blameOn(group: TaskGroup, agent: AgentId): number {
+    return blameOn(this.#checks().simulation.contextOf(group), agent);
   }
 
   #choose(task: PendingTask, search: StepSearch, scope: Scope): Room | Miss {
@@ -170,11 +192,25 @@ export class Matcher {
       const check = () => this.#hasQuota(task, charge, isHeld);
       return isHeld || !isEmpty(charge.reserved) ? check() : entryOf(byPool, charge.pool, check);
     };
+    // The planned room of a member is about to become usable.
+    const isWorse = ({ agent }: Room): boolean =>
+      hold?.purpose === PURPOSES.startingGang &&
+      this.#blameOn(task.group, agent.id) > this.#blameOn(task.group, hold.agent);
     return (host) =>
+      !isWorse(host) &&
       !this.#isTooEarly(task, host.agent.id) &&
+      (host.agent.id === hold?.agent || !this.#awaitsTrial(host, task.group)) &&
       hasQuotaOn(host) &&
       ((host.agent.id === hold?.agent && this.served.has(hold)) ||
         this.#checks().guarantees?.allows(task.group, host) !== false);
+  }
+
+  /** After a pause, devices get one task. Tasks with held room, such as a gang, start together. */
+  #awaitsTrial(host: Room, group: TaskGroup): boolean {
+    const { id } = host.agent;
+    return (
+      isTrial(host, group) && (this.#tried.has(id) || this.#input.awaitsKubelet?.(id) === true)
+    );
   }
 
   /**
@@ -209,12 +245,31 @@ export class Matcher {
         : search.rooms(among, own?.agent);
     // The agents of a gang or a move were chosen together, so its tasks use only their held room.
     const isPlanned = hold?.movesFor ? hold.state !== 'idle' : own && group.gang;
-    const others = isPlanned ? [] : all;
+    const others = isPlanned ? this.#insteadOfFailed(group, own, all) : all;
     for (let room of chain(search.rooms(own ? [own.agent] : []), others)) {
       for (const other of this.#held.get(room.agent.id) ?? [])
         if (other !== own && other.role === group.role) room = withoutHold(room, other);
       if (isEnough(room, group) && search.allows(room)) yield room;
     }
+  }
+
+  /** Yields the other rooms of a gang's domain, if a member's room is held where the gang has failed. */
+  *#insteadOfFailed(
+    group: TaskGroup,
+    hold: Hold | undefined,
+    rooms: Iterable<Room>,
+  ): Generator<Room, undefined> {
+    if (hold === undefined || hold.movesFor) return;
+    const context = this.#checks().simulation.contextOf(group);
+    const blame = blameOn(context, hold.agent);
+    if (blame === 0) return;
+    const domainOf = (agent: AgentId) => gangDomainOf(group.gang, context.attributesOf(agent));
+    for (const room of rooms)
+      if (
+        blameOn(context, room.agent.id) < blame &&
+        domainOf(room.agent.id) === domainOf(hold.agent)
+      )
+        yield room;
   }
 
   /** Returns a miss if no agent has quota for the task, so that none need be read. */
@@ -274,6 +329,7 @@ export class Matcher {
     else this.#held.set(agent, this.#held.get(agent)?.filter((other) => other !== hold) ?? []);
     for (const each of [simulation, withoutHolders]) each?.place(group, { ...host });
     this.#limits.placed.push(charge);
+    if (isTrial(host, group)) this.#tried.add(agent);
     this.#input.charge(placement);
     for (const [other, ranking] of this.#rankings) {
       if (other === group && own === undefined) ranking.notePlaced(agent);
@@ -315,6 +371,9 @@ const chargeIn = ({ agent, reserved }: Room, group: TaskGroup) => ({
   pool: poolOf(agent).name,
   reserved: min(group.resources, reserved),
 });
+
+const isTrial = ({ agent: { deviceFaults } }: Room, { resources }: TaskGroup): boolean =>
+  deviceFaults !== undefined && usesAnyOf(deviceFaults.onTrial, resources);
 
 const isEnough = (room: Room, { resources, revocable }: TaskGroup): boolean =>
   fits(resources, room.resources) && fits(revocable, room.revocable);

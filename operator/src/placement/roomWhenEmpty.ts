@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { selects, selectsAll } from '../../../common/model/labelSelector.ts';
 import type { PodPlacement, SpreadRule } from '../../../common/model/podPlacement.ts';
-import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
+import { add, amountOf, fits, type Resources } from '../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { totalFor } from '../capacity/roomFor.ts';
 import { brokenConstraint } from './constraints.ts';
@@ -30,13 +30,17 @@ export function isAllowedWhenEmpty(
   );
 }
 
+/** A pause makes no agent too small. The check `DevicesPaused` reports it. */
+const withPaused = ({ paused }: AllocatorAgent, total: Resources): Resources =>
+  paused ? add(total, paused) : total;
+
 /** Whether the agent, if it were empty, could run a task of `context.group`. */
 export const fitsWhenEmpty = (
   agent: AllocatorAgent,
   context: FitContext,
   checks = OF_AGENT,
 ): boolean =>
-  fits(context.group.resources, totalFor(agent, context.group.role)) &&
+  fits(context.group.resources, withPaused(agent, totalFor(agent, context.group.role))) &&
   isAllowedWhenEmpty(agent, context, checks);
 
 /** Returns how many times `size` fits into `room`. */

@@ -5,6 +5,7 @@ import type { Toleration } from '../../../common/model/taints.ts';
 import type { Need, Room } from '../allocator/rooms.ts';
 import { brokenConstraint } from './constraints.ts';
 import { breaksWholeAgent } from './deviceFit.ts';
+import { failuresOn } from './failures.ts';
 import { checksReading, failedCheck } from './fitChecks.ts';
 import { mayBorrow } from './quotaChecks.ts';
 import { unusedDevices } from './scarceDevices.ts';
@@ -61,7 +62,7 @@ interface SampleOptions {
 /**
  * Adds rooms to the sample until `size` of them are good. A last choice does not count: an agent
  * with a soft taint or a Pod that the task prefers to avoid, with scarce devices that the task would
- * not use, or that has refused the job before. Nor does an agent whose devices are all free, if the
+ * not use, or that has refused or failed the job before. Nor does an agent whose devices are all free, if the
  * task needs only some: the few partly used agents must be in the sample.
  */
 export function sampleHosts(
@@ -74,6 +75,7 @@ export function sampleHosts(
     (context.rules?.nodePoints(agent) ?? 0) < 0 ||
     (context.rules?.podPoints(agent) ?? 0) < 0 ||
     unusedDevices(scarce, agent, group) > 0 ||
+    failuresOn(context, agent) > 0 ||
     context.refusals?.has(agent) === true;
   let good = 0;
   for (const host of rooms) {

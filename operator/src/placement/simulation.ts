@@ -132,6 +132,7 @@ export class Simulation<H extends Host = AgentHost> {
       group,
       rules,
       refusals: refusedBy?.(group.jobUid),
+      failures: cluster?.failuresOf?.(group.jobUid),
       attributesOf: this.#attributesOf,
       sameJobPerValue: (attribute, value) => spread.perValue(attribute, value),
       podsLeft: ({ id, unschedulableReason }) => {

@@ -1,5 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import type { RoomSearch, Rooms } from '../allocator/rooms.ts';
+import type { Need, RoomSearch, Rooms } from '../allocator/rooms.ts';
 import { poolSteps } from './poolSteps.ts';
 import { needOf } from './sampleHosts.ts';
 
@@ -9,10 +9,12 @@ export class StepSearch {
   readonly whole: RoomSearch;
   readonly #rooms: Rooms;
   readonly #group: TaskGroup;
+  readonly #need: Need;
   readonly #begun: RoomSearch[];
 
-  constructor(rooms: Rooms, group: TaskGroup) {
-    this.whole = rooms.search(needOf(group));
+  constructor(rooms: Rooms, group: TaskGroup, paidIn?: Need['paidIn']) {
+    this.#need = paidIn === undefined ? needOf(group) : { ...needOf(group), paidIn };
+    this.whole = rooms.search(this.#need);
     this.#rooms = rooms;
     this.#group = group;
     this.#begun = [this.whole];
@@ -33,7 +35,7 @@ export class StepSearch {
   }
 
   #begin(pools: readonly string[]): RoomSearch {
-    const search = this.#rooms.search({ ...needOf(this.#group), pools: new Set(pools) });
+    const search = this.#rooms.search({ ...this.#need, pools: new Set(pools) });
     this.#begun.push(search);
     return search;
   }

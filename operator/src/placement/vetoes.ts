@@ -77,6 +77,10 @@ export const SENTENCES = {
     'has a Pod whose podAntiAffinity excludes this task from its %',
     'have a Pod whose podAntiAffinity excludes this task from their %',
   ],
+  DevicesPaused: [
+    'has rejected several Pods with such devices, and gets none for now',
+    'have rejected several Pods with such devices, and get none for now',
+  ],
   TaskRefused: ['refused a task of the job just now (%)'],
   Insufficient: ['has too little % free', 'have too little % free'],
   InsufficientRevocable: ['lends too little revocable %', 'lend too little revocable %'],

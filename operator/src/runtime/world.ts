@@ -58,6 +58,8 @@ export interface World {
   readonly canGrow?: boolean | undefined;
   /** The kinds of owners whose Pods form gangs. */
   readonly gangsOf?: readonly string[] | undefined;
+  /** Counts the recent failures of a workload's tasks, by agent. */
+  readonly failuresOf?: (jobUid: string) => ReadonlyMap<string, number>;
   /** Unset unless `--device-resources` maps a device class to a resource. */
   readonly devices?: CountedDevices;
 }

@@ -67,11 +67,14 @@ export interface ClusterHealth {
   readonly silentAgents: number;
   /** Agents that get no new tasks, since their node agent has just stopped reporting. */
   readonly suspectAgents: number;
+  /** Agents whose devices are paused, since their kubelet has rejected Pods. */
+  readonly rejectingAgents: number;
   /** Absent while no agent is in a Pool. */
   readonly pools?: readonly PoolView[];
 }
 
 const SILENT: ReadonlySet<string> = new Set(SILENT_REASONS);
+const REJECTING: ReadonlySet<string> = new Set(['DevicesPaused']);
 const SUSPECT: ReadonlySet<string> = new Set(['AgentSuspect']);
 
 /** A Pod counts as stuck if it still exists this long after it should have been removed. */
@@ -108,6 +111,7 @@ export function* clusterHealthSteps(
   const agents = {
     silentAgents: agentsWith(world, SILENT),
     suspectAgents: agentsWith(world, SUSPECT),
+    rejectingAgents: agentsWith(world, REJECTING),
   };
   yield;
   const pools = poolSteps === undefined ? [] : yield* poolSteps;

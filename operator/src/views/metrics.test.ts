@@ -96,6 +96,7 @@ const views = (
     refusedPods: [{ namespace: 'apps', reason: 'RoleNotFound', pods: 2 }],
     silentAgents: 1,
     suspectAgents: 2,
+    rejectingAgents: 1,
     pools: [
       {
         pool: 'h100',

@@ -288,6 +288,7 @@ class StateFigures {
     this.#set('mezzo_held_tasks', {}, health.heldTasks);
     this.#set('mezzo_silent_agents', {}, health.silentAgents);
     this.#set('mezzo_suspect_agents', {}, health.suspectAgents);
+    this.#set('mezzo_rejecting_agents', {}, health.rejectingAgents);
     for (const { role, tier, tasks, oldestSeconds } of health.waiting) {
       this.#set('mezzo_pending_tasks', { role, tier }, tasks);
       this.#set('mezzo_pending_oldest_seconds', { role, tier }, oldestSeconds);

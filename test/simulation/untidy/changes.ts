@@ -20,7 +20,7 @@ import { collectOrphans, setNodeReady } from '../fleet.ts';
 import { type FrameworkHabits } from '../frameworkJobs.ts';
 import { isReleased } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
-import { NEVER_STOPS, type SeededKubelets } from '../kubelet.ts';
+import { NEVER_STOPS, type NodeDefect, type SeededKubelets } from '../kubelet.ts';
 import { isReadyPod } from '../safety/facts/podRecord.ts';
 import { type Labels, readCluster, sum } from './cluster.ts';
 
@@ -114,9 +114,13 @@ export type Change =
   | ({ readonly kind: 'label'; readonly labels: Record<string, string | null> } & Target)
   /** By default the node has been silent for so long that its tasks are declared lost immediately. */
   | { readonly kind: 'nodeDies'; readonly name: string; readonly awaySeconds?: number }
+  | { readonly kind: 'nodeBreaks'; readonly name: string; readonly defect: NodeDefect }
   /** A service is updated to another size. */
   | ({ readonly kind: 'resize' } & Pick<PodPlan, 'name' | 'cpus' | 'gpus'>)
-  | { readonly kind: 'restart' | 'nodeLeaves' | 'nodeReturns'; readonly name: string };
+  | {
+      readonly kind: 'restart' | 'nodeLeaves' | 'nodeReturns' | 'nodeIsRepaired';
+      readonly name: string;
+    };
 
 export const editService = (name: string, spec: object): Change => ({
   kind: 'edit',
@@ -174,6 +178,10 @@ export function applyChange(api: FakeApiServer, kubelets: SeededKubelets, change
       setNodeReady(api, name, 'Unknown', api.clock.nowMs() - 1000 * (change.awaySeconds ?? 3_600));
       markPodsUnready(api, name);
       return evictGuestsByTaint(api, name);
+    case 'nodeBreaks':
+      return kubelets.setDefect(name, change.defect);
+    case 'nodeIsRepaired':
+      return kubelets.setDefect(name, undefined);
     case 'nodeLeaves':
       kubelets.remove(name);
       api.delete(NODES, { name }, { by: 'cloud' });

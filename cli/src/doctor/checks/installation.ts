@@ -245,6 +245,21 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
         })),
   }),
   check({
+    name: 'NodeRejectsPods',
+    severity: 'warning',
+    problem: 'Nodes have rejected several Pods in a row, so their devices get no tasks for now.',
+    remedy: 'Repair the devices or restart the device plugin, and see the runbook NodeRejectsPods.',
+    needs: ['statuses', 'agents'],
+    find: ({ agents }) =>
+      agents
+        .filter(({ ready }) => ready.reason === 'DevicesPaused')
+        .map(({ name, ready }) => ({
+          where: name,
+          detail: ready.message,
+          command: `kubectl get pods -A --field-selector spec.nodeName=${name},status.phase=Failed`,
+        })),
+  }),
+  check({
     name: 'JournalBehind',
     severity: 'warning',
     problem:

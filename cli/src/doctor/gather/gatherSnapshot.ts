@@ -162,10 +162,11 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
     work: Promise.all(WORK_KINDS.map((kind) => list(kind, {}, workOf))).then((lists) =>
       lists.flat(),
     ),
-    agents: list(AGENTS, {}, ({ metadata: { name }, status }: AgentObject) => {
-      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-      return ready?.status === 'False' ? { name, ready } : undefined;
-    }),
+    agents: list(AGENTS, {}, ({ metadata: { name }, status }: AgentObject) =>
+      status?.conditions
+        ?.filter((each) => ['Ready', 'DevicesReady'].includes(each.type) && each.status === 'False')
+        .map((ready) => ({ name, ready })),
+    ).then((lists) => lists.flat()),
   };
 }
 

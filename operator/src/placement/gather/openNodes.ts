@@ -1,3 +1,4 @@
+import { isPausedFor } from '../../../../common/model/devicePause.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
@@ -29,6 +30,7 @@ export function gatherOpenNodes(world: World, inMaintenance: () => ReadonlySet<s
     return (
       node !== undefined &&
       !closed().has(name) &&
+      !isPausedFor(node.status?.deviceFaults, group.resources) &&
       !nodeFault(node, world.agents.get({ name }), groupPlacement(group).tolerations) &&
       allowsNode(world, group, node)
     );

@@ -29,7 +29,7 @@ import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
 import { readSeenPod, seenPodOf } from '../seenPod.ts';
 import { type Counted, isAvoiding, PodCounts } from './podCounts.ts';
 
-type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces'>;
+type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces' | 'failuresOf'>;
 
 /** Presents the operator's caches to the placement rules. Create one for each decision. */
 export class CachedCluster implements SeenCluster {
@@ -96,6 +96,10 @@ export class CachedCluster implements SeenCluster {
 
   commonSizes(): readonly CommonSize[] {
     return decideCommonSizes(taskTableOf(this.#world.pods).sums.deviceSizes);
+  }
+
+  failuresOf(jobUid: string): ReadonlyMap<string, number> | undefined {
+    return this.#world.failuresOf?.(jobUid);
   }
 
   scarceDevices(): ScarceDevices {

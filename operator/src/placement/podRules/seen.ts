@@ -79,5 +79,7 @@ export interface SeenCluster {
   scarceDevices?(): ScarceDevices;
   /** Returns the sizes of the running tasks with devices. Default: none. */
   commonSizes?(): readonly CommonSize[];
+  /** Counts the recent failures of a workload's tasks, by node. Default: none. */
+  failuresOf?(jobUid: string): ReadonlyMap<string, number> | undefined;
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

@@ -17,6 +17,7 @@ import { ARE_ESSENTIAL } from '../../../../common/model/sharing.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { mainDeviceOf } from '../commonSizes.ts';
+import { blameOn } from '../failures.ts';
 import { checksReading, type FitContext, failedCheck } from '../fitChecks.ts';
 import { spareAmong } from '../gangParts.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
@@ -204,7 +205,8 @@ export class Candidates {
   damageOn(agent: AllocatorAgent, victims: readonly TaskView[]): Damage {
     const { forecast, group } = this;
     if (victims.length > 0) {
-      const crowding = forecast.crowdingOn(group, agent.id);
+      const crowding =
+        forecast.crowdingOn(group, agent.id) + blameOn(forecast.contextOf(group), agent.id);
       return this.#state.order.damageOf(victims, crowding, this.#gainOn(agent, victims));
     }
     const { rescind, awaitsTasks } = delayOn(forecast, group, agent);

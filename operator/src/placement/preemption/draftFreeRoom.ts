@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { blameOn } from '../failures.ts';
 import { leftOver } from '../jobPlaces.ts';
 import { stepRank } from '../poolSteps.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
@@ -17,9 +18,17 @@ export const stepOf = (group: TaskGroup, agent: AllocatorAgent | undefined): num
 export const preferenceFor = (forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) => [
   stepOf(group, agent),
   -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
+  blameOn(forecast.contextOf(group), agent.id),
   forecast.unusedDevicesOn(agent.id, group),
   -forecast.reservedPartOn(agent, group),
 ];
+
+/** Returns the highest `blameOn` in a domain. */
+export function blameIn(forecast: Forecast, group: TaskGroup, agents: Domain): number {
+  const context = forecast.contextOf(group);
+  if (!context.failures?.size) return 0;
+  return agents.reduce((most, { id }) => Math.max(most, blameOn(context, id)), 0);
+}
 
 /** Sorts domains by the order of their pools. Among equals, the best agent of each decides. */
 export function inPoolOrder(
@@ -32,7 +41,11 @@ export function inPoolOrder(
       .map((agent) => preferenceFor(forecast, group, agent))
       .reduce((best, rank) => (compareDamage(rank, best) < 0 ? rank : best));
   return domains
-    .map((agents) => ({ agents, rank: rankOf(agents), pool: poolOf(agents[0]) }))
+    .map((agents) => ({
+      agents,
+      rank: [...rankOf(agents), blameIn(forecast, group, agents)],
+      pool: poolOf(agents[0]),
+    }))
     .sort((left, right) => compareDamage(left.rank, right.rank) || byOrder(left.pool, right.pool))
     .map(({ agents }) => agents);
 }
@@ -66,10 +79,10 @@ export function draftFreeRoom(
         compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
     )
     .map(({ agent }) => agent);
-  // An agent is *plain* unless the gang would leave its scarce devices, such as GPUs, unused. The
-  // first round fills the plain agents, and any agent that ranks above all of them.
+  // An agent is *plain* unless the gang would leave its scarce devices, such as GPUs, unused, or has
+  // failed there. The first round fills the plain agents, and any agent that ranks above all of them.
   const isPlain = (agent: AllocatorAgent): boolean =>
-    forecast.unusedDevicesOn(agent.id, group) === 0;
+    forecast.unusedDevicesOn(agent.id, group) + blameOn(forecast.contextOf(group), agent.id) === 0;
   const firstPlain = ranked.findIndex(isPlain);
   const best = ranked.filter((agent, at) => at < firstPlain || isPlain(agent));
   const first = fill(forecast, group, count, best);

@@ -8,7 +8,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import { quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { countedSentence } from '../vetoes.ts';
-import { type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
+import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
 import { type Drafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
 import { hasVictims } from './hasVictims.ts';
@@ -48,7 +48,7 @@ export function domainsOf(
  * members get room, or none does.
  *
  * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances. Then
- *    the order of the pools decides, and then the role's reserved room.
+ *    the order of the pools decides, then the gang's failures, and then the role's reserved room.
  * 2. Take the first domain that has enough room without victims, and move the members as close
  *    together as free room allows (`closestSites`).
  * 3. Otherwise allow victims. In the first pools where they help, take the domain where the
@@ -67,8 +67,12 @@ export function draftGang(
   const ordered = choosesPool
     ? inPoolOrder(forecast, group, inSharedPools(forecast, batches, allowed))
     : allowed
-        .map((agents) => ({ agents, reserved: reservedIn(agents) }))
-        .sort((left, right) => right.reserved - left.reserved)
+        .map((agents) => ({
+          agents,
+          reserved: reservedIn(agents),
+          blame: blameIn(forecast, group, agents),
+        }))
+        .sort((left, right) => left.blame - right.blame || right.reserved - left.reserved)
         .map(({ agents }) => agents);
   const { domains, tooSmall } = rankDomains(forecast, group, wanted, ordered);
   const search = new PartSearch(state, batches, wanted);

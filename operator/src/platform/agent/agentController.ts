@@ -9,6 +9,7 @@ import {
 } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { MAX_DEVICE_PAUSES } from '../../../../common/schema/crd/agent.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
@@ -35,6 +36,7 @@ import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { ChangedAgents } from './changedAgents.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
+import { DEVICES_READY, devicesCondition } from './devicesCondition.ts';
 import { FigureTurns } from './figureTurns.ts';
 import { lendingCondition } from './lendingCondition.ts';
 import { otherPodsOn } from './otherPods.ts';
@@ -198,14 +200,21 @@ function agentStatus(
   const ready = readyCondition(fault ?? silent);
   const { tasks, allocated, offered, revocable: borrowed } = sums;
   const lending = lendingCondition({ node, agent, borrowed, nowMs });
+  const faults = node.status?.deviceFaults;
+  const pauses = faults ? [...faults.paused, ...faults.onTrial].slice(0, MAX_DEVICE_PAUSES) : [];
+  const devices = devicesCondition(faults);
+  const withDevices = devices
+    ? withCondition(agent.status?.conditions, devices, generation, nowIso)
+    : agent.status?.conditions?.filter(({ type }) => type !== DEVICES_READY);
   const conditions = withMainCondition(
-    withCondition(agent.status?.conditions, lending, generation, nowIso),
+    withCondition(withDevices, lending, generation, nowIso),
     ready,
     { kind: 'Agent', generation, nowIso },
   );
-  const { pool: _former, ...stored } = agent.status ?? {};
+  const { pool: _former, devicePauses: _pauses, ...stored } = agent.status ?? {};
   return {
     ...stored,
+    ...(pauses.length > 0 && { devicePauses: pauses }),
     ...(known.pool && { pool: known.pool.name }),
     observedGeneration: generation,
     capacity: formatResources(known.total),

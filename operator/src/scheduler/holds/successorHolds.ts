@@ -1,3 +1,4 @@
+import { isPausedFor } from '../../../../common/model/devicePause.ts';
 import {
   fits,
   isEmpty,
@@ -21,12 +22,13 @@ import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { Successor } from '../../tasks/successor.ts';
-import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { movedPodsOf, openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import { agentTakingSuccessors } from './agentTakingSuccessors.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+import { noteIdleGang } from './noteIdleGang.ts';
 import {
   isOverCommitted,
   MAX_VACANT_MS,
@@ -75,8 +77,10 @@ const vacanciesAmong = (replacements: readonly Replacement[]): readonly Vacancy[
       instance: old.instance,
     }));
 
+type Caches = 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets';
+
 interface Options extends StoredDrains {
-  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets'>;
+  readonly world: Pick<World, Caches | 'failuresOf'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly hasEvicted?: (uid: string) => boolean;
@@ -185,7 +189,8 @@ export class SuccessorHolds implements HoldSource {
     replacement.dueMs = pending?.notBeforeMs ?? replacement.dueMs;
     this.#noteClaim(replacement, pending);
     this.#noteClosedNode(replacement, pending);
-    this.#noteIdleGang(replacement, workload);
+    const [{ world }, { byInstance }] = [this.#options, this.#replacements];
+    if (noteIdleGang(world, byInstance, replacement, workload)) this.#wake(jobKey);
     // If the old task is also the victim of a preemption, the preemptor gets its room and quota.
     // A task that is lost with its node counts in no quota, so any other task may get that quota.
     replacement.hasLapsed ||= isVictim || (live !== undefined && isLostWithNode(live.pod));
@@ -233,13 +238,6 @@ export class SuccessorHolds implements HoldSource {
     if (isVictim || isOverCommitted(this.#options.world, old.role)) return true;
     // An extra instance may have replaced the task already.
     return !old.pod.guest && !workload?.needs(old.instance);
-  }
-
-  /** A job's gang without tasks looks for room as a whole, so its members keep only their quota. */
-  #noteIdleGang(replacement: Replacement, workload: Workload | undefined): void {
-    if (!replacement.isEvicted || replacement.old.pod.guest || !workload?.gang) return;
-    const tasks = this.#options.world.pods.byIndex('job', workload.key).map(taskViewOf);
-    if (tasks.every((task) => task.terminal || isLeaving(task))) replacement.hasLeftRoom = true;
   }
 
   /** Returns the quota of the successors that have no whole hold, and have not been launched. */
@@ -486,6 +484,7 @@ export class SuccessorHolds implements HoldSource {
     const { agent, role, jobKey, instance, resources } = request;
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);
     if (figures === undefined || replacement.hasLeftRoom) return false;
+    if (isPausedFor(figures.agent.deviceFaults, resources)) return false;
     const oldKey = cacheKey(replacement.old.pod.metadata);
     const tasks = figures.ledger.tasks.filter(
       (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),

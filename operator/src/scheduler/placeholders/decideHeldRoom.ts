@@ -2,7 +2,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
 import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
-import { fits, max, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { add, fits, max, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { type AgentHost, checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { HOSTNAME_LABEL, labelFor } from '../../placement/nodeTerms.ts';
@@ -14,7 +14,9 @@ import type { NodeDemand } from './decideNodeDemand.ts';
 const MAX_SIMULATIONS = 32;
 /** The reasons for which Mezzo places no tasks on a node that Kubernetes considers schedulable. */
 const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
-const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods');
+const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods').filter(
+  ({ name }) => name !== 'DevicesPaused',
+);
 const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
 
 export interface HeldRoomInput {
@@ -29,8 +31,8 @@ export interface HeldRoomInput {
 
 /**
  * Raises the number of placeholders, the Pods that ask a node autoscaler for room. Some room looks
- * free to an autoscaler although Mezzo keeps it for a guarantee, a reservation or maintenance. The
- * autoscaler would expect the waiting tasks to fit there, and would add no node. The extra
+ * free to an autoscaler although Mezzo keeps it for a guarantee, a reservation, maintenance or
+ * a pause of devices. The autoscaler would expect the waiting tasks to fit there, and would add no node. The extra
  * placeholders fill that room.
  *
  * Example: one task of 1 CPU waits, and the only 3 free CPUs are reserved for another role. The
@@ -41,13 +43,17 @@ export function decideHeldRoom(
   input: HeldRoomInput,
 ): readonly NodeDemand[] {
   const free = new Map(input.free);
+  for (const { id, paused } of input.agents)
+    if (paused) free.set(id, add(free.get(id) ?? {}, paused));
   let spare = demands.reduce((left, { count }) => left - count, input.maxPods);
   let simulations = 0;
   const largest = [...free.values()].reduce(
     (most, room) => (fits(room, most) ? most : max(most, room)),
     {},
   );
-  const hasClosed = input.agents.some((agent) => CLOSED_BY_MEZZO.has(agent.unschedulableReason));
+  const hasClosed = input.agents.some(
+    (agent) => CLOSED_BY_MEZZO.has(agent.unschedulableReason) || agent.deviceFaults,
+  );
   // A task that no agent can take fills no room, but `crowdedDomains` may apply to it.
   const sleeps = (group: TaskGroup): boolean =>
     !hasClosed && spreadRulesOf(group).length === 0 && input.hasNoAgent(group);

@@ -1,11 +1,19 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { isDevice, type Resources } from '../../../../common/model/resources.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import type { GangInput } from '../../placement/gangStarts.ts';
 import type { MatchInput } from '../../placement/matcher.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
+import { kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+
+/** A Pod that is never bound delays the next trial of an agent by this much. */
+const MAX_TRIAL_MS = 5_000;
+
+const hasDevices = ({ resources }: { readonly resources: Resources }): boolean =>
+  Object.keys(resources).some(isDevice);
 
 /**
  * Returns the functions that the scheduler needs to choose agents. They look up an agent's
@@ -17,7 +25,7 @@ export function gatherJobAgents(
   { nodes, agents, pods }: World,
   launching: ReadonlyMap<string, { readonly task: PendingTask; readonly agent: AgentId }>,
   nowMs: number,
-): Pick<MatchInput, 'attributesOf' | 'agentsOfJob' | 'refusedBy'> &
+): Pick<MatchInput, 'attributesOf' | 'agentsOfJob' | 'refusedBy' | 'awaitsKubelet'> &
   Pick<GangInput, 'hasStayingTask'> {
   const tasksOf = (jobUid: string) => pods.byIndex('jobUid', jobUid).map(taskViewOf);
   return {
@@ -36,6 +44,19 @@ export function gatherJobAgents(
     hasStayingTask: (jobUid) =>
       tasksOf(jobUid).some((task) => !task.terminal && !isLeaving(task)) ||
       [...launching.values()].some(({ task }) => task.group.jobUid === jobUid),
+    awaitsKubelet: (agent) =>
+      [...launching.values()].some(
+        (launch) => launch.agent === agent && hasDevices(launch.task.group),
+      ) ||
+      pods
+        .byIndex('node', agent)
+        .map(taskViewOf)
+        .some(
+          (task) =>
+            hasDevices(task) &&
+            !kubeletAnswerOf(task.pod) &&
+            nowMs < task.createdAtMs + MAX_TRIAL_MS,
+        ),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), nowMs),
   };
 }

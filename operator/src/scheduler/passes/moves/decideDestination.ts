@@ -9,6 +9,7 @@ import {
 } from '../../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
+import { blameOn } from '../../../placement/failures.ts';
 import { leftOver } from '../../../placement/jobPlaces.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import type { Budgets } from '../../../placement/preemption/budgets.ts';
@@ -64,6 +65,9 @@ export function decideDestination(
   };
   const isCandidate = (agent: AllocatorAgent): boolean =>
     !closed.has(agent.id) &&
+    // A task that works is not moved to where it may fail.
+    agent.deviceFaults === undefined &&
+    blameOn(forecast.contextOf(group), agent.id) === 0 &&
     poolOf(agent).name === poolOf(from).name &&
     (key === undefined || agent.attributes[key] === from?.attributes[key]) &&
     fits(group.resources, forecast.hostFor(agent, group).resources) &&

@@ -1,0 +1,200 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import type { DeviceFaults, DevicePause } from '../../../../common/model/devicePause.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { devicesIn, isEmpty, sizeKey } from '../../../../common/model/resources.ts';
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
+import { type Cache, type CacheReader, versionsIn } from '../../runtime/cache.ts';
+import { hasDeviceError, kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
+import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
+import { advertisedCapacity } from '../agents.ts';
+
+const REJECTIONS_IN_A_ROW = 3;
+const FIRST_PAUSE_MS = 300_000;
+const MAX_PAUSE_MS = 3_600_000;
+const MAX_REJECTIONS = 32;
+const MAX_VALID_REQUESTS = 10_000;
+const ONE_GPU = sizeKey({ gpus: 1000 });
+
+interface Rejection {
+  /** See `requestOf`. */
+  readonly request: string;
+  /** The `sizeKey` of the Pod's devices. */
+  readonly size: string;
+  readonly atMs: number;
+}
+
+/** What has happened to one resource of a node since its kubelet last accepted a Pod with it. */
+interface Streak {
+  rejections: readonly Rejection[];
+  pause?: DevicePause;
+}
+
+interface Sources {
+  readonly nodes: Cache<Node>;
+  readonly pods: CacheReader<Pod>;
+  readonly clock: Clock;
+}
+
+/**
+ * Pauses the devices of a node that rejects Pods. Such a node always has room, so it would fail a
+ * whole queue. The result is `status.deviceFaults` of the cached Node.
+ *
+ * Guarantees: a tenant's Pods pause no healthy device. A rejection counts only if Mezzo placed the
+ * Pod, its message names no race, and its request is known to be valid. Any other request that is
+ * rejected repeatedly keeps only tasks with the same amount of devices away.
+ */
+export class PauseBook {
+  readonly #sources: Sources;
+  /** By node and resource. It has only resources that the node has advertised. */
+  readonly #streaks = new Map<string, Map<string, Streak>>();
+  /** The requests that a kubelet has accepted. */
+  readonly #valid = new BoundedMap<string, true>(MAX_VALID_REQUESTS);
+  readonly #timers = new Map<string, CancelTimer>();
+  #isStarted = false;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+    sources.nodes.subscribe(({ kind, object: { metadata } }) => {
+      if (kind === 'deleted' && this.#streaks.delete(metadata.name)) this.#review(metadata.name);
+    });
+    sources.pods.subscribe((event) => {
+      const [before, pod] = versionsIn(event);
+      // After a reboot a kubelet rejects Pods that ran, so only its first answer counts.
+      if (this.#isStarted && pod && !(before && kubeletAnswerOf(before))) this.#see(pod);
+    });
+  }
+
+  /** Continues the pauses that a former leader has stored. Assumes: the caches are complete. */
+  start(agents: readonly AgentObject[]): void {
+    const { nodes, pods } = this.#sources;
+    this.#isStarted = true;
+    this.#streaks.clear();
+    const stored = new Map(agents.map(({ metadata, status }) => [metadata.name, status]));
+    for (const node of nodes.list()) {
+      const { name } = node.metadata;
+      const accepted = pods
+        .byIndex('node', name)
+        .filter((pod) => kubeletAnswerOf(pod) === 'accepted' && hasDevices(pod));
+      for (const pod of accepted) this.#valid.set(requestOf(pod, node), true);
+      for (const pause of stored.get(name)?.devicePauses ?? []) {
+        const isTrial = (pod: Pod): boolean =>
+          pause.resource in podRequests(pod) &&
+          taskViewOf(pod).createdAtMs >= parseTime(pause.until);
+        if (!accepted.some(isTrial)) this.#streakOf(name, pause.resource).pause = pause;
+      }
+      this.#review(name);
+    }
+  }
+
+  stop(): void {
+    this.#isStarted = false;
+    for (const cancel of this.#timers.values()) cancel();
+  }
+
+  /** Returns the node with a current `status.deviceFaults`; the same object if nothing changed. */
+  readonly withFaults = (node: Node): Node => {
+    const streaks = this.#streaks.get(node.metadata.name);
+    const deviceFaults = streaks && faultsOf([...streaks.values()], this.#sources.clock.nowMs());
+    if (equalJson(deviceFaults, node.status?.deviceFaults)) return node;
+    const { deviceFaults: _former, ...status } = node.status ?? {};
+    return { ...node, status: deviceFaults ? { ...status, deviceFaults } : status };
+  };
+
+  #see(pod: Pod): void {
+    const answer = kubeletAnswerOf(pod);
+    if (answer === undefined || !hasDevices(pod)) return;
+    const name = pod.spec.nodeName ?? '';
+    const node = this.#sources.nodes.get({ name });
+    if (node === undefined) return;
+    const [devices, request] = [devicesIn(podRequests(pod)), requestOf(pod, node)];
+    const resources = Object.keys(devices).filter((each) => each in advertisedCapacity(node));
+    // A kubelet also reports containers for a Pod that was deleted before it could decide.
+    if (answer === 'accepted' && pod.metadata.deletionTimestamp === undefined) {
+      for (const resource of resources) this.#streaks.get(name)?.delete(resource);
+      const isNew = !this.#valid.has(request);
+      this.#valid.set(request, true);
+      if (isNew) for (const other of this.#streaks.keys()) this.#review(other);
+    } else if (hasDeviceError(pod) && isPlacedByMezzo(pod)) {
+      const rejection = { request, size: sizeKey(devices), atMs: this.#sources.clock.nowMs() };
+      for (const streak of resources.map((resource) => this.#streakOf(name, resource)))
+        streak.rejections = [...streak.rejections, rejection].slice(-MAX_REJECTIONS);
+    }
+    this.#review(name);
+  }
+
+  #streakOf(node: string, resource: string): Streak {
+    const streaks = entryOf(this.#streaks, node, () => new Map());
+    return entryOf(streaks, resource, () => ({ rejections: [] }));
+  }
+
+  /** Begins the pauses that are due, publishes the node's faults, and waits for their next end. */
+  #review(name: string): void {
+    const { nodes, clock } = this.#sources;
+    const nowMs = clock.nowMs();
+    const ends: number[] = [];
+    for (const [resource, streak] of this.#streaks.get(name) ?? []) {
+      this.#maybePause(streak, resource, nowMs);
+      ends.push(endOf(streak.pause), ...streak.rejections.map(({ atMs }) => atMs + FIRST_PAUSE_MS));
+    }
+    if (ends.length === 0) this.#streaks.delete(name);
+    this.#timers.get(name)?.();
+    this.#timers.delete(name);
+    const delayMs = Math.min(...ends.filter((endMs) => endMs > nowMs)) - nowMs;
+    const review = () => this.#review(name);
+    if (Number.isFinite(delayMs))
+      this.#timers.set(name, clock.setTimer(Math.min(delayMs, MAX_PAUSE_MS), review));
+    nodes.revise({ name }, this.withFaults);
+  }
+
+  #maybePause(streak: Streak, resource: string, nowMs: number): void {
+    const { pause } = streak;
+    // Pods that were on their way when the pause began are no trial.
+    if (nowMs < endOf(pause)) streak.rejections = [];
+    const counted = streak.rejections.filter(
+      ({ request, size }) => size === ONE_GPU || this.#valid.has(request),
+    );
+    if (counted.length < (pause ? 1 : REJECTIONS_IN_A_ROW)) return;
+    const { count = 0 } = pause ?? {};
+    const until = isoTime(nowMs + Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** count));
+    streak.pause = { resource, count: count + 1, until };
+    streak.rejections = [];
+  }
+}
+
+const endOf = (pause: DevicePause | undefined): number => (pause ? parseTime(pause.until) : 0);
+
+function faultsOf(streaks: readonly Streak[], nowMs: number): DeviceFaults | undefined {
+  const pauses = streaks.flatMap(({ pause }) => pause ?? []);
+  const rejectedSizes = streaks
+    .flatMap(({ rejections }) => [...Map.groupBy(rejections, ({ size }) => size)])
+    .filter(([, equal]) => equal.length >= REJECTIONS_IN_A_ROW)
+    .filter(([, equal]) => equal.some(({ atMs }) => nowMs < atMs + FIRST_PAUSE_MS))
+    .map(([size]) => size);
+  if (pauses.length + rejectedSizes.length === 0) return undefined;
+  const paused = pauses.filter((pause) => nowMs < endOf(pause));
+  return { paused, onTrial: pauses.filter((pause) => !paused.includes(pause)), rejectedSizes };
+}
+
+const hasDevices = (pod: Pod): boolean => !isEmpty(devicesIn(podRequests(pod)));
+
+const isPlacedByMezzo = (pod: Pod): boolean =>
+  pod.guest ? pod.guest.releasedAtMs !== undefined : isCreatedByMezzo(pod);
+
+/** Returns a key of the devices of each container, and of the kind of node that is asked for them. */
+function requestOf({ spec }: Pod, node: Node): string {
+  const sizes = [...(spec.initContainers ?? []), ...spec.containers].map(({ resources }) =>
+    sizeKey(devicesIn(resourcesFromKube({ ...resources?.limits, ...resources?.requests }))),
+  );
+  return JSON.stringify([
+    sizes.filter(Boolean),
+    sizeKey(devicesIn(resourcesFromKube(node.status?.capacity))),
+    node.metadata.labels?.['node.kubernetes.io/instance-type'],
+    node.status?.pool?.name,
+  ]);
+}
