@@ -947,3 +947,39 @@ spec:
                       description: Since when a part of the gang is released while members wait.
                       type: string
                       maxLength: 64
+                stuck:
+                  description: Set from when a needed member of a gang waits with an error until the gang runs.
+                  type: object
+                  required:
+                    - message
+                    - timeouts
+                  properties:
+                    message:
+                      description: Member that was stuck last, with its node and its error.
+                      type: string
+                      maxLength: 1024
+                    timeouts:
+                      description: Consecutive time-outs. Each one doubles the back-off.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    since:
+                      description: When the time-out began to run.
+                      type: string
+                      maxLength: 64
+                    clearSince:
+                      description: Since when no needed member shows an error.
+                      type: string
+                      maxLength: 64
+                    stoppedAt:
+                      description: When the gang timed out. Absent once its members have ended.
+                      type: string
+                      maxLength: 64
+                    retryAt:
+                      description: When the back-off ends.
+                      type: string
+                      maxLength: 64
+                    waitingUid:
+                      description: Uid of a waiting Pod whose deletion ends the back-off.
+                      type: string
+                      maxLength: 253

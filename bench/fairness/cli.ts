@@ -12,6 +12,7 @@ import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
 import { QUEUE_ROWS } from './queueRows.ts';
 import { SHARE_ROWS } from './shareRows.ts';
+import { STUCK_ROWS } from './stuckRows.ts';
 import { Trial } from './trial.ts';
 
 const ROWS = [
@@ -24,6 +25,7 @@ const ROWS = [
   ...GANG_ROWS,
   ...OWNER_ROWS,
   ...BURST_ROWS,
+  ...STUCK_ROWS,
   ...DEVICE_ROWS,
   ...POOL_ROWS,
 ].toSorted((left, right) => left.row - right.row);

@@ -14,13 +14,13 @@ import { exactly } from './poolRows.ts';
 import { job, nodes, type Row, reclaiming, role, type Trial } from './trial.ts';
 
 const TEAMS = ['a', 'b'];
-const WITH_OWNERS = {
+export const WITH_OWNERS = {
   hasGuests: true,
   config: { ...reclaiming('FairShare'), gangsOf: GANG_OWNER_KINDS },
 };
 
 /** Adds nodes of 8 GPUs. Returns the options of an owner in a team, whose Pods fill a node each. */
-async function setUp(trial: Trial, count: number) {
+export async function setUp(trial: Trial, count: number) {
   const { api } = trial;
   installOwnerCrds(api);
   const labels = { 'mezzo.dev/admit': 'true' };

@@ -21,6 +21,10 @@ const unschedulable = (name: string, owner: string) => ({
 const OBJECTS: Readonly<Record<string, readonly object[]>> = {
   pods: [
     ownedPod('web-a'),
+    {
+      ...ownedPod('train-a', { owner: 'Job/train' }),
+      status: { containerStatuses: [{ state: { waiting: {} } }] },
+    },
     ownedPod('web-b', { gates }),
     ownedPod('web-c', { gates }),
     ownedPod('web-d', { gates: [...gates, 'example.com/other'] }),
@@ -41,6 +45,10 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     { kind: 'Job', metadata: { name: 'settle-2' } },
   ],
   'podsets.mezzo.dev': [
+    {
+      spec: { owner: { kind: 'Job', name: 'train' } },
+      status: { stuck: { since: '2026-01-01', message: 'member train-a is stuck' } },
+    },
     {
       spec: { owner: { kind: 'Deployment', name: 'front' } },
       status: { pending: { instances: 1, summary: 'essential Pods hold the room' } },
@@ -74,6 +82,7 @@ test.each([
   ['deployment/front', '1 Pod waits: essential Pods hold the room'],
   ['deployment/counted', '1 Pod waits for kube-scheduler, not for Mezzo: 0/3 nodes'],
   ['build', '1 Pod waits: its gang is incomplete'],
+  ['job/train', 'no Pod waits for a node (1 Pending)\nmember train-a is stuck'],
   ['job/web', undefined],
   ['cronjob/web', undefined],
   ['cronjobs.mezzo.dev/settle', undefined],

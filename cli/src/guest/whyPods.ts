@@ -22,7 +22,12 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
     .flatMap(({ object }) => obstacleOf(object) ?? []);
   const gated = pods.filter(waitsForMezzo);
   const waiting = [...gated, ...pods.filter(isUnschedulable)];
-  const all = waiting.length === 0 ? [] : await pendingSets(cluster);
+  const starting = byOwner(pods.filter(hasWaitingContainer));
+  const stored = waiting.length + starting.size === 0 ? [] : await listSets(cluster);
+  const all = stored.filter(({ status }) => status?.pending);
+  const ofStuck = stored
+    .filter(({ spec }) => starting.has(ownerKeyOf('', spec.owner)))
+    .flatMap(describeStuck);
   const own = byOwner(waiting);
   const sets = all.filter(({ spec }) => own.has(ownerKeyOf('', spec.owner)));
   // Only the operator knows the PodSet of a gated Pod, and the PodSet of a gang names one owner.
@@ -42,7 +47,7 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
   const ofFronts = await Promise.all(
     sets.map((set) => explainFront(waitingJobOf(set, own), listOthers)),
   );
-  const text = [...ofPods, ...new Set(ofFronts.flat()), ...obstacles].join('\n');
+  const text = [...ofPods, ...ofStuck, ...new Set(ofFronts.flat()), ...obstacles].join('\n');
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
 }
 
@@ -50,10 +55,19 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
 const hasFault = ({ status }: PodSetObject): boolean =>
   status?.conditions?.some(({ reason }) => reason !== 'Pending') === true;
 
-async function pendingSets(cluster: Cluster): Promise<readonly PodSetObject[]> {
+const hasWaitingContainer = ({ status }: Pod): boolean =>
+  status?.containerStatuses?.some(({ state }) => state?.waiting) === true;
+
+/** The condition also has the time-out, unless it explains waiting Pods. */
+function describeStuck({ status }: PodSetObject): readonly string[] {
+  const { stuck, conditions } = status ?? {};
+  if (!stuck?.since || stuck.clearSince) return [];
+  return [conditions?.find(({ reason }) => reason === 'GangIncomplete')?.message ?? stuck.message];
+}
+
+async function listSets(cluster: Cluster): Promise<readonly PodSetObject[]> {
   // A user who may not list PodSets still gets the reason from the events.
-  const sets = await cluster.list<Listed<PodSetObject>>('podsets.mezzo.dev').catch(() => []);
-  return sets.filter(({ status }) => status?.pending);
+  return await cluster.list<Listed<PodSetObject>>('podsets.mezzo.dev').catch(() => []);
 }
 
 /** Returns one Pod of each owner. */

@@ -135,7 +135,8 @@ export const JOB_REASONS = [
       TopologyKeyNotFound: 'No agent has `spec.gang.topologyKey`. Correct it, or label the nodes.',
       GangStopping:
         'The gang lost members to preemption, or stayed incomplete too long. Its tasks are stopped, and it waits again.',
-      GangBackOff: 'The gang timed out, and tries again at `status.gang.retryAt`.',
+      GangBackOff:
+        'The gang timed out, and tries again at `status.gang.retryAt`, or at `status.stuck.retryAt` of a PodSet.',
     },
   },
   {

@@ -86,7 +86,7 @@ export const SCHEDULING_REASONS = [
       RolloutBlocked:
         'That eviction was refused. Check the PodDisruptionBudgets, or free other room.',
       GangIncomplete:
-        'The gang has too few members. The message says whether they are evicted to wait again.',
+        'The gang has too few members, or one is stuck. The message says whether they are evicted to wait again.',
       GangSizeUnclear:
         'The members of a gang name different sizes, or none, so too few may start. Give all the same size.',
       OwnerUnreadable:

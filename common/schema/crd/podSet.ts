@@ -93,6 +93,18 @@ const PodSetStatus = StatusBase.extend({
     })
     .optional()
     .describe('Set while a gang is incomplete.'),
+  stuck: z
+    .object({
+      message: text(1024, 'Member that was stuck last, with its node and its error.'),
+      timeouts: count('Consecutive time-outs. Each one doubles the back-off.'),
+      since: time('When the time-out began to run.').optional(),
+      clearSince: time('Since when no needed member shows an error.').optional(),
+      stoppedAt: time('When the gang timed out. Absent once its members have ended.').optional(),
+      retryAt: time('When the back-off ends.').optional(),
+      waitingUid: text(253, 'Uid of a waiting Pod whose deletion ends the back-off.').optional(),
+    })
+    .optional()
+    .describe('Set from when a needed member of a gang waits with an error until the gang runs.'),
 });
 
 export const PodSet = z

@@ -27,6 +27,8 @@ export interface GuestDemand extends Demand {
 export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   readonly promised: TicketFacts['promised'];
   readonly gang: GuestGangPlan | undefined;
+  /** Set while the gang is stopped or backs off after a time-out. */
+  readonly halt?: JobFault | undefined;
   readonly succession: SuccessionPlan;
   /** The earliest `sinceMs` among `succession.overtaken`, or infinity. */
   readonly overtakenSinceMs: number;
@@ -68,6 +70,7 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
     pending: [],
     blocked: new Map([...blocked, ...pending.map(({ pod }) => [pod, fault] as const)]),
   });
+  if (facts.halt !== undefined) return blockAll(facts.halt);
   const message = whyGangWaits(gang, { pending, blocked });
   if (message !== undefined) return blockAll({ reason: PENDING, message });
   const members = [

@@ -19,7 +19,7 @@ const INCOMPLETE_MS = 60_000;
 /** How long a new leader tries to start the waiting members before it evicts the others. */
 const NEW_LEADER_MS = 15_000;
 /** How long the evictions are tried. A gang is stopped only once until it is whole or gone. */
-const STOPPING_MS = 30_000;
+export const STOPPING_MS = 30_000;
 /** How long room is held for a declared part that starts later. A leader may load a model first. */
 const LATER_PART_MS = 1_800_000;
 
@@ -138,6 +138,16 @@ function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPla
   return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, { timeoutMs, loss }) };
 }
 
+/** True if no member is protected, and the budgets allow the eviction of all. */
+export const mayEvictAll = (
+  members: readonly GuestPod[],
+  budgets: Pick<Budgets, 'limitOf'>,
+): boolean =>
+  [...Map.groupBy(members, (pod) => budgets.limitOf(pod))].every(
+    ([limit, pods]) =>
+      (limit?.left ?? pods.length) >= pods.length && pods.every((pod) => pod.guest.isEvictable),
+  );
+
 function decideIncomplete(
   facts: GuestGangFacts,
   placed: readonly GuestPod[],
@@ -147,11 +157,7 @@ function decideIncomplete(
   const untilMs = loss
     ? Math.max(sinceMs, parseTime(loss.at), facts.leadsSinceMs)
     : Math.max(sinceMs + timeoutMs, facts.leadsSinceMs + NEW_LEADER_MS);
-  const budgets = facts.budgets();
-  const mayEvictAll = [...Map.groupBy(placed, (pod) => budgets.limitOf(pod))].every(
-    ([limit, pods]) =>
-      (limit?.left ?? pods.length) >= pods.length && pods.every((pod) => pod.guest.isEvictable),
-  );
-  const victims = mayEvictAll && nowMs < untilMs + STOPPING_MS ? placed : [];
+  const victims =
+    mayEvictAll(placed, facts.budgets()) && nowMs < untilMs + STOPPING_MS ? placed : [];
   return { loss, sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };
 }

@@ -1,6 +1,7 @@
 import { isAuxiliary, type MemberBatch, sizeOfBatches } from '../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { attributesOf, nodeCapacity } from '../capacity/agents.ts';
 import { gatherDomain, withDomain } from '../jobs/gang/gangDomain.ts';
 import { gatherGangPools, withGangPools } from '../jobs/gang/gangPools.ts';
@@ -18,6 +19,8 @@ interface Whereabouts {
   readonly key: string;
   readonly staying: readonly GuestPod[];
   readonly gathering: Gathering | undefined;
+  /** The nodes that count for a shortage. The default is all. */
+  readonly nodes?: readonly Node[];
 }
 
 /** Reads what the nodes, and the places of its released members, allow a gang of guests. */
@@ -41,7 +44,7 @@ export function gatherGangBounds(
   return {
     confine: (group) => withDomain(inPools(group), domain),
     hasNoPool: (group) => world.pools.size > 0 && possiblePools(world, group).size === 0,
-    shortageOf: (batches) => (world.canGrow ? undefined : shortageOf(world, batches)),
+    shortageOf: (batches) => (world.canGrow ? undefined : shortageOf(world, batches, where.nodes)),
   };
 }
 
@@ -68,9 +71,13 @@ function poolsOfPart(
   return gatherGangPools(world, { ...ids, tasks: leading.map(taskViewOf) }, { remembers: false });
 }
 
-function shortageOf(world: World, batches: readonly MemberBatch[]): GangShortage | undefined {
+function shortageOf(
+  world: World,
+  batches: readonly MemberBatch[],
+  among = world.nodes.list(),
+): GangShortage | undefined {
   const nodes = batches.map(({ group }) =>
-    world.nodes.list().filter((node) => isPossibleNode(world, group, node)),
+    among.filter((node) => isPossibleNode(world, group, node)),
   );
   // The pending report explains a part without nodes. Nodes do not show the devices of claims.
   if (nodes.some(({ length }) => length === 0) || batches.some(({ group }) => group.devices))

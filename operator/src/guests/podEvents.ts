@@ -6,7 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { PENDING } from './decideDemand.ts';
 
-const TOPICS = ['wait', 'deadline', 'gang', 'size', 'store'] as const;
+const TOPICS = ['wait', 'deadline', 'gang', 'stuck', 'size', 'store'] as const;
 const EVENTS_PER_SECOND = 50;
 const BURST = 400;
 /** The pause before a Pod gets another message with the same reason. */

@@ -49,6 +49,7 @@ import { isRefusal } from './refusals.ts';
 import { type GuestPod, isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
 import { needsPodGroup } from './rules/podGroups.ts';
+import { StuckGangs } from './stuck/stuckGangs.ts';
 import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
 import { UnboundGuests, type UnboundOptions } from './unboundGuests.ts';
 
@@ -82,6 +83,7 @@ export class PodSetController implements Controller {
   readonly #reports: PodSetReports;
   readonly #rollouts: StuckRollouts;
   readonly #deadlines: JobDeadlines;
+  readonly #stuck: StuckGangs;
   readonly #unbound: UnboundGuests;
   readonly #justReported: ExpiringCache<true>;
   /** The PodSets that need no refresh, and the time from their last report to their next event. */
@@ -96,6 +98,7 @@ export class PodSetController implements Controller {
     this.#rollouts = new StuckRollouts(options);
     this.#reports = new PodSetReports({ ...options, whyRolloutWaits: this.#rollouts.noteOn });
     this.#deadlines = new JobDeadlines(options, this.#reports.events);
+    this.#stuck = new StuckGangs(options, this.#reports.events);
     this.#unbound = new UnboundGuests(options);
     this.#justReported = new ExpiringCache(clock, MAX_SETS);
     this.watches = [
@@ -134,6 +137,8 @@ export class PodSetController implements Controller {
       this.#rollouts.makeRoom,
       this.#report,
       this.#stopIncomplete,
+      this.#stuck.maybeStop,
+      this.#evictStuck,
       this.#deadlines.extend,
     ];
     // A refused write must not put the set into a back-off, in which its reasons would grow old.
@@ -213,7 +218,7 @@ export class PodSetController implements Controller {
 
   readonly #report = async (queue: PodSetQueue): Promise<void> => {
     const { kube, clock, workloads, successors } = this.#options;
-    const { key, tickets, gang } = queue;
+    const { key, tickets, gang, stuck } = queue;
     const { status = {} } = workloads.objectOf(key) ?? {};
     this.#reports.reportUnclearSize(queue);
     this.#reports.reportUngated(queue, status);
@@ -234,8 +239,13 @@ export class PodSetController implements Controller {
     const parts = {
       ...(keeps
         ? {}
-        : waitingStatus(object, waiting, { nowMs: clock.nowMs(), hold: describeHold(queue) })),
+        : waitingStatus(object, waiting, {
+            nowMs: clock.nowMs(),
+            hold: describeHold(queue),
+            fault: stuck.fault ?? stuck.warning,
+          })),
       gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
+      stuck: stuck.record,
       successors: successors.storedFor(key),
       drained: drained.length > 0 ? drained : undefined,
     };
@@ -255,8 +265,7 @@ export class PodSetController implements Controller {
 
   /** Evicts the released part of a gang whose other members were preempted, or got no room in time. */
   readonly #stopIncomplete = async ({ gang }: PodSetQueue): Promise<void> => {
-    const { kube, clock, recorder } = this.#options;
-    const nowMs = clock.nowMs();
+    const nowMs = this.#options.clock.nowMs();
     if (gang?.incomplete === undefined || nowMs < gang.incomplete.untilMs) return;
     const { loss } = gang.incomplete;
     const why = loss
@@ -266,11 +275,20 @@ export class PodSetController implements Controller {
       const message = `${why}; its members are not evicted now, so it stays incomplete until the others find room`;
       this.#reports.events.report(gang.head, { reason: 'GangIncomplete', message }, 'gang');
     }
-    await tryEach(gang.incomplete.victims, async (pod) => {
+    await this.#evictGang(gang.incomplete.victims, why);
+  };
+
+  readonly #evictStuck = async ({ stuck: { victims, record } }: PodSetQueue): Promise<void> => {
+    if (victims) await this.#evictGang(victims, `its gang has timed out: ${record?.message}`);
+  };
+
+  readonly #evictGang = async (victims: readonly GuestPod[], why: string): Promise<void> => {
+    const { kube, clock, recorder } = this.#options;
+    await tryEach(victims, async (pod) => {
       const note = `the Pod is evicted, because ${why}; the gang waits again as a whole`;
       // The event comes first, because the reply to the eviction may be lost.
       const onAllowed = () => recorder.event(pod, 'Warning', 'GangIncomplete', note);
-      const order = { intent: 'preempt', why, nowMs, onAllowed } as const;
+      const order = { intent: 'preempt', why, nowMs: clock.nowMs(), onAllowed } as const;
       const outcome = await killTask(kube, taskViewOf(pod), order);
       if (outcome.kind === 'stopped') return;
       const message = `${why}, but the Pod cannot be evicted: ${outcome.message}`;
@@ -287,7 +305,7 @@ export class PodSetController implements Controller {
     return hasOtherScheduler(pod) && reportMs > this.#options.clock.nowMs() ? [reportMs] : [];
   }
 
-  #nextCheckMs({ key, members, tickets, pending, gang }: PodSetQueue): number {
+  #nextCheckMs({ key, members, tickets, pending, gang, stuck }: PodSetQueue): number {
     const { world, clock, successors } = this.#options;
     const nowMs = clock.nowMs();
     const stored = world.podSets.get(parseJobKey(key));
@@ -303,6 +321,7 @@ export class PodSetController implements Controller {
       tickets.size > 0 && nowMs + refreshMs,
       pending.length > 0 && gang !== undefined && gang.holdUntilMs > nowMs && gang.holdUntilMs,
       gang?.incomplete !== undefined && gang.incomplete.untilMs > nowMs && gang.incomplete.untilMs,
+      stuck.wakeAtMs ?? Number.POSITIVE_INFINITY,
       // The end of a preemption changes only the preemptor.
       gang?.isPreempted === true && nowMs + REFRESH_MS.max,
       // No event reports that the hold of a successor has expired, or that its owner has changed.

@@ -1,3 +1,4 @@
+import type { JobFault } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import type { Reason } from '../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
@@ -38,8 +39,17 @@ export async function savePodSet(
 
 /** Returns until when a status has something to say; infinity while anything is open. */
 export function neededUntilMs(status: PodSetStatus): number {
-  const { pending, gathering, burst, gang, successors, preemptions = [], preempted = [] } = status;
-  if (pending || gathering || burst || gang || successors || preemptions.some(isOpen))
+  const {
+    pending,
+    gathering,
+    burst,
+    gang,
+    stuck,
+    successors,
+    preemptions = [],
+    preempted = [],
+  } = status;
+  if (pending || gathering || burst || gang || stuck || successors || preemptions.some(isOpen))
     return Number.POSITIVE_INFINITY;
   if (status.notices?.unsent !== undefined) return Number.POSITIVE_INFINITY;
   const times = [
@@ -55,10 +65,19 @@ export function waitingStatus(
   waiting:
     | { readonly reason: Reason; readonly pending: NonNullable<PodSetStatus['pending']> }
     | undefined,
-  { nowMs, hold }: { readonly nowMs: number; readonly hold: string | undefined },
+  {
+    nowMs,
+    hold,
+    fault,
+  }: {
+    readonly nowMs: number;
+    readonly hold: string | undefined;
+    readonly fault: JobFault | undefined;
+  },
 ): PodSetStatus {
-  const ready: Omit<ConditionValue, 'type'> = waiting
-    ? { status: 'False', reason: waiting.reason, message: waiting.pending.summary }
+  const cause = waiting ? { reason: waiting.reason, message: waiting.pending.summary } : fault;
+  const ready: Omit<ConditionValue, 'type'> = cause
+    ? { status: 'False', reason: cause.reason, message: cause.message }
     : {
         status: 'True',
         reason: hold ? 'ExpectingMembers' : 'NoPodHeldBack',

@@ -17,10 +17,11 @@ import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { decideDemand, PENDING, type PodSetDemand } from './decideDemand.ts';
-import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
+import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
+import { gatherRestartFault } from './gatherRestartFault.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
 import { OwnerUsers } from './ownerUsers.ts';
@@ -28,6 +29,7 @@ import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
+import { decideStuckGang, type StuckPlan } from './stuck/decideStuckGang.ts';
 import {
   applySuccession,
   gatherOwner,
@@ -55,6 +57,7 @@ export interface PodSetQueue
   readonly key: string;
   readonly members: Members;
   readonly gang: GuestGangPlan | undefined;
+  readonly stuck: StuckPlan;
 }
 
 /** How long the place of a Pod that was deleted while it waited is kept for a new Pod. */
@@ -94,7 +97,7 @@ export class PodSetQueues {
   }
 
   async update(key: string): Promise<PodSetQueue> {
-    const { world, clock, workloads, scheduler, coming } = this.#options;
+    const { world, clock, workloads, scheduler, successors, coming } = this.#options;
     const labels = await this.#users.labelsOf(key);
     const owner = await gatherOwner(this.#options, key);
     const members = membersAmong(world.pods.byIndex('podSet', key));
@@ -123,13 +126,18 @@ export class PodSetQueues {
     places.splice(0, places.length - vacated.length);
     if (tickets.size === 0) this.#tickets.delete(key);
     else this.#tickets.set(key, tickets);
-    const gang = this.#gangOf(members, status, succession, moved);
+    const facts = this.#gangFacts(members, status, succession, moved);
+    const gang = decideGuestGang(facts);
+    const stuck = decideStuckGang({ ...facts, gang, record: status.stuck });
+    if (stuck.fault ?? gatherRestartFault(world, facts, { key, vacancies: succession.own }))
+      for (const { instance } of succession.own) successors.release({ jobKey: key, instance });
     const { staying } = members;
     const demand = decideDemand({
       tickets,
       unused,
       promised,
       gang,
+      halt: stuck.fault,
       succession,
       overtakenSinceMs: this.#earliestOf(succession.overtaken),
       mayStartOn: gatherOpenNodes(world, this.#options.inMaintenance),
@@ -140,7 +148,7 @@ export class PodSetQueues {
       staying,
       nowMs,
     });
-    const queue = { ...demand, key, members, gang, tickets, rollout: succession.rollout };
+    const queue = { ...demand, key, members, gang, stuck, tickets, rollout: succession.rollout };
     const view = this.#viewOf(queue);
     workloads.setRolloutSize(key, view, (service) => gatherRolloutSize(world, service, owner));
     workloads.set(key, view && { ...view, labels });
@@ -166,12 +174,12 @@ export class PodSetQueues {
       .map(({ move }) => move.instance);
   }
 
-  #gangOf(
+  #gangFacts(
     members: Members,
     { gang, gathering, preemptions, preempted }: PodSetStatus,
     { own }: SuccessionPlan,
     moved: readonly number[],
-  ) {
+  ): GuestGangFacts {
     const { world, clock, preempting } = this.#options;
     const nowMs = clock.nowMs();
     const certain = promisedIn(
@@ -183,7 +191,7 @@ export class PodSetQueues {
     );
     for (const { guest } of members.staying) certain.delete(guest.instance);
     this.#firstUpdateMs ??= nowMs;
-    return decideGuestGang({
+    return {
       members,
       incompleteSinceMs: timeOf(gang?.incompleteSince),
       preempted,
@@ -195,7 +203,7 @@ export class PodSetQueues {
       budgets: () => new Budgets(world.budgets.list(), new Map()),
       leadsSinceMs: this.#firstUpdateMs,
       nowMs,
-    });
+    };
   }
 
   #viewOf({ key, members, gang, pending, blocked }: PodSetQueue): PodSetView | undefined {

@@ -14,6 +14,8 @@ const AdmittedAs = z.object({
   at: z.iso.datetime(),
   /** Set if Mezzo chose no node, and left that to kube-scheduler. */
   unplaced: z.literal(true).optional(),
+  /** Set for members of gangs. Those of older releases lack it, so an upgrade evicts none as stuck. */
+  timesOut: z.literal(true).optional(),
   /** The requirements that the release adds to each term of the Pod's node affinity. */
   pin: z
     .array(

@@ -32,6 +32,7 @@ import {
   stopIntent,
 } from './facts/podRecord.ts';
 import { hasGuarantee, type Quota } from './facts/quotaRules.ts';
+import { stuckGangDueMs } from './facts/stuckGang.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
 import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.ts';
 
@@ -42,7 +43,8 @@ const LONG_GRACE_MS = 120_000;
 
 /**
  * Each eviction has a beneficiary: waiting work that may take the victim's place, in whose way the
- * victim is, and that does not fit while the victim stays. A Pod that is over a limit needs none.
+ * victim is, and that does not fit while the victim stays. A Pod that is over a limit, or whose gang
+ * has timed out, needs none.
  * Source: docs/concepts/preemption.md and sharing.md; docs/reference/scheduling-rules.md.
  */
 export const victims = (books: Books): Check => ({
@@ -58,6 +60,7 @@ export const victims = (books: Books): Check => ({
     const needsNoTaker =
       makesWayForMezzo(facts, victim) ||
       followsItsGang(facts, victim) ||
+      (stuckGangDueMs(facts, victim) ?? Infinity) <= facts.nowMs + REACTION_MS ||
       isOverLimit(books, victim) ||
       repaysForDatabase(books, victim.pod) ||
       makesWayForRollout(facts, victim);

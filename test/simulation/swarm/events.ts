@@ -9,6 +9,7 @@ import { FAILS_TO_START } from '../kubelet.ts';
 import { Facts, isReady } from '../safety/facts/facts.ts';
 import { readGang } from '../safety/facts/gang.ts';
 import { isServing, type PodRecord } from '../safety/facts/podRecord.ts';
+import { stickPod } from '../training/stickPod.ts';
 import { GangController } from '../training/story/gangController.ts';
 import { type Change, cordon } from '../untidy/changes.ts';
 import { compact, describeChange } from '../untidy/narrate.ts';
@@ -35,6 +36,8 @@ export const EVENTS: Table = {
   },
   crash: ({ stage }, { app }) => endPod(stage.facts, app, 'Failed'),
   finish: ({ stage }, { app }) => endPod(stage.facts, app, 'Succeeded'),
+  stick: ({ stage: { api, facts } }, { app }) =>
+    stickPod(api, servingPod(facts, app)?.pod, 'CrashLoopBackOff'),
   evict: ({ stage: { facts } }, { app }) => evict(facts, servingPod(facts, app)),
   break: ({ stage }, { app }) => breakNextPod(stage.api, app),
   lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),

@@ -20,6 +20,8 @@ export type Event =
   | ({ readonly kind: 'framework'; readonly tasks: number } & FrameworkPlan)
   /** A running Pod of the app fails, or finishes early. After `break` its next Pod never becomes ready. */
   | { readonly kind: 'crash' | 'finish' | 'break'; readonly app: string }
+  /** A running Pod of the app enters a crash loop, and never leaves it. */
+  | { readonly kind: 'stick'; readonly app: string }
   /** An autoscaler evicts a running Pod of the app. */
   | { readonly kind: 'evict'; readonly app: string }
   /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */

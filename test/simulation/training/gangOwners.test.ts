@@ -6,6 +6,7 @@ import { customKind } from '../../../operator/src/tasks/gangKinds/gangKind.ts';
 import { taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 import { jobSet, objectOf } from '../../support/trainingManifests.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
+import { onHost } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 import type { PodOwner } from '../guests/podOwner.ts';
 import { cordon } from '../untidy/changes.ts';
@@ -309,3 +310,28 @@ test.each([
   }
   expect(sizing.of(`${Owner.name}/batch/a`)).toMatchObject({ instances, peak: { cpus: 200 } });
 });
+
+/** Like the real controller, it restarts only when all old Pods are gone. */
+class PatientJobSet extends JobSet {
+  protected override sync(): void {
+    if (!this.pods.some(({ metadata }) => metadata.deletionTimestamp)) super.sync();
+  }
+}
+
+test.each([
+  { Owner: PatientJobSet, hasSpareNode: false, runs: 2 },
+  { Owner: JobSet, hasSpareNode: false, runs: 2 },
+  { Owner: PatientJobSet, hasSpareNode: true, runs: 0 },
+])(
+  'a $Owner.name that awaits lost Pods keeps its room only if it still fits (spare node: $hasSpareNode)',
+  async ({ Owner, hasSpareNode, runs }) => {
+    const world = await start([2, 2]);
+    const set = await world.launch(Owner, 'batch/a', 4, { stopSeconds: 1 });
+    const rival = world.run(Deployment, 'web/rival', 2, { podSpec: onHost('node-1') });
+    if (hasSpareNode) world.apply({ kind: 'node', name: 'node-3', cpus: 2 });
+    world.apply({ kind: 'nodeDies', name: 'node-2' });
+    set.restart();
+    await world.pass(70);
+    expect(running(rival)).toEqual([runs]);
+  },
+);

@@ -61,10 +61,12 @@ export interface GangBounds {
   readonly shortageOf: (batches: readonly MemberBatch[]) => GangShortage | undefined;
 }
 
+type Member = Pick<PendingTask, 'group' | 'podName' | 'isExpected'>;
+
 /** Returns why a gang, or one of its parts, could not start even if nothing else ran. */
 export function guestGangExcess(
   { guest }: GuestPod,
-  members: readonly PendingTask[],
+  members: readonly Member[],
   { policy, bounds }: { readonly policy: JobPolicy; readonly bounds: GangBounds },
 ): JobFault | undefined {
   const { parts, childResources } = guest.gang ?? {};
@@ -79,7 +81,7 @@ export function guestGangExcess(
   };
   const samples = Array.from(
     Map.groupBy(members, ({ group }) => group.gang?.part).values(),
-    ([task]) => task as PendingTask,
+    ([task]) => task as Member,
   ).filter(({ group }) => partMinimumOf(group.gang) > 0);
   const first = samples[0]?.group;
   if (first?.gang?.parts === undefined) return first && gangExcess(first, policy, words);

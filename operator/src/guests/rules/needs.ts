@@ -129,6 +129,7 @@ export function releasedPod(
     at: isoTime(nowMs),
     pin,
     unplaced,
+    timesOut: pod.guest.gang && true,
   };
   const devices = group.devices && JSON.stringify(formatResources(group.devices));
   return {

@@ -35,7 +35,7 @@ export interface GangPlan {
   readonly warning?: string;
 }
 
-const BACK_OFF: BackOff = { firstMs: 30_000, longestMs: 1_800_000 };
+export const GANG_BACK_OFF: BackOff = { firstMs: 30_000, longestMs: 1_800_000 };
 /** A failed create or a stuck Pod causes no Pod event, so a gang also polls while members stop. */
 const STOP_CHECK_MS = 5_000;
 const MAX_MESSAGE = 600;
@@ -121,7 +121,9 @@ function withoutTasks({ status, generation, nowMs }: GangFacts): GangPlan {
   const { incompleteSince: _since, stopping, retryAt: stored, ...kept } = status.gang ?? {};
   if (kept.message === undefined) return {};
   const retryAt =
-    stopping === 'TimedOut' ? isoTime(nowMs + backOffMs(BACK_OFF, kept.timeouts ?? 1)) : stored;
+    stopping === 'TimedOut'
+      ? isoTime(nowMs + backOffMs(GANG_BACK_OFF, kept.timeouts ?? 1))
+      : stored;
   if (retryAt === undefined || status.observedGeneration !== generation) return { status: kept };
   const retryAtMs = parseTime(retryAt);
   if (retryAtMs <= nowMs) return { status: kept };

@@ -18,13 +18,14 @@ import type { World } from '../../runtime/world.ts';
 export function gatherGangRoom(
   world: Pick<World, 'nodes' | 'agents' | 'pods' | 'namespaces'>,
   group: TaskGroup,
+  nodes = world.nodes.list(),
 ): number | undefined {
   const { minCount = 0, topologyKey = 'hostname' } = group.gang ?? {};
   const placement = groupPlacement(group);
   const constraints = group.constraints.filter((rule) => isWritten(rule) && !rule.ofGang);
   let isKeyFound = group.gang?.topologyKey === undefined;
   function* allowedAgents(): Generator<EmptyAgent> {
-    for (const node of world.nodes.list()) {
+    for (const node of nodes) {
       const { name, labels = {} } = node.metadata;
       const attributes = attributesOf(node, world.agents.get({ name }));
       if (attributes[topologyKey] === undefined) continue;

@@ -39,6 +39,8 @@ export interface GangKind<Owner extends KubeObject = KubeObject> {
   isStopped(owner: Owner): boolean;
   /** True if the owner fails with the first failure of a member. */
   hasNoRetries?(owner: Owner): boolean;
+  /** True if the gang serves while this member is ready. */
+  takesRequests?(pod: Pod['metadata']): boolean;
 }
 
 /** The fields that limit the retries of a Job. */

@@ -85,6 +85,7 @@ export const RAY_CLUSTER: GangKind<RayCluster> = {
   ref: customKind('ray.io', 'v1', 'RayCluster'),
   isStopped: ({ spec }) => spec?.suspend === true,
   hasNoRetries: ({ job }) => job !== undefined && !job.spec?.backoffLimit,
+  takesRequests: ({ labels }) => labels?.['ray.io/serve'] === 'true',
   gangOf(cluster, { labels = {}, ownerReferences }) {
     const isSubmitter = ownerReferences?.some(({ kind }) => kind === 'Job');
     const type = isSubmitter ? 'submitter' : labels['ray.io/node-type'];

@@ -12,6 +12,27 @@
   replacement: size - 1 - (childResources
   scenario: everything
 
+- name: stuckGangNeverTimesOut
+  bug: a gang of guests keeps its room although a member is stuck
+  file: guests/stuck/decideStuckGang.ts
+  text: if (nowMs < dueMs)
+  replacement: if (nowMs < Infinity)
+  scenario: training
+
+- name: stuckGangGetsNoTime
+  bug: a gang of guests is evicted at the first error of a member
+  file: guests/stuck/decideStuckGang.ts
+  text: parseTime(since) + timeoutOf(facts)
+  replacement: parseTime(since)
+  scenario: training
+
+- name: lostGangKeepsItsRoom
+  bug: a gang that awaits lost Pods keeps its room although it no longer fits
+  file: guests/gatherRestartFault.ts
+  text: vacancies.length === 0
+  replacement: vacancies.length >= 0
+  scenario: swarm
+
 - name: deploymentsNeverMove
   bug: the Pods of a Deployment move only with a setting
   file: guests/decideGuestMobility.ts

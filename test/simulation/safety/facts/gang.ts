@@ -59,7 +59,11 @@ function mayEvictAll({ api }: Facts, members: readonly PodRecord[]): boolean {
 }
 
 /** Returns the quorum of a gang with parts. A further member of one part makes up for none of another. */
-function quorumOfParts(facts: Facts, record: PodRecord, members: readonly PodRecord[]): number {
+export function quorumOfParts(
+  facts: Facts,
+  record: PodRecord,
+  members: readonly PodRecord[],
+): number {
   const { gangOwners } = facts;
   const counts = (gangOwners.membershipOf(record.pod)?.parts ?? []).map(({ name, minCount }) => {
     const isInPart = ({ pod }: PodRecord) => gangOwners.membershipOf(pod)?.part === name;

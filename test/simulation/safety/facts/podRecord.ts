@@ -50,6 +50,8 @@ export interface PodRecord {
   /** The write that gave the Pod its present node. */
   readonly placed: Stamp | undefined;
   readonly wasReady: boolean;
+  /** When a container first waited with an error. */
+  readonly firstErrorMs: number | undefined;
   /** The write that began to stop the Pod while it was alive. */
   readonly stopped: Stamp | undefined;
   readonly endedMs: number | undefined;
@@ -71,6 +73,14 @@ export const isReadyPod = ({ status }: Pod): boolean =>
 
 const hasBeenReady = (old: PodRecord | undefined, pod: Pod): boolean =>
   old?.wasReady === true || isReadyPod(pod);
+
+export const showsError = ({ status }: Pod): boolean =>
+  [status?.initContainerStatuses, status?.containerStatuses].some((list) =>
+    list?.some(({ state }) => /BackOff|Err/.test(state?.waiting?.reason ?? '')),
+  );
+
+const firstErrorMsOf = (old: PodRecord | undefined, pod: Pod, { atMs }: Stamp) =>
+  old?.firstErrorMs ?? (showsError(pod) ? atMs : undefined);
 
 export const isServing = (record: PodRecord | undefined): boolean =>
   record !== undefined && isActive(record) && isReadyPod(record.pod);
@@ -195,6 +205,7 @@ export function nextRecord(
     createdMs: old?.createdMs ?? stamp.atMs,
     placed: node === (old?.node ?? '') ? old?.placed : stamp,
     wasReady: hasBeenReady(old, pod),
+    firstErrorMs: firstErrorMsOf(old, pod, stamp),
     stopped: old?.stopped ?? (isStop ? stamp : undefined),
     endedMs: old?.endedMs ?? (isRemoved || isTerminal(pod) ? stamp.atMs : undefined),
   };

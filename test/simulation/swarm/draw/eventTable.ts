@@ -175,6 +175,13 @@ function crash(author: Author): Event[] {
   return apps.length === 0 ? [] : [{ kind: 'crash', app: author.pick(apps) }];
 }
 
+/** The next event comes before the gang's time-out, during its stop, or in its back-off. */
+function stickMember(author: Author): Action[] {
+  const parts = author.gangs.flatMap((plan) => [appOf(plan, plan.head), appOf(plan, plan.worker)]);
+  if (parts.length === 0) return [];
+  return [wait(10), { kind: 'stick', app: author.pick(parts) }, wait(author.pick([5, 29, 30, 45]))];
+}
+
 const closeNode = (close: (name: string) => Event) => (author: Author) =>
   undoable(author, close(anyNode(author)), { kind: 'openNodes' });
 
@@ -220,6 +227,7 @@ export const EVENT_TABLE: readonly Row[] = [
   [['restarts', 'surges'],  2, restartBelowSize],
   [['restarts', 'budgets'], 2, restartProtected],
   [['gangs'],        4, finishEarly],
+  [['parts', 'stuckMembers'], 20, stickMember],
   [['resizes'],      5, grow],
   [['resizes', 'slowStops'],    3, replace],
   [['resizes', 'forcedQuotas'], 2, restartAboveLimit],

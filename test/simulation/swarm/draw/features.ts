@@ -11,7 +11,7 @@ const SWARM = {
   // Work. `surges` gives updates an extra Pod, as the default strategy of a Deployment does.
   guests: 0.5, batch: 0.4, gangs: 0.3, parts: 0.3, framework: 0.3, revocable: 0.3, cron: 0.2,
   dependencies: 0.15, memory: 0.1, unequalSizes: 0.4, podRules: 0.1, slas: 0.5, surges: 0.75,
-  slowStops: 0.4, stuckPods: 0.03, strays: 0.1, receivers: 0, throughFrameworks: 0.35,
+  slowStops: 0.4, stuckPods: 0.03, stuckMembers: 0.6, strays: 0.1, receivers: 0, throughFrameworks: 0.35,
   // Guests: of unknown controllers, with `do-not-disrupt`, and with the tier `preemptible` by name
   otherOwners: 0.5, undisruptable: 0.3, namedTiers: 0.4,
   // Changes. With `haste`, an event does not wait until the cluster has dealt with the last one.
@@ -76,7 +76,7 @@ export const PRESETS = {
   training: {
     moves: 1, gpus: 1, parts: 0.85, gangs: 0.4, guests: 0.9, slas: 1, budgets: 0.6, surges: 1, haste: 1,
     reclaim: 0.5, pools: 0.25, limits: 0.15, guarantees: 0.15, restarts: 0.5, crashes: 0.6,
-    leaderChange: 0.15,
+    leaderChange: 0.15, stuckMembers: 0.4,
   },
 } satisfies Record<string, Preset>;
 

@@ -4,9 +4,11 @@ import { backOffEndMs } from '../../frameworkJobs.ts';
 import { recordedJobOf } from '../../guests/guestJobs.ts';
 import { placeOf } from '../../podFacts.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
-import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { readGang } from '../../safety/facts/gang.ts';
+import { isActive, type PodRecord, showsError } from '../../safety/facts/podRecord.ts';
+import { stuckGangDueMs } from '../../safety/facts/stuckGang.ts';
 import { ownerOf } from '../../sharing/scene.ts';
-import { isOpen } from '../../untidy/cluster.ts';
+import { isOpen, sum } from '../../untidy/cluster.ts';
 import { Run } from '../run.ts';
 import { Chronicle } from './chronicle.ts';
 import { demandsOf, isFor } from './demands.ts';
@@ -42,8 +44,17 @@ function isInMotion(facts: Facts, record: PodRecord): boolean {
 const holdsForSuccessors = ({ status }: { readonly status?: unknown }): boolean =>
   Boolean((status as PodSetObject['status'])?.successors?.length);
 
-const gangAwaitsOldPod = ({ run }: Rest, workload: KubeObject): boolean =>
-  run.gangs.get(recordedJobOf(workload) ?? '')?.awaitsOldPod === true;
+/** A gang that awaits old Pods may keep its room while a member runs, or the open nodes have enough CPUs. */
+function mayHoldForRestart(
+  { run, facts }: Rest,
+  workload: KubeObject & { status?: unknown },
+): boolean {
+  const gang = run.gangs.get(recordedJobOf(workload) ?? '');
+  if (!gang?.awaitsOldPod || !holdsForSuccessors(workload)) return false;
+  const open = facts.nodes.filter((node) => isReady(node) && !node.spec?.unschedulable);
+  const cpus = sum(open, ({ status }) => Number(status?.allocatable?.['cpu']));
+  return gang.placed.length > 0 || sum(gang.missing, (part) => part.cpus) <= cpus;
+}
 
 /** Room may stay held only for work that waits, and gathered only while a task runs that can end. */
 function judgeHolds(rest: Rest): readonly Verdict[] {
@@ -57,7 +68,7 @@ function judgeHolds(rest: Rest): readonly Verdict[] {
     const job = scene.jobs.find(({ name }) => name === recordedJobOf(workload));
     const waits =
       demands.some((demand) => isFor(workload, demand)) || (job && needsReplacement(rest, job));
-    const isDue = waits || gangAwaitsOldPod(rest, workload);
+    const isDue = waits || mayHoldForRestart(rest, workload);
     const faults = [
       ...preemptions.filter(isOpen).map(({ phase }) => `a preemption stays ${phase}`),
       Boolean(gathering?.places?.length) && !(waits && mayEnd) && 'room stays gathered',
@@ -79,6 +90,16 @@ const judgeParts = ({ run }: Rest): readonly Verdict[] =>
     excuse: awaitsOldPod && 'its controller waits for a lost Pod',
   }));
 
+/** The time-outs of the stories are shorter than `PATIENCE_MS`. */
+const judgeStuckMembers = ({ facts }: Rest): readonly Verdict[] =>
+  facts.live
+    .filter((record) => isActive(record) && showsError(record.pod))
+    .map((record) => ({
+      subject: record.pod.metadata.name,
+      fault: stuckGangDueMs(facts, record) !== undefined && 'a stuck member holds its gang',
+      excuse: readGang(facts, record)?.isProtected === true && 'a member cannot be evicted',
+    }));
+
 const QUESTIONS = [
   ['waiting work', 'due', judgeDue],
   ['essential tasks', 'essential', judgeEssentialDue],
@@ -88,6 +109,7 @@ const QUESTIONS = [
   ['plenty of room', 'due', judgePlenty],
   ['holds at rest', 'holds', judgeHolds],
   ['parts at rest', 'gangs', judgeParts],
+  ['stuck members', 'gangs', judgeStuckMembers],
   [
     'status updates',
     'status',
@@ -98,11 +120,14 @@ const QUESTIONS = [
 /** Whether a move waits for a replacement, a gang or framework backs off, or a rollout or restarting gang holds room. Each can last minutes. */
 const hasLongWait = (rest: Rest): boolean =>
   (rest.facts.moves.since(Infinity).length > 0 && rest.facts.live.some(neverStarts)) ||
-  workloads(rest.facts).some((set) => holdsForSuccessors(set) && gangAwaitsOldPod(rest, set)) ||
+  workloads(rest.facts).some(
+    (set) =>
+      mayHoldForRestart(rest, set) ||
+      set.status?.conditions?.some(({ reason }) => reason === 'GangBackOff'),
+  ) ||
   rest.scene.jobs.some(
     (job) =>
       backOffEndMs(job) > rest.scene.nowMs ||
-      job.status.conditions?.some(({ reason }) => reason === 'GangBackOff') ||
       // A Deployment has one PodSet for each size.
       (workloads(rest.facts).some(
         (set) => recordedJobOf(set) === job.name && holdsForSuccessors(set),

@@ -1,4 +1,4 @@
-name: a JobSet keeps its room for a limited time while its controller waits for lost Pods
+name: "victim: a victim has no beneficiary"
 seed: '7900223'
 actions:
   - {kind: node, name: node-1, cpus: 3}
@@ -7,6 +7,5 @@ actions:
   - {kind: wait, seconds: 3}
   - {kind: gang, plan: {kind: JobSet, name: train, role: a, head: {name: head, count: 1, minCount: 1, cpus: 3}, worker: {name: worker, count: 2, minCount: 2, cpus: 1}}}
   - {kind: rest}
-  - {kind: job, name: rival, role: a, instances: 1, cpus: 2, isAdhoc: true, runSeconds: 6}
-  - {kind: nodeDies, name: node-2}
+  - {kind: stick, app: train-worker}
   - {kind: rest}

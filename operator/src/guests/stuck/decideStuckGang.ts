@@ -1,0 +1,204 @@
+import { backOffMs } from '../../../../common/model/backOff.ts';
+import { largestFirst } from '../../../../common/model/gang.ts';
+import type { JobFault } from '../../../../common/model/job.ts';
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
+import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { requestsAsked } from '../../../../common/schema/podRequests.ts';
+import { GANG_BACK_OFF } from '../../jobs/gang/decideGang.ts';
+import { admittedAsOf } from '../../tasks/admittedAs.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { stateOf } from '../../tasks/containerFacts.ts';
+import { isReplica, ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { killRequestedMs, readySince, timeOf } from '../../tasks/podTimes.ts';
+import { isStuckTerminating } from '../../tasks/terminating.ts';
+import { waitingErrorOf } from '../../tasks/waitingError.ts';
+import {
+  countLacking,
+  type GuestGangFacts,
+  type GuestGangPlan,
+  mayEvictAll,
+  STOPPING_MS,
+} from '../decideGuestGang.ts';
+import type { GuestPod } from '../rules/members.ts';
+
+type StuckRecord = NonNullable<NonNullable<PodSetObject['status']>['stuck']>;
+
+/** How long a gang may lack a stuck member, unless the Pods name a time-out. */
+const TIMEOUT_MS = 1_800_000;
+/** A container in a crash loop runs now and then. The kubelet forgets its crashes after this time. */
+const RECOVERY_MS = 600_000;
+/** How long the record outlasts a back-off without Pods. A Job may create them this late. */
+const KEPT_MS = 660_000;
+/** No event says that a Pod is stuck in Terminating, or that an eviction has become possible. */
+const CHECK_MS = { stopping: 5_000, overdue: 30_000 };
+
+interface Facts extends Pick<GuestGangFacts, 'members' | 'budgets' | 'leadsSinceMs' | 'nowMs'> {
+  readonly gang: GuestGangPlan | undefined;
+  readonly record: StuckRecord | undefined;
+}
+
+export interface StuckPlan {
+  /** The next `status.stuck`. */
+  readonly record?: StuckRecord;
+  /** The member that the gang lacks, and what follows from that. */
+  readonly warning?: JobFault & { readonly pod: GuestPod };
+  /** Set at the time-out: the record that begins the stop, if all these Pods can be evicted. */
+  readonly due?: { readonly record: StuckRecord; readonly pods: readonly GuestPod[] };
+  /** The members that a recorded stop has yet to evict. */
+  readonly victims?: readonly GuestPod[];
+  /** Why no member may start or hold room now. */
+  readonly fault?: JobFault;
+  readonly wakeAtMs?: number;
+}
+
+/**
+ * Decides whether a gang of guests with a stuck member keeps its room, is stopped, or backs off.
+ * Guarantees: no member is evicted before the status records the stop, so a new leader completes it.
+ */
+export function decideStuckGang(facts: Facts): StuckPlan {
+  const { record, gang, members } = facts;
+  if (record?.stoppedAt) return decideStop(facts, record, parseTime(record.stoppedAt));
+  if (members.staying.length === 0)
+    return record?.retryAt ? decideBackOff(facts, record, record.retryAt) : {};
+  if (gang?.gang === undefined) return {};
+  const { stuck = [], sound = [] } = Object.groupBy(members.staying, (pod) =>
+    isStuck(pod) ? 'stuck' : 'sound',
+  );
+  const lacking = stuck.length === 0 ? 0 : countLacking(gang, sound);
+  const needed = lacking > 0 && stuck.find((pod) => countLacking(gang, [...sound, pod]) < lacking);
+  return needed ? decideTimeout(facts, needed) : decideRecovery(facts);
+}
+
+/** A member works while its largest container runs, even if a sidecar fails. */
+function isStuck(pod: GuestPod): boolean {
+  if (waitingErrorOf(pod) === undefined) return false;
+  const sizes = pod.spec.containers
+    .map((each) => ({ name: each.name, size: requestsAsked({ containers: [each] }) }))
+    .sort((left, right) => largestFirst(left.size, right.size));
+  return !sizes.some(
+    ({ name, size }) =>
+      largestFirst(size, sizes[0]?.size ?? size) === 0 && stateOf(pod, name)?.running,
+  );
+}
+
+const timeoutOf = ({ gang }: Facts): number => gang?.head.guest.gang?.timeoutMs ?? TIMEOUT_MS;
+
+const serves = (pod: GuestPod): boolean =>
+  readySince(pod) !== undefined &&
+  (isReplica(pod) || ownerKindOf(pod.guest.owner).gangs?.takesRequests?.(pod.metadata) === true);
+
+/** Returns why a gang has no time-out, if it has none. */
+function whyExempt(staying: readonly GuestPod[]): string | undefined {
+  if (staying.some(serves)) return 'other members serve';
+  return staying.every((pod) => admittedAsOf(pod)?.timesOut)
+    ? undefined
+    : 'it started before Mezzo was upgraded or admitted its Pods';
+}
+
+function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
+  const {
+    members: { staying },
+    record: old,
+    nowMs,
+  } = facts;
+  const message = `member ${pod.metadata.name} on ${pod.spec.nodeName} is stuck (${waitingErrorOf(pod)})`;
+  const warn = (outcome: string) =>
+    ({ pod, reason: 'GangIncomplete', message: `${message}; ${outcome}` }) as const;
+  const exemption = whyExempt(staying);
+  if (exemption !== undefined)
+    return { warning: warn(`the gang is not evicted, because ${exemption}`) };
+  const startMs = staying.reduce((ms, { guest }) => Math.min(ms, guest.releasedAtMs ?? ms), nowMs);
+  const since = isoTime(Math.max(timeOf(old?.since) ?? nowMs, startMs));
+  const record = { message, timeouts: old?.timeouts ?? 0, since };
+  const dueMs = parseTime(since) + timeoutOf(facts);
+  if (nowMs < dueMs)
+    return {
+      record,
+      wakeAtMs: dueMs,
+      warning: warn(`the gang is evicted unless it runs by ${isoTime(dueMs)}`),
+    };
+  const [pods, wakeAtMs] = [staying.filter(hasNode), nowMs + CHECK_MS.overdue];
+  if (!mayEvictAll(pods, facts.budgets()))
+    return {
+      record,
+      wakeAtMs,
+      warning: warn(
+        'the gang has timed out, but a member is protected, or a PodDisruptionBudget forbids evicting all',
+      ),
+    };
+  const stop = { message, timeouts: record.timeouts + 1, stoppedAt: isoTime(nowMs) };
+  return {
+    record,
+    wakeAtMs,
+    due: { record: stop, pods },
+    warning: warn(
+      'the gang has timed out, and is evicted once the API server allows that for all members',
+    ),
+  };
+}
+
+/** The time-out ends after some time without an error. Earlier ones count until the gang is ready too. */
+function decideRecovery(facts: Facts): StuckPlan {
+  const { record, gang, members, nowMs } = facts;
+  if (record === undefined || gang === undefined) return {};
+  const { message, timeouts, since, clearSince = isoTime(nowMs) } = record;
+  const kept = { message, timeouts, clearSince };
+  const wakeAtMs = parseTime(clearSince) + Math.min(RECOVERY_MS, timeoutOf(facts));
+  if (nowMs < wakeAtMs) return { record: { ...kept, ...(since && { since }) }, wakeAtMs };
+  const ready = members.staying.filter((pod) => readySince(pod) !== undefined);
+  return timeouts > 0 && countLacking(gang, ready) > 0 ? { record: kept } : {};
+}
+
+/** The back-off begins when the last member has ended. A gang whose stop fails may fill up again. */
+function decideStop(facts: Facts, record: StuckRecord, stoppedMs: number): StuckPlan {
+  const {
+    members: { staying, leaving },
+    leadsSinceMs,
+    nowMs,
+  } = facts;
+  const { message, timeouts } = record;
+  if (staying.length === 0 && leaving.every((pod) => isStuckTerminating(pod, nowMs)))
+    return decideBackOff(facts, record, isoTime(nowMs + backOffMs(GANG_BACK_OFF, timeouts)));
+  const lastMs = leaving.reduce(
+    (ms, pod) => Math.max(ms, killRequestedMs(pod) ?? 0),
+    Math.max(stoppedMs, leadsSinceMs),
+  );
+  // An older release leaves the record as it is, and may have started the gang again.
+  const isOutdated = staying.some(
+    ({ guest }) => (guest.releasedAtMs ?? 0) > stoppedMs + STOPPING_MS,
+  );
+  if (isOutdated || (staying.length > 0 && nowMs >= lastMs + STOPPING_MS))
+    return decideStuckGang({ ...facts, record: { message, timeouts } });
+  return {
+    record,
+    victims: staying.filter(hasNode),
+    fault: {
+      reason: 'GangStopping',
+      message: `its gang has timed out and is being stopped: ${message}`,
+    },
+    wakeAtMs: nowMs + CHECK_MS.stopping,
+  };
+}
+
+/** An owner that is corrected or submitted again replaces its waiting Pods, which ends the back-off. */
+function decideBackOff(
+  { members: { gated }, nowMs }: Facts,
+  old: StuckRecord,
+  dueAt: string,
+): StuckPlan {
+  const { message, timeouts, waitingUid = gated[0]?.metadata.uid } = old;
+  const isReplaced = waitingUid && !gated.some(({ metadata }) => metadata.uid === waitingUid);
+  const retryAtMs = Math.min(parseTime(dueAt), isReplaced ? nowMs : Infinity);
+  const record = { message, timeouts, retryAt: isoTime(retryAtMs) };
+  if (nowMs < retryAtMs)
+    return {
+      record: { ...record, ...(waitingUid && { waitingUid }) },
+      fault: {
+        reason: 'GangBackOff',
+        message: `its gang timed out, and tries again at ${record.retryAt}, or when its waiting Pods are replaced; at the time-out: ${message}`,
+      },
+      wakeAtMs: retryAtMs,
+    };
+  if (gated.length > 0) return { record };
+  return nowMs < retryAtMs + KEPT_MS ? { record, wakeAtMs: retryAtMs + KEPT_MS } : {};
+}
