@@ -31,6 +31,13 @@ export function startOf(pod: Pod): number | undefined {
   return firstMs;
 }
 
+/** True if `startOf` is only a restart, because a kubelet keeps at most two runs of each container. */
+export const hasLostFirstStart = ({ status }: Pod): boolean =>
+  (status?.containerStatuses ?? []).every(
+    ({ restartCount = 0, state, lastState }) =>
+      restartCount >= [state, lastState].filter(startedMs).length,
+  );
+
 /**
  * Returns a container's start time, or undefined if it could not be started. In that case the
  * kubelet writes a time in the year 1970 or the year 1.

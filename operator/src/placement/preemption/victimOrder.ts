@@ -5,7 +5,7 @@ import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { amountOf, fits } from '../../../../common/model/resources.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
+import { hasLostFirstStart, timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
 import { compareDamage, type Damage } from './damage.ts';
@@ -252,9 +252,10 @@ export class VictimOrder {
 /**
  * Returns when a task started, by the API server's clock. A node's clock may be wrong. So this
  * function takes only the duration of the Pod's startup from the node, and adds it to the Pod's
- * creation time.
+ * creation time. If restarts have hidden that duration, it counts as 0.
  */
 function startOf({ pod, createdAtMs, startedAtMs }: TaskView): number {
+  if (hasLostFirstStart(pod)) return createdAtMs;
   const arrivedMs = timeOf(pod.status?.startTime) ?? createdAtMs;
   return createdAtMs + Math.max(0, (startedAtMs ?? arrivedMs) - arrivedMs);
 }
