@@ -86,7 +86,7 @@ operator:
   noticeWebhooks: []
   # Resources that do not count towards the shares that order roles and jobs: [gpus]. Quotas still count them.
   fairnessExclude: []
-  # Node labels by which the members of a gang are kept close together, the widest first: [example.com/block, example.com/rack].
+  # Node labels by which the members of a gang, and tasks with devices, are kept close together, the widest first: [example.com/block, example.com/rack].
   topologyLevels: []
   # Resource that the devices of each DeviceClass count as in quotas, shares and preemption: {gpu.nvidia.com: gpus}.
   deviceResources: {}

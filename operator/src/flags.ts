@@ -214,7 +214,7 @@ const FLAGS = {
   },
   'topology-levels': {
     type: LABEL_KEYS,
-    help: 'Node labels by which the members of a gang are kept close together, the widest first, separated by commas.',
+    help: 'Node labels by which the members of a gang, and tasks with devices, are kept close together, the widest first, separated by commas.',
   },
   'retention-seconds': {
     type: integer(0, DAY),

@@ -301,7 +301,6 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     ownPods: { ...options, namespace: config.namespace, readClaims: readers.readClaims },
     delayMs: config.preemptionDelayMs,
     awaitingScheduler: unplaced.awaitingScheduler,
-    topologyLevels: config.topologyLevels,
     sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,
   });

@@ -179,9 +179,7 @@ class OperatorProcess implements Operator {
       log,
       metrics,
       silentLimitMs: config.watchSilentMs,
-      canGrow: config.placeholders !== undefined,
-      deviceResources: config.deviceResources,
-      gangsOf: config.gangsOf,
+      ...worldSettingsOf(config),
       onUnreadable: (unreadable) => this.#acting && this.#reportUnreadable(unreadable),
       onHistoryWentBackwards: (kind) => this.#quarantine.begin(kind),
     });
@@ -432,3 +430,10 @@ class OperatorProcess implements Operator {
     return [...this.#watches.stalenessMs()].filter(([, ms]) => ms > limitMs).map(([kind]) => kind);
   }
 }
+
+const worldSettingsOf = (config: OperatorOptions['config']) => ({
+  canGrow: config.placeholders !== undefined,
+  deviceResources: config.deviceResources,
+  gangsOf: config.gangsOf,
+  topologyLevels: config.topologyLevels,
+});

@@ -51,7 +51,7 @@ import { isUserBudget, USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../tasks/unschedulable.ts';
 
-export interface WatchesOptions extends Pick<World, 'canGrow' | 'gangsOf'> {
+export interface WatchesOptions extends Pick<World, 'canGrow' | 'gangsOf' | 'topologyLevels'> {
   /**
    * A watch without an event or bookmark for this long is closed, and everything is listed again.
    */
@@ -96,6 +96,7 @@ export class Watches {
       failuresOf: new FailureBook(nodesAndPods.pods, options.clock).of,
       canGrow: options.canGrow,
       gangsOf: options.gangsOf,
+      topologyLevels: options.topologyLevels,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
       autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),

@@ -13,8 +13,8 @@ import { isGpu, type ScarceDevices } from './scarceDevices.ts';
 /** The weight of a task that needs a whole agent. It may come although none runs now. */
 const WHOLE_AGENT_WEIGHT = 0.1;
 
-/** Lower is better, and the first number decides. Both are 0 on a host without devices. */
-export type DeviceFit = readonly [lost: number, left: number];
+/** Lower is better, and the first number decides. The first two are 0 on a host without devices. */
+export type DeviceFit = readonly [lost: number, left: number, ...domainRank: number[]];
 
 /**
  * Ranks a host by its devices. `lost` is the amount of devices that tasks of the common sizes can no

@@ -2,7 +2,7 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../common/model/pools.ts';
 import { amountOf, NO_RESOURCES } from '../../../common/model/resources.ts';
-import { type DeviceFit, deviceFit, isPackedService } from './deviceFit.ts';
+import { type DeviceFit, isPackedService } from './deviceFit.ts';
 import { blameOn, failuresOn } from './failures.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
 import { stepRank } from './poolSteps.ts';
@@ -207,7 +207,7 @@ export class JobPlaces<H extends Host> {
   }
 
   #deviceFit(host: H): DeviceFit {
-    return deviceFit(host, this.group, this.#simulation.commonSizes());
+    return this.#simulation.deviceFitOn(host, this.group);
   }
 }
 

@@ -4,7 +4,9 @@ import { lazy } from '../../../common/model/memo.ts';
 import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
+import { mainDeviceOf } from './commonSizes.ts';
 import type { KnownPools } from './describeMissingPools.ts';
+import { type DeviceFit, deviceFit } from './deviceFit.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
@@ -105,7 +107,15 @@ export class Simulation<H extends Host = AgentHost> {
     return this.#input.cluster?.scarceDevices?.();
   }
 
-  readonly commonSizes = lazy(() => this.#input.cluster?.commonSizes?.() ?? []);
+  readonly #commonSizes = lazy(() => this.#input.cluster?.commonSizes?.() ?? []);
+
+  /** Among equal hosts the fullest domain wins, which keeps others whole. A gang chooses its own. */
+  deviceFitOn(host: Host, group: TaskGroup): DeviceFit {
+    const fit = deviceFit(host, group, this.#commonSizes());
+    const device = group.gang ? undefined : mainDeviceOf(group.resources);
+    const rank = device ? this.#input.cluster?.domainRank?.(host.agent.id, device) : undefined;
+    return rank?.length ? [...fit, ...rank] : fit;
+  }
 
   /** Returns the agent that has all lasting tasks of the group's job, if there is one. */
   onlyAgentOf(group: TaskGroup): AgentId | undefined {

@@ -56,6 +56,8 @@ export interface World {
   readonly stages: CacheReader<StageObject>;
   /** True if placeholders ask for nodes, so that the present nodes do not bound what can run. */
   readonly canGrow?: boolean | undefined;
+  /** The node labels that describe the network, the widest first. */
+  readonly topologyLevels?: readonly string[] | undefined;
   /** The kinds of owners whose Pods form gangs. */
   readonly gangsOf?: readonly string[] | undefined;
   /** Counts the recent failures of a workload's tasks, by agent. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { Deployment } from '../guests/controllers.ts';
+import { BatchJob, Deployment } from '../guests/controllers.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 import { installOwnerCrds, LeaderWorkerSet } from './gangOwners.ts';
 
@@ -13,7 +13,7 @@ async function start(racks: Record<string, number>, topologyLevels = ['block', '
   for (const [name, nodes] of Object.entries(racks))
     for (let at = 0; at < nodes; at++) {
       const labels = { block: name.charAt(0), rack: name.charAt(1) };
-      world.apply({ kind: 'node', name: `n${at}-${name}`, cpus: 1, labels });
+      world.apply({ kind: 'node', name: `n${at}-${name}`, cpus: 1, gpus: 1, labels });
     }
   await world.pass(2);
   return world;
@@ -30,6 +30,22 @@ test.each([
   const world = await start(racks);
   await world.serve('ring', 'web', minCount, { spec: { gang: { minCount } } });
   expect(racksOf(world.runningTasks('ring'))).toBe(expected);
+});
+
+test('tasks with GPUs that start together fill one rack, and later ones its block', async () => {
+  const world = await start({ a1: 2, a2: 2, b1: 2, b2: 2 });
+  const first = await world.launch(BatchJob, 'batch/first', 2, { gpus: 1 });
+  expect(racksOf(first.running)).toBe('a1');
+  first.remove();
+  await world.launch(BatchJob, 'batch/fixed', 1, {
+    gpus: 1,
+    nodeSelector: { block: 'b', rack: '2' },
+  });
+  await world.pass(5);
+  for (const rack of ['b2', 'b1'])
+    expect(racksOf((await world.launch(BatchJob, `batch/${rack}`, 1, { gpus: 1 })).running)).toBe(
+      rack,
+    );
 });
 
 test('a gang evicts nothing to get one rack', async () => {

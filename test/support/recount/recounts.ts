@@ -3,6 +3,7 @@ import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
 import { recountBacklogs } from './recountBacklogs.ts';
+import { recountDomainRoom } from './recountDomainRoom.ts';
 import { recountHolds } from './recountHolds.ts';
 import { recountLimitSums } from './recountLimitSums.ts';
 import { recountObstacles } from './recountObstacles.ts';
@@ -21,6 +22,7 @@ const RECOUNTS: readonly Recount[] = [
   recountLimitSums,
   recountTotals,
   recountTopologies,
+  recountDomainRoom,
   recountUpdates,
   recountBacklogs,
   recountUsers,

@@ -27,9 +27,10 @@ import { countDomainsAmong } from '../podRules/spreading.ts';
 import { addToDomains } from '../podRules/topologyCounts.ts';
 import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
 import { readSeenPod, seenPodOf } from '../seenPod.ts';
+import { DomainRoom } from './domainRoom.ts';
 import { type Counted, isAvoiding, PodCounts } from './podCounts.ts';
 
-type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces' | 'failuresOf'>;
+type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces' | 'failuresOf' | 'topologyLevels'>;
 
 /** Presents the operator's caches to the placement rules. Create one for each decision. */
 export class CachedCluster implements SeenCluster {
@@ -102,6 +103,11 @@ export class CachedCluster implements SeenCluster {
     return this.#world.failuresOf?.(jobUid);
   }
 
+  domainRank(node: string, device: string): readonly number[] {
+    if (!this.#world.topologyLevels?.length) return [];
+    return (sharedCountsOf(this.#world).room ??= new DomainRoom(this.#world)).rankOf(node, device);
+  }
+
   scarceDevices(): ScarceDevices {
     return (sharedCountsOf(this.#world).scarce ??= decideScarceDevices(
       this.#world.nodes
@@ -151,6 +157,7 @@ interface SharedCounts {
   /** The number of domains of each `Topology`, keyed by its JSON. */
   readonly domains: Map<string, number>;
   scarce: ScarceDevices | undefined;
+  room?: DomainRoom;
 }
 
 const MAX_TOPOLOGIES = 10_000;

@@ -81,5 +81,7 @@ export interface SeenCluster {
   commonSizes?(): readonly CommonSize[];
   /** Counts the recent failures of a workload's tasks, by node. Default: none. */
   failuresOf?(jobUid: string): ReadonlyMap<string, number> | undefined;
+  /** Ranks a node by the free devices of its topology domains, the narrowest first. Lower is fuller. */
+  domainRank?(node: string, device: string): readonly number[];
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

@@ -20,7 +20,7 @@ import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { chargedNow } from '../chargedNow.ts';
 import { agentsById } from '../clusterFigures.ts';
-import { type DeviceFit, deviceFit, isPackedService } from '../deviceFit.ts';
+import { type DeviceFit, isPackedService } from '../deviceFit.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
 import { reservedPart } from '../jobPlaces.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
@@ -201,7 +201,7 @@ export class Forecast {
   }
 
   deviceFitOn(agent: AllocatorAgent, group: TaskGroup): DeviceFit {
-    return deviceFit(this.hostFor(agent, group), group, this.#simulation.commonSizes());
+    return this.#simulation.deviceFitOn(this.hostFor(agent, group), group);
   }
 
   /** Returns the `reservedPart` of a task that starts now, beside the tasks that are still ending. */

@@ -65,8 +65,6 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly delayMs: number;
   /** Returns a test of whether kube-scheduler may yet make room for a task, at no task's cost. */
   readonly awaitingScheduler?: (nowMs: number) => (task: PendingTask) => boolean;
-  /** The node labels by which gangs are kept close together, the widest first. */
-  readonly topologyLevels?: readonly string[] | undefined;
   /** The longest time that a pass should run without letting other work run. Default: no limit. */
   readonly sliceMs?: number | undefined;
 }

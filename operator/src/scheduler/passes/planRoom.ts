@@ -200,7 +200,7 @@ export function wantedOf(
     const isServed = places.length > open.length || open.some(({ isIdle }) => isIdle);
     const missing = isServed ? 0 : Math.max(needed ?? 0, gang.minCount - members.length);
     const batches = batchesOf(tasks.slice(0, missing));
-    const whole = { ...gang, members, waiting, batches, levels: tools.topologyLevels };
+    const whole = { ...gang, members, waiting, batches, levels: tools.world.topologyLevels };
     return { tasks: (needed ?? waiting) < missing ? 0 : missing, whole };
   }
   const limits = openLimits(tools, jobKey, isPinned(group) ? waiting : 0);

@@ -1,0 +1,94 @@
+import { entryOf } from '../../../../common/model/memo.ts';
+import {
+  add,
+  amountOf,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
+import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
+import { occupiedAgentOf } from '../../capacity/ledger.ts';
+import type { World } from '../../runtime/world.ts';
+
+type Caches = Pick<World, 'nodes' | 'pods' | 'topologyLevels'>;
+
+interface Domain {
+  readonly name: string;
+  /** Breaks ties, so that tasks that start together choose the same domain. */
+  readonly serial: number;
+  free: Resources;
+  nodes: number;
+}
+
+/**
+ * Running sums of the free resources in each domain of `topologyLevels`. A read first counts the nodes
+ * that have changed.
+ * Does not: count holds or launches. Those go to the fullest domain, which stays the fullest.
+ */
+export class DomainRoom {
+  readonly #world: Caches;
+  readonly #domains = new Map<string, Domain>();
+  /** The domains of each node, the narrowest first, and what the node adds to them. */
+  readonly #nodes = new Map<string, { domains: readonly Domain[]; free: Resources }>();
+  readonly #changed = new Set<string>();
+  #serial = 0;
+
+  constructor(world: Caches) {
+    this.#world = world;
+    world.nodes.track((before, after) => {
+      if (after) this.#changed.add(after.metadata.name);
+      else if (before) this.#remove(before.metadata.name);
+    });
+    world.pods.track((before, after) => {
+      for (const name of [before && occupiedAgentOf(before), after && occupiedAgentOf(after)])
+        if (name !== undefined && this.#nodes.has(name)) this.#changed.add(name);
+    });
+  }
+
+  /** See `SeenCluster.domainRank`. */
+  rankOf(node: string, device: string): readonly number[] {
+    for (const name of this.#changed) this.#count(name);
+    const { domains = [] } = this.#nodes.get(node) ?? {};
+    const { topologyLevels = [] } = this.#world;
+    const free = topologyLevels.map((_key, at) => amountOf(domains[at]?.free ?? {}, device));
+    return [...free, domains.at(-1)?.serial ?? 0, domains[0]?.serial ?? 0];
+  }
+
+  #count(name: string): void {
+    const { nodes, pods, topologyLevels = [] } = this.#world;
+    const node = nodes.get({ name });
+    const path = topologyLevels.map((key) => node?.metadata.labels?.[key] ?? '');
+    this.#remove(name);
+    // A task on a node without these labels breaks no domain.
+    if (node === undefined || path.every((value) => value === '')) return;
+    const used = pods.byIndex('node', name).filter(occupiedAgentOf).map(podRequests);
+    const isOpen = isNodeReady(node) && !node.spec?.unschedulable;
+    const free = isOpen ? subtract(nodeCapacity(node), sumOf(used)) : {};
+    const domains = path.map((_value, at) =>
+      this.#domain(path.slice(0, path.length - at).join('/')),
+    );
+    for (const domain of domains)
+      [domain.free, domain.nodes] = [add(domain.free, free), domain.nodes + 1];
+    this.#nodes.set(name, { domains, free });
+  }
+
+  #domain(name: string): Domain {
+    return entryOf(this.#domains, name, () => ({
+      name,
+      serial: ++this.#serial,
+      free: {},
+      nodes: 0,
+    }));
+  }
+
+  #remove(name: string): void {
+    const { domains = [], free = {} } = this.#nodes.get(name) ?? {};
+    for (const domain of domains) {
+      domain.free = subtract(domain.free, free);
+      if (--domain.nodes === 0) this.#domains.delete(domain.name);
+    }
+    this.#nodes.delete(name);
+    this.#changed.delete(name);
+  }
+}
