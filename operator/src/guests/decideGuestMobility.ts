@@ -19,11 +19,12 @@ export function decideGuestMobility(task: TaskView, gang: Workload['gang']): Mob
   const { guest } = pod;
   if (!guest.isEvictable || guest.hasOwnNode || guest.gang?.childResources) return undefined;
   const isPlainService = ownerKindOf(guest.owner).isService && !guest.gang && !hasClaims(pod);
-  if (!(readSettings(pod).movable ?? (isPlainService && !isEssential(stakeOf(task).grade))))
-    return undefined;
+  const { movable } = readSettings(pod);
+  if (!(movable ?? (isPlainService && !isEssential(stakeOf(task).grade)))) return undefined;
   return {
     group: { ...needsOf(pod).group, ...(gang && { gang }) },
     order: isService(pod) || guest.gang ? 'OneByOne' : 'StopFirst',
+    mayBeLast: movable === true && (gang?.minCount ?? 1) === 1,
     keepsNumber: ordinalOf(pod) === guest.instance,
   };
 }

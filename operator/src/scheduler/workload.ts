@@ -60,6 +60,8 @@ export interface Workload<Task extends Demand = Demand> {
    * tasks never end by themselves, as in a service.
    */
   readonly deadlineMs?: ((startMs: number) => number) | undefined;
+  /** Set where `deadlineMs` may become finite while no Pod changes. The waiting tasks then search again. */
+  readonly isTimed?: boolean | undefined;
   /** Returns how a running task would move to another agent, or undefined if it may not move. */
   readonly mobilityOf?: (task: TaskView) => Mobility | undefined;
 
@@ -141,6 +143,8 @@ export interface Mobility {
   readonly order: TaskMove['order'];
   /** True if the replacement has the instance number of the task. */
   readonly keepsNumber: boolean;
+  /** True if the author of a guest lets it move even as the only replica. */
+  readonly mayBeLast?: boolean;
   /** True if the task is removed from its Services before it is stopped. */
   readonly leavesFirst?: boolean;
 }

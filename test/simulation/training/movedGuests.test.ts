@@ -1,6 +1,9 @@
 import { expect, test } from '@jest/globals';
+import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
-import type { GuestPlan } from '../guests/guestPlan.ts';
+import { type GuestPlan, onHost } from '../guests/guestPlan.ts';
+import type { GuestWorld } from '../guests/guestWorld.ts';
 import type { OwnerOptions, PodOwner } from '../guests/podOwner.ts';
 import {
   breakNewPods,
@@ -48,6 +51,7 @@ test.each<Scene>([
   { name: 'a Deployment' },
   { name: 'a production Deployment', plan: { tier: 'production' } },
   { name: 'a StatefulSet', Owner: StatefulSet },
+  { name: 'a movable only replica', replicas: 1, plan: MOVABLE },
   { name: 'a movable gang', Owner: BatchJob, plan: { ...GANG, ...MOVABLE } },
   {
     name: 'a movable Job with a claim',
@@ -69,7 +73,7 @@ test.each<Scene>([
 });
 
 test.each<Scene>([
-  { name: 'the only replica', replicas: 1, plan: MOVABLE },
+  { name: 'the only replica', replicas: 1 },
   { name: 'a Pod that is only counted', isCounted: true, plan: MOVABLE },
   { name: 'a Pod that is not movable', plan: { labels: { 'mezzo.dev/movable': 'false' } } },
   {
@@ -153,4 +157,27 @@ test.each([
   world.service('big', 'batch', 1, { cpus: 4 });
   await world.pass(60);
   expect(recordsOf(world)).toEqual(records);
+});
+
+const whyBigWaits = ({ api }: GuestWorld) =>
+  (api.get(SERVICE_JOBS, { namespace: 'apps', name: 'big' }) as ServiceJobObject).status?.pending
+    ?.summary;
+
+test('the reason says that a Pod is the only replica, and how it may move', async () => {
+  const { world } = await inTheWay({ replicas: 1 });
+  await world.pass(45);
+  expect(whyBigWaits(world)).toContain('it is the only replica; mezzo.dev/movable: "true"');
+});
+
+test('the reason names the budget that prevents a move, and not a task that need not move', async () => {
+  const world = await startWithMoves([4]);
+  await world.deploy('web/web', 1, MOVABLE);
+  await world.deploy('web/pinned', 1, { ...MOVABLE, ...onHost('node-1') });
+  const spec = { minAvailable: 1, selector: { matchLabels: { app: 'web' } } };
+  const budget = { metadata: { namespace: 'web', name: 'keep' }, spec };
+  world.api.create(DISRUPTION_BUDGETS, budget);
+  world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
+  world.service('big', 'batch', 1, { cpus: 3 });
+  await world.pass(45);
+  expect(whyBigWaits(world)).toMatch(/moving tasks is blocked.*keep/);
 });

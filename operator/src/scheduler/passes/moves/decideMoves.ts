@@ -194,6 +194,7 @@ class MoveSearch {
     const { forecast } = this.#state;
     const movers = new Map(this.#moversOn(agent, group).map((mover) => [mover.task, mover]));
     const among = (tasks: readonly TaskView[]) => tasks.flatMap((task) => movers.get(task) ?? []);
+    const placeless = new Set<TaskView>();
     while (movers.size > 0) {
       const { best } = searchVictims({
         forecast,
@@ -213,6 +214,8 @@ class MoveSearch {
       const { moves, stuck } = this.#relocate(among(best.victims), agent, group);
       if (stuck === undefined) return moves;
       movers.delete(stuck.task);
+      // Without this task, a budget may be what keeps the room from coming free.
+      if (this.#moversOn(agent, group, placeless.add(stuck.task)).length === 0) break;
     }
     return undefined;
   }
@@ -233,12 +236,16 @@ class MoveSearch {
   }
 
   /** Returns the tasks that could leave the agent, or none if they would free too little. */
-  #moversOn(agent: AllocatorAgent, group: TaskGroup): readonly Mover[] {
+  #moversOn(
+    agent: AllocatorAgent,
+    group: TaskGroup,
+    placeless?: ReadonlySet<TaskView>,
+  ): readonly Mover[] {
     const { forecast } = this.#state;
     const { resources: free } = forecast.hostFor(agent, group);
     let tasks = forecast
       .tasksOn(agent.id)
-      .map((task) => ({ task, hindrance: this.#hindranceOf(task, group) }));
+      .map((task) => ({ task, hindrance: this.#hindranceOf(task, group, placeless?.has(task)) }));
     forecast.visits += tasks.length;
     for (const kind of ['noRoom', 'fixed', 'noPlace', 'budget'] as const) {
       const hindered = tasks.filter(({ hindrance }) => hindrance?.kind === kind);
@@ -255,14 +262,14 @@ class MoveSearch {
     return tasks.flatMap(({ task }) => this.#question.moverOf(task) ?? []);
   }
 
-  #hindranceOf(task: TaskView, group: TaskGroup): Hindrance | undefined {
+  #hindranceOf(task: TaskView, group: TaskGroup, isPlaceless = false): Hindrance | undefined {
     const { forecast, budgets } = this.#state;
     const mover = this.#question.moverOf(task);
     if (!mover || forecast.anchors?.has(task, group)) {
       const why = this.#question.whyFixed(task) ?? 'may not move now';
       return { kind: 'fixed', detail: `${task.key} ${why}` };
     }
-    if (!this.#mayFitElsewhere(mover)) return { kind: 'noPlace', detail: task.key };
+    if (isPlaceless || !this.#mayFitElsewhere(mover)) return { kind: 'noPlace', detail: task.key };
     const limit = budgets.limitOf(task.pod);
     return limit?.left === 0 && !earnsEviction(budgets, mover)
       ? { kind: 'budget', detail: limit.cause }

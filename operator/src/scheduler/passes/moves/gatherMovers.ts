@@ -1,6 +1,6 @@
 import { GUEST_SETTING } from '../../../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
-import { memoize } from '../../../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../../../common/model/memo.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
@@ -58,20 +58,32 @@ function peersOf({ pods }: World, { pod, jobKey = '', jobUid = '' }: TaskView): 
 export const hasSpare = (world: World, { minAvailable = 0 }: Workload, task: TaskView): boolean =>
   peersOf(world, task).map(taskViewOf).filter(isReady).length > minAvailable;
 
-/** True if the task's owner is complete and at rest, and can do without one task for a while. */
-export function mayStopOne(world: World, workload: Workload, task: TaskView): boolean {
+const INCOMPLETE = 'may not move while its job is incomplete or is updated';
+
+/** Returns undefined if the task's owner is complete and at rest, and can do without one task for a while. */
+export function whyNoneMayStop(
+  world: World,
+  workload: Workload,
+  task: TaskView,
+): string | undefined {
   const { lost = [], peers = [] } = Object.groupBy(
     peersOf(world, task).filter((pod) => !hasEnded(pod)),
     (pod) => (isLostWithNode(pod) ? 'lost' : 'peers'),
   );
   const isAlike = (pod: Pod) =>
     workload.gang !== undefined || revisionOf(pod) === revisionOf(task.pod);
-  return (
+  const isAtRest =
     workload.pending.length === 0 &&
     lost.every((pod) => isReplaced(pod, peers, workload)) &&
-    peers.every((pod) => isReady(taskViewOf(pod)) && isAlike(pod)) &&
-    peers.length > (task.pod.guest ? 1 : (workload.minAvailable ?? 0))
-  );
+    peers.every((pod) => isReady(taskViewOf(pod)) && isAlike(pod));
+  if (!isAtRest) return INCOMPLETE;
+  if (peers.length <= (workload.minAvailable ?? 0))
+    return 'may not move, because its job would fall below sla.minAvailable';
+  if (!task.pod.guest || peers.length > 1 || workload.mobilityOf?.(task)?.mayBeLast)
+    return undefined;
+  return workload.gang
+    ? INCOMPLETE
+    : `may not move, because it is the only replica; ${GUEST_SETTING.movable}: "true" on its template allows that`;
 }
 
 /** A lost Pod exists until its node is deleted. Some owners, such as a StatefulSet, wait for that. */
@@ -109,12 +121,13 @@ export function gatherMovers(
 ): Pick<MoveQuestion, 'moverOf' | 'whyFixed'> {
   const busy = new Set([waiting.jobKey, ...spared]);
   for (const { waiter, move } of openMoves(workloads)) busy.add(waiter.key).add(move.job);
-  const stoppable = new Map<string, boolean>();
-  const allows = (workload: Workload, { task, order }: Mover): boolean => {
-    if (order !== 'OneByOne') return order === 'StopFirst' || workload.pending.length === 0;
-    if (!stoppable.has(workload.key))
-      stoppable.set(workload.key, mayStopOne(world, workload, task));
-    return stoppable.get(workload.key) === true;
+  const unstoppable = new Map<string, { readonly why: string | undefined }>();
+  const whyNotNow = (workload: Workload, { task, order }: Mover): string | undefined => {
+    if (order === 'OneByOne')
+      return entryOf(unstoppable, workload.key, () => ({
+        why: whyNoneMayStop(world, workload, task),
+      })).why;
+    return order === 'StopFirst' || workload.pending.length === 0 ? undefined : INCOMPLETE;
   };
   const read = memoize((task: TaskView): { readonly mover?: Mover; readonly why?: string } => {
     const workload = workloads.get(task.jobKey ?? '');
@@ -130,9 +143,8 @@ export function gatherMovers(
     if (rest) return { why: `may not move again before ${isoTime(parseTime(rest.at) + REST_MS)}` };
     if (busy.has(workload.key))
       return { why: 'may not move now, because its job is in another move, or one has failed' };
-    return allows(workload, mover)
-      ? { mover }
-      : { why: 'may not move while its job is incomplete, is updated, or can spare no instance' };
+    const why = whyNotNow(workload, mover);
+    return why === undefined ? { mover } : { why };
   });
   return { moverOf: (task) => read(task).mover, whyFixed: (task) => read(task).why };
 }

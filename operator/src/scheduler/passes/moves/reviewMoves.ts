@@ -19,7 +19,7 @@ import type { PlanTools } from '../applyPlans.ts';
 import { dryRunEvictions } from '../evictVictims.ts';
 import type { Pass } from '../pass.ts';
 import { REPLACEMENT_FAILED } from './decideMovePause.ts';
-import { hasSpare, isReady, mayStopOne, recentMovesOf } from './gatherMovers.ts';
+import { hasSpare, isReady, recentMovesOf, whyNoneMayStop } from './gatherMovers.ts';
 
 /** An extra instance must have been ready for this long, so that a crash at its start is seen. */
 const STEADY_MS = 10_000;
@@ -195,7 +195,7 @@ export function maySafelyStop({ world, workloads }: PlanTools, move: TaskMove): 
     case 'StartFirst':
       return isReady(newTaskOf(world, move)) && hasSpare(world, workload, old);
     case 'OneByOne':
-      return mayStopOne(world, workload, old);
+      return whyNoneMayStop(world, workload, old) === undefined;
     case 'StopFirst':
       return true;
   }
