@@ -14,6 +14,7 @@ import { QUEUE_ROWS } from './queueRows.ts';
 import { SHARE_ROWS } from './shareRows.ts';
 import { STUCK_ROWS } from './stuckRows.ts';
 import { Trial } from './trial.ts';
+import { USER_ROWS } from './userRows.ts';
 
 const ROWS = [
   ...PREEMPTION_ROWS,
@@ -21,6 +22,7 @@ const ROWS = [
   ...BROKEN_NODE_ROWS,
   ...SHARE_ROWS,
   ...QUEUE_ROWS,
+  ...USER_ROWS,
   ...PACKING_ROWS,
   ...GANG_ROWS,
   ...OWNER_ROWS,
