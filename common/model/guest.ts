@@ -72,6 +72,8 @@ export interface OwnerReading {
   /** The queue that the owner names in Kueue's label. */
   readonly queue?: string | undefined;
   readonly priorityClass?: string | undefined;
+  /** Kueue's limit on the run time of a gang's owner. */
+  readonly maxRunSeconds?: number | undefined;
   /** The Pod that owns the owner. */
   readonly parent?: string | undefined;
   readonly member?: Membership | undefined;

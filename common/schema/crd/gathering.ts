@@ -30,7 +30,7 @@ export const GatheringRecord = z
     since: time('When the places were chosen.'),
     until: time('When the places are given up, unless the room has grown or startsBy is set.'),
     startsBy: time(
-      'When the instances start at the latest, unless more important work takes the room. Set if all awaited tasks have a maxRunSeconds.',
+      'When the instances start at the latest, unless more important work takes the room. Set if all awaited tasks have a limited run time.',
     ).optional(),
   })
   .describe('Room that is held for large instances or for a gang.');

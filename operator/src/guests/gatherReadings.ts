@@ -8,6 +8,7 @@ import { TRAIN_JOBS } from '../tasks/gangKinds/jobSet.ts';
 import { RAY_CLUSTER, RAY_JOBS, type RayCluster, type RayJob } from '../tasks/gangKinds/ray.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { decideMembership } from './decideMembership.ts';
+import { maxRunSecondsOf } from './decideRunSeconds.ts';
 import { isLive } from './rules/members.ts';
 import { isInGang, owningPodOf, readableOwnerOf } from './rules/owners.ts';
 import { priorityClassOf, queueLabelOf } from './rules/queues.ts';
@@ -18,7 +19,9 @@ export interface ReadingSources {
   readonly world: World;
 }
 
-type Answer = (pod: Pod) => Pick<OwnerReading, 'queue' | 'priorityClass' | 'parent' | 'member'>;
+type Answer = (
+  pod: Pod,
+) => Pick<OwnerReading, 'queue' | 'priorityClass' | 'parent' | 'member' | 'maxRunSeconds'>;
 
 /**
  * Reads the owner of a Pod, and returns what it means for each of its Pods.
@@ -51,6 +54,7 @@ export async function gatherReadings(sources: ReadingSources, first: Pod): Promi
     return {
       queue: queueLabelOf(labelled),
       priorityClass: priorityClassOf(labelled),
+      maxRunSeconds: maxRunSecondsOf(labelled) || undefined,
       member: scattered.has(member?.name) ? undefined : member,
     };
   };

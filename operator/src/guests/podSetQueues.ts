@@ -1,6 +1,7 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { hasQueues } from '../../../common/schema/queuedKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
@@ -16,6 +17,7 @@ import { oldTaskOf, openMoves } from '../scheduler/records/moveRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
+import { decideLastEnd } from './deadlines/decideLastEnd.ts';
 import { decideDemand, PENDING, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
@@ -225,10 +227,21 @@ export class PodSetQueues {
         gang: gang?.gang,
         isBlocked: gang?.isForming && pending.length === 0 && hasFault,
         needed: new Set(needed.map(({ instance }) => instance)),
-        deadlineMs: live.some(isService) ? undefined : (startMs) => lastEndOf(live, startMs),
+        deadlineMs: live.some(isService) ? undefined : this.#lastEndOf(key, live, gang),
         createdAtMs: times.sort((left, right) => left - right)[0],
       }
     );
+  }
+
+  #lastEndOf(key: string, pods: readonly GuestPod[], gang: GuestGangPlan | undefined) {
+    const { world, clock, workloads } = this.#options;
+    return decideLastEnd({
+      pods,
+      limitsOf: workloads.limitsOf,
+      hasQueues: hasQueues(world.namespaces.get({ name: parseJobKey(key).namespace })?.metadata),
+      minCount: gang?.gang?.minCount ?? 1,
+      nowMs: clock.nowMs(),
+    });
   }
 
   async #claimsOf(key: string, { gated, staying }: Members) {
@@ -274,10 +287,3 @@ const partsIn = ({ gathering }: PodSetStatus, { own }: SuccessionPlan) =>
       ...own.map(({ instance, old }) => ({ instance, part: old.pod.guest?.gang?.part })),
     ].flatMap(({ instance, part }) => (part === undefined ? [] : [[instance, part] as const])),
   );
-
-/** Returns when the kubelets stop the last of the Pods, if those that wait start at `startMs`. */
-const lastEndOf = (pods: readonly GuestPod[], startMs: number): number =>
-  pods.reduce((last, { spec, status }) => {
-    const { activeDeadlineSeconds: seconds = Number.POSITIVE_INFINITY } = spec;
-    return Math.max(last, (timeOf(status?.startTime) ?? startMs) + seconds * 1000);
-  }, 0);

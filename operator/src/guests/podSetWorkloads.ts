@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { podSetKeyOf, UNOWNED } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
@@ -5,14 +6,19 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Channel } from '../runtime/controller.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import type { Workload, WorkloadSource } from '../scheduler/workload.ts';
+import type { OwnerObject } from '../tasks/ownerKinds.ts';
+import { type JobLimits, jobLimitsOf } from './deadlines/decideLastEnd.ts';
 import type { GuestDemand } from './decideDemand.ts';
 import { decideGuestMobility } from './decideGuestMobility.ts';
+import { podSetKeysOf } from './guestBook.ts';
 import { savePodSet } from './podSetObjects.ts';
 import { releasedPod } from './rules/needs.ts';
 
@@ -31,6 +37,8 @@ interface Options {
   readonly kube: KubeApi;
   readonly clock: Clock;
 }
+
+const MAX_JOBS = 50_000;
 
 export const keyOfPodSet = ({ metadata }: PodSetObject): string =>
   podSetKeyOf(metadata.namespace ?? '', metadata.name);
@@ -59,6 +67,8 @@ export class PodSetWorkloads implements WorkloadSource {
   /** The sizes above 0, by the key of the owner. */
   readonly #rolloutSizes = new Map<string, number>();
   readonly #withoutRetries = new Set<string>();
+  /** The limits of the Jobs that have some, by uid. */
+  readonly #jobLimits = new BoundedMap<string | undefined, JobLimits>(MAX_JOBS);
   version = 0;
 
   constructor(options: Options) {
@@ -81,6 +91,23 @@ export class PodSetWorkloads implements WorkloadSource {
     this.version += 1;
     this.#forget(key);
   }
+
+  /** Records the limits of a Pod's Job. Jobs are not watched, so each reader of one calls this. */
+  noteJob(pod: Pod, job: OwnerObject | undefined): void {
+    if (job === undefined) return;
+    const { uid } = job.metadata;
+    const [before, limits] = [this.#jobLimits.get(uid), jobLimitsOf(job)];
+    if (limits) this.#jobLimits.set(uid, limits);
+    else this.#jobLimits.delete(uid);
+    // More credit matters only after the release, which causes a reconcile anyway.
+    const isSame =
+      before?.deadline?.ownMs === limits?.deadline?.ownMs &&
+      before?.maxRunSeconds === limits?.maxRunSeconds;
+    if (!isSame) for (const key of podSetKeysOf(pod)) this.changes.send(key);
+  }
+
+  readonly limitsOf = (pod: Pod): JobLimits | undefined =>
+    this.#jobLimits.get(controllerOf(pod)?.uid);
 
   #forget(key: string): void {
     const object = this.objectOf(key);
@@ -158,6 +185,7 @@ export class PodSetWorkloads implements WorkloadSource {
       hasNoRetries: this.#withoutRetries.has(key),
       isBlocked: view?.isBlocked,
       deadlineMs: view?.deadlineMs,
+      isTimed: Number.isFinite(view?.deadlineMs?.(0)),
       createdAtMs: view?.createdAtMs,
       mobilityOf: (task) => view && decideGuestMobility(task, view.gang),
       isPendingKnown: view !== undefined,

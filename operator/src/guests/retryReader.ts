@@ -15,26 +15,32 @@ import { isLive } from './rules/members.ts';
 interface Options {
   readonly world: Pick<World, 'pods'>;
   readonly kube: Pick<KubeApi, 'get'>;
-  readonly workloads: Pick<PodSetWorkloads, 'setNoRetries'>;
+  readonly workloads: Pick<PodSetWorkloads, 'setNoRetries' | 'noteJob'>;
 }
 
 const MAX_JOBS = 50_000;
 const LONGEST_REST_MS = 750;
 
-const mayBeVictim = (pod: Pod): boolean => pod.guest?.isEvictable === true && isLive(pod);
+const isPlaced = (pod: Pod): boolean =>
+  isLive(pod) &&
+  (pod.guest?.isEvictable === true ||
+    (pod.guest?.releasedAtMs !== undefined && Boolean(pod.spec.nodeName)));
 const byGangOwner = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries;
 const factsOf = (pod: Pod) => `${pod.guest?.set} ${byGangOwner(pod)}`;
 
 /**
  * Keeps `Workload.hasNoRetries` of the PodSets. The owners of gangs are read anyway. A leader reads
- * each Job once, when one of its Pods could first be evicted.
+ * each Job once, when one of its admitted Pods has a node, and also records its limits on run time.
  */
 export function createRetryReader({ world, kube, workloads }: Options): Controller {
   const byJobUid = new BoundedMap<string, boolean>(MAX_JOBS);
   const byJob = async (pod: Pod): Promise<boolean> => {
     const { kind, uid = '' } = controllerOf(pod) ?? {};
     if (kind !== BATCH_JOBS.kind) return false;
-    const answer = byJobUid.get(uid) ?? forbidsRetries((await readJobOf(kube, pod))?.spec);
+    const known = byJobUid.get(uid);
+    const job = known === undefined ? await readJobOf(kube, pod) : undefined;
+    workloads.noteJob(pod, job);
+    const answer = known ?? forbidsRetries(job?.spec);
     byJobUid.set(uid, answer);
     return answer;
   };
@@ -44,15 +50,15 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
       watch(world.pods, (event) => {
         const pods = [event.object, ...(event.kind === 'modified' ? [event.previous] : [])];
         if (event.kind === 'deleted') return podSetKeysOf(event.object);
-        const victims = pods.filter(mayBeVictim);
-        const isSame = victims.length === 2 && new Set(victims.map(factsOf)).size === 1;
-        return isSame ? [] : victims.flatMap(podSetKeysOf);
+        const placed = pods.filter(isPlaced);
+        const isSame = placed.length === 2 && new Set(placed.map(factsOf)).size === 1;
+        return isSame ? [] : placed.flatMap(podSetKeysOf);
       }),
     ],
     async reconcile(key) {
       const pods = world.pods.byIndex('podSet', key);
       const byController = new Map(
-        pods.filter(mayBeVictim).map((pod) => [controllerOf(pod)?.uid, pod]),
+        pods.filter(isPlaced).map((pod) => [controllerOf(pod)?.uid, pod]),
       );
       let hasNoRetries = false;
       for (const pod of byController.values())

@@ -110,8 +110,9 @@ describe('a backlog of equal Jobs', () => {
 
   test('keeps a Job behind its front from reaching its deadline', async () => {
     const world = await fullCluster();
-    const last = queue(world, 'batch/job', 12).at(-1) as BatchJob;
-    last.activeDeadlineSeconds = 60;
+    const jobs = queue(world, 'batch/job', 12);
+    const last = jobs.at(-1) as BatchJob;
+    for (const job of jobs) job.activeDeadlineSeconds = 60;
     await world.pass(400);
     expect([last.gated.length, countSaying(world, 'equal jobs')]).toEqual([1, 2]);
   });

@@ -2493,7 +2493,7 @@ spec:
                     startsBy:
                       description: >-
                         When the instances start at the latest, unless more important work takes the room. Set
-                        if all awaited tasks have a maxRunSeconds.
+                        if all awaited tasks have a limited run time.
                       type: string
                       maxLength: 64
                   x-kubernetes-preserve-unknown-fields: true

@@ -62,6 +62,18 @@ function ownSecondsOf(job: OwnerObject, current: number): number {
     : current;
 }
 
+/** Returns the deadline of the Job's author, and when the Job ends if it gets no more credit. */
+export function deadlineOf(job: OwnerObject) {
+  const current = job.spec?.activeDeadlineSeconds;
+  if (current === undefined) return undefined;
+  const ownMs = ownSecondsOf(job, current) * 1000;
+  return { ownMs, endMs: startMsOf(job) + ownMs + decideCredit(job, 0, undefined).seconds * 1000 };
+}
+
+/** Bounds the credit that is left after this wait. It has few values, so that equal Jobs stay one backlog. */
+export const maxAheadMs = (waitedMs: number): number =>
+  [AHEAD_MS.min, AHEAD_MS.max / 2].find((ms) => waitedMs / 4 <= ms) ?? AHEAD_MS.max;
+
 /** Returns the credit with a wait that still lasts, and the time up to which it covers that wait. */
 function decideCredit(job: OwnerObject, nowMs: number, waitsSinceMs: number | undefined) {
   const untilMs = coveredMsOf(job) ?? 0;

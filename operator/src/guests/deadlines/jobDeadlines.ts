@@ -13,6 +13,7 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { FIRST_REPORT_MS } from '../explainGated.ts';
 import type { PodEvents } from '../podEvents.ts';
 import type { PodSetQueue } from '../podSetQueues.ts';
+import type { PodSetWorkloads } from '../podSetWorkloads.ts';
 import type { GuestPod } from '../rules/members.ts';
 import type { DeadlineController } from './deadlineController.ts';
 import { endMsOf, nextCreditMs } from './decideDeadline.ts';
@@ -20,6 +21,7 @@ import { endMsOf, nextCreditMs } from './decideDeadline.ts';
 export interface DeadlineOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
+  readonly workloads: Pick<PodSetWorkloads, 'noteJob'>;
   readonly deadlines: Pick<DeadlineController, 'credit'>;
 }
 
@@ -71,8 +73,9 @@ export class JobDeadlines {
   }
 
   async #extend(uid: string, oldest: GuestPod): Promise<void> {
-    const { kube, clock, deadlines } = this.#options;
+    const { kube, clock, deadlines, workloads } = this.#options;
     const job = await readJobOf(kube, oldest);
+    workloads.noteJob(oldest, job);
     if (job?.spec?.activeDeadlineSeconds === undefined)
       return this.#settled.set(uid, {}, RECHECK_MS);
     const nowMs = clock.nowMs();
@@ -84,6 +87,7 @@ export class JobDeadlines {
     const sinceMs = timeOf(oldest.metadata.creationTimestamp) ?? nowMs;
     try {
       const credited = await deadlines.credit(job, sinceMs);
+      workloads.noteJob(oldest, credited);
       this.#settled.set(uid, {}, Math.max(CHECK_MS, nextCreditMs(credited) - nowMs));
     } catch (error) {
       if (!isKubeError(error, 'forbidden', 'invalid')) throw error;

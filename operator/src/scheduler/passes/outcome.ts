@@ -21,6 +21,8 @@ export interface Outcome {
   readonly isPartlyServed?: boolean;
   /** The result of `membersOf` at the time of the search. */
   readonly members?: string | undefined;
+  /** The workload's `isTimed` at the time of the search. */
+  readonly isTimed?: boolean | undefined;
   /** Set if the search was bound to fail. The group sleeps until this obstacle changes. */
   readonly hopeless?: Obstacle | undefined;
   /** `Obstacles.countedAtMs` at the time of the search. */

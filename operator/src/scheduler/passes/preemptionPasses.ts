@@ -372,6 +372,7 @@ export class PreemptionPasses {
       outcome?.version === undefined ||
       (outcome.changesAtMs ?? Number.POSITIVE_INFINITY) <= this.#tools.clock.nowMs() ||
       outcome.stopsNothing !== contender.stopsNothing ||
+      outcome.isTimed !== this.#tools.workloads.get(outcome.jobKey)?.isTimed ||
       outcome.members !== membersOf(contender);
     return isOutdated ? undefined : outcome;
   }
@@ -434,6 +435,7 @@ export class PreemptionPasses {
       forgoesVictims:
         stopsNothing && !this.#hopeless.get(queue) && hasVictims(state, group, { times }).now,
       isPartlyServed: !group.gang && due.length > 0 && roomPlan.agents.length < tasks.length,
+      isTimed: this.#tools.workloads.get(jobKey)?.isTimed,
       members: membersOf(contender),
       hopeless: this.#hopeless.get(queue),
       countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
