@@ -8,6 +8,7 @@ import { GANG_ROWS } from './gangRows.ts';
 import { MOVE_ROWS } from './moveRows.ts';
 import { OWNER_ROWS } from './ownerRows.ts';
 import { PACKING_ROWS } from './packingRows.ts';
+import { PAST_USE_ROWS } from './pastUseRows.ts';
 import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
 import { QUEUE_ROWS } from './queueRows.ts';
@@ -21,6 +22,7 @@ const ROWS = [
   ...MOVE_ROWS,
   ...BROKEN_NODE_ROWS,
   ...SHARE_ROWS,
+  ...PAST_USE_ROWS,
   ...QUEUE_ROWS,
   ...USER_ROWS,
   ...PACKING_ROWS,

@@ -99,6 +99,8 @@ operator:
     afterSeconds: 30
     # How long a task runs before it can be reclaimed.
     minRunSeconds: 300
+    # If set, past use lowers a role's weight, and use of this age counts half: 86400 is a day. From 60 to 7776000.
+    halfLifeSeconds: null
     # Whether tasks move to other agents if that lets a waiting task start. `mezzo what-if` then lists the moves for a job.
     move: false
   # PriorityClass of the Pods of each tier, by which kube-scheduler and kubelets choose which Pods to evict. A class named here

@@ -137,6 +137,7 @@ export interface RoleObject extends KubeObject {
     readonly limit?: Amounts;
     readonly tasks?: number;
     readonly pools?: readonly RoleInPool[];
+    readonly pastUse?: readonly Readonly<Record<'name' | 'used' | 'due' | 'factor', string>>[];
   };
 }
 

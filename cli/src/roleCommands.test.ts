@@ -59,3 +59,17 @@ test('shows inherited limits and revocable CPU, also if a selector leaves out th
   const { stdout } = await mezzoWith(kubectl, { args: ['role', 'tree', '-l', 'team=web'] });
   expect(stdout).toMatch(/REVOCABLE\neng\/web .* 0\(eng\) .* 1Gi .* 500m +-\n$/);
 });
+
+test('mezzo role tree shows past use and the factor', async () => {
+  const pastUse = [{ name: 'h100', used: '99.2%', due: '50.0%', factor: '0.25' }];
+  const role = {
+    kind: 'Role',
+    metadata: { name: 'all' },
+    spec: { path: '*', weight: 2 },
+    status: { pastUse },
+  };
+  const { stdout } = await mezzoWith(`echo '${JSON.stringify({ items: [role] })}'`, {
+    args: ['role'],
+  });
+  expect(stdout).toMatch(/PAST USE +DUE +WEIGHT +FACTOR\nh100 +\* +99.2% +50.0% +2 +0.25/);
+});

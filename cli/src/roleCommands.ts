@@ -106,6 +106,22 @@ function rolePoolTable(
   return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
 }
 
+/** Returns a table of past use, or nothing if no level has a half-life. */
+function pastUseTable(roles: readonly RoleObject[], style?: TableStyle): readonly string[] {
+  const rows = roles
+    .flatMap(({ spec, status }) => (status?.pastUse ?? []).map((row) => ({ ...spec, ...row })))
+    .sort((left, right) => left.name.localeCompare(right.name));
+  const columns: readonly Column<(typeof rows)[number]>[] = [
+    ['POOL', ({ name }) => name],
+    ['ROLE', ({ path }) => path],
+    ['PAST USE', ({ used }) => used],
+    ['DUE', ({ due }) => due],
+    ['WEIGHT', ({ weight = 1 }) => weight],
+    ['FACTOR', ({ factor }) => factor],
+  ];
+  return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
+}
+
 const faultOf = ({ status }: QuotaObject) =>
   status?.conditions?.find((it) => it.type === 'Ready' && it.status === 'False');
 
@@ -203,7 +219,11 @@ export const ROLE_COMMANDS: readonly CommandEntry[] = [
       const tree = roleTree([...roles, ...unlisted], isSelected || options['watch'] === true, all);
       return {
         ...tree,
-        details: () => [...rolePoolTable(tree.objects, all, style), ...unlisted.map(unlimitedNote)],
+        details: () => [
+          ...rolePoolTable(tree.objects, all, style),
+          ...pastUseTable(tree.objects, style),
+          ...unlisted.map(unlimitedNote),
+        ],
       };
     }),
   },

@@ -9,6 +9,8 @@ export interface Sharing {
   readonly afterMs: number;
   /** How long a task runs before it can be reclaimed. */
   readonly minRunMs: number;
+  /** If set, past use lowers a child's weight, and use of this age counts half. */
+  readonly halfLifeMs?: number;
 }
 
 export const DEFAULT_SHARING: Sharing = { reclaim: 'Never', afterMs: 30_000, minRunMs: 300_000 };

@@ -256,6 +256,18 @@ export const OPERATOR_METRICS = {
     'Dominant share of the live tasks of a role and its sub-roles, not adjusted by the weight of the role.',
     ROLE,
   ),
+  mezzo_role_past_use_ratio: gauge(
+    "A role's average part of what its parent divides in a pool; absent without a half-life.",
+    [...ROLE, 'pool'],
+  ),
+  mezzo_role_past_due_ratio: gauge(
+    'The part that is due to it by weight, among the siblings with recent demand.',
+    [...ROLE, 'pool'],
+  ),
+  mezzo_role_weight_factor_ratio: gauge(
+    'The number by which past use multiplies its weight in the pool.',
+    [...ROLE, 'pool'],
+  ),
   mezzo_role_saves_cpu_cores: gauge(
     'CPU that the jobs of a role would free if they requested only what they need.',
     ROLE,

@@ -18,6 +18,7 @@ export function configOf(flags: Flags, identity: string): OperatorConfig {
       reclaim: flags.reclaim,
       afterMs: flags.reclaimAfterSeconds * 1000,
       minRunMs: flags.reclaimMinRunSeconds * 1000,
+      ...(flags.halfLifeSeconds && { halfLifeMs: flags.halfLifeSeconds * 1000 }),
     },
     move: flags.move,
     lostAfterMs: flags.lostAfterSeconds * 1000,

@@ -101,7 +101,10 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     { name: 'roles', path: 'roles?open=eng,ml' },
     { name: 'roles-figures', path: 'roles?open=eng&view=figures&q=eng' },
   ],
-  role: [{ name: 'role', path: 'roles/eng/web' }],
+  role: [
+    { name: 'role', path: 'roles/eng/web' },
+    { name: 'role-past-use', path: 'roles/ml/train', shows: 'figure:has-text("due") canvas' },
+  ],
   pools: [
     {
       name: 'pools',

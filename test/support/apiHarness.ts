@@ -160,6 +160,7 @@ export class ApiHarness {
         frameworks: () => new Set(),
         frameworkAccesses: () =>
           new Map([['waiting', { ref: FRAMEWORKS, namespace: 'apps', owner: 'alice' }]]),
+        pastUse: () => ({ pools: [] }),
         whyNoOffers: (framework) =>
           framework === 'waiting'
             ? [

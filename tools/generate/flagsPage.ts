@@ -39,6 +39,7 @@ const OPERATOR_FLAGS = usualFirst(flagsOf(OPERATOR_COMMAND), [
   'reclaim',
   'reclaim-after-seconds',
   'reclaim-min-run-seconds',
+  'half-life-seconds',
   'lost-after-seconds',
   'retention-seconds',
   'offer-timeout-seconds',

@@ -84,6 +84,14 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: FairShare}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '0'}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '2592000'}
+  - it: passes no half-life by default
+    asserts:
+      - notContains: {path: 'spec.template.spec.containers[0].args', content: --half-life-seconds}
+  - it: passes the half-life as a whole number although reclaim is off
+    set: {operator.sharing.halfLifeSeconds: 7776000}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].args', content: --half-life-seconds}
+      - contains: {path: 'spec.template.spec.containers[0].args', content: '7776000'}
   - it: moves no tasks by default
     asserts:
       - notContains: {path: 'spec.template.spec.containers[0].args', content: --move}

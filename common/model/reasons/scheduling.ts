@@ -20,6 +20,10 @@ export const SCHEDULING_REASONS = [
         'Scheduled starts were missed and will not run late. See `spec.startingDeadlineSeconds` and `spec.catchUp`.',
       NoticesDropped:
         'Notices for a receiver were dropped, also of a Role. See `status.receivers`.',
+      PastUseLost:
+        'On a Role: a new leader could not read the ConfigMap `mezzo-past-use`, so past use is counted anew.',
+      PastUseNotSaved:
+        'On a Role: the operator may not write that ConfigMap. Allow it to get, create and patch it.',
       Unreadable:
         'On any kind: this version of Mezzo cannot read the object and leaves it alone. Upgrade Mezzo, or correct the named field.',
     },

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { HALF_LIFE_SECONDS } from '../../model/pastUse.ts';
 import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../model/sharing.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase, Tier } from './common.ts';
@@ -46,6 +47,11 @@ const Sharing = z
     minRunSeconds: seconds(0, 2_592_000, 'How long a task runs before it can be reclaimed.')
       .optional()
       .meta(kube({ default: DEFAULT_SHARING.minRunMs / 1000 })),
+    halfLifeSeconds: seconds(
+      HALF_LIFE_SECONDS.min,
+      HALF_LIFE_SECONDS.max,
+      'If set, past use lowers the weight of a child in each pool, and use of this age counts half.',
+    ).optional(),
   })
   .describe(
     'Whether the direct children of the role, and its own jobs, take occupied capacity back from each other. Each sub-role ' +
@@ -223,6 +229,17 @@ export const RoleStatus = StatusBase.extend({
         'Resources of the pool guaranteed to the role by quota.',
       ),
       limit: ResourceAmounts.describe("Limits in the pool under the role's own quota."),
+    },
+  ),
+  pastUse: byPool(
+    'Past use of the role and its sub-roles in each pool. Absent unless the level above sets sharing.halfLifeSeconds.',
+    {
+      used: text(32, 'Their average part of what the parent divides.'),
+      due: text(
+        32,
+        'Their part by weight among the siblings that had demand within the last half-life.',
+      ),
+      factor: text(32, 'The number by which past use multiplies the weight.'),
     },
   ),
   receivers: Receivers,

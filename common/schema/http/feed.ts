@@ -36,6 +36,8 @@ interface VersionedRow {
 interface RoleRow extends FeedSums, VersionedRow {
   readonly role: string;
   readonly weight: number;
+  /** The lowest factor by which past use multiplies the weight in a pool. Absent without a half-life. */
+  readonly factor?: number | undefined;
   readonly guaranteed: Resources;
   /** The limits of the role's own Quota. A limit of 0 forbids the resource. */
   readonly limit: Resources;
@@ -248,6 +250,7 @@ export const FEED_COLUMNS = {
     'overCommitted',
     'receiverFault',
     'pools',
+    'factor',
   ],
   jobs: [
     'job',

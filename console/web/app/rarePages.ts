@@ -8,6 +8,7 @@ export { NewJobForm } from '../pages/jobs/newJobForm.tsx';
 export { MaintenancePage } from '../pages/maintenance/maintenancePage.tsx';
 export { PoolsPage } from '../pages/pools/poolsPage.tsx';
 export { ShareTable } from '../pages/pools/shareTable.tsx';
+export { PastUse } from '../pages/roles/pastUse.tsx';
 export { StagesPage } from '../pages/stages/stagesPage.tsx';
 export { WastePage } from '../pages/waste/wastePage.tsx';
 export { WhatIf } from '../parts/yaml/whatIf.tsx';

@@ -246,7 +246,8 @@ export class IncrementalAllocator {
   /** Replaces the past use, which orders roles with equal shares. Mode `mesos` ignores it. */
   setPastUse(use: AverageUse): void {
     this.#assertNotRunning();
-    if (this.#core.options.mode === 'mezzo') enterPastUse(this.#core.ledger, use);
+    if (this.#core.options.mode === 'mezzo')
+      enterPastUse(this.#core.ledger, use, this.#specs ?? []);
   }
 
   setFramework(framework: AllocatorFramework): void {

@@ -8,12 +8,12 @@ const rolesByPool = memoize(
   (_roles: readonly RoleSpec[]) => new Map<string, readonly RoleSpec[]>(),
 );
 
-/** Returns the roles as if the pool were a cluster of its own: with the quotas of that pool only. */
+/** Returns the roles as if the pool were a cluster of its own: with its quotas and past use only. */
 export const rolesIn = (roles: readonly RoleSpec[], pool: string): readonly RoleSpec[] =>
   entryOf(rolesByPool(roles), pool, () =>
     roles.map(({ pools, tierLimits: _ofCluster, ...role }) => {
       const { guarantees = {}, limits = {} } = pools?.find(({ name }) => name === pool) ?? {};
-      return { ...role, guarantees, limits };
+      return { ...role, guarantees, limits, ...(role.past && { past: { ...role.past, pool } }) };
     }),
   );
 

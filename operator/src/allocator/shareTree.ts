@@ -39,7 +39,7 @@ export function shareTreeOf({ roles, quota, pools, space }: Ledger, poolName?: s
   };
   const nodeAt = (row: number): ShareNode => ({
     id: row,
-    weightMilli: roles.shares.weightMilli[row] as number,
+    weightMilli: roles.shares.weightIn(row, pool?.roles ?? roles.shares),
     allocated: read(allocated, row),
     guarantees: guaranteesOf(row),
   });

@@ -1,3 +1,4 @@
+import { memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import type { RoleSpec } from './types.ts';
 
@@ -27,3 +28,15 @@ export const hasReclaim = (roles: readonly RoleSpec[]): boolean => reclaimingLev
 /** Whether any level of the tree reclaims fair shares. */
 export const hasFairShare = (roles: readonly RoleSpec[]): boolean =>
   [...reclaimingLevels(roles).values()].some(({ reclaim }) => reclaim === 'FairShare');
+
+/** Returns the half-life of each role whose children have one. The top level's key is undefined. */
+export const halfLivesOf = memoize((roles: readonly RoleSpec[]): HalfLives => {
+  const found = new Map<string | undefined, number>();
+  for (const { path, sharing, topLevelSharing } of roles) {
+    if (sharing?.halfLifeMs) found.set(path, sharing.halfLifeMs);
+    if (topLevelSharing?.halfLifeMs) found.set(undefined, topLevelSharing.halfLifeMs);
+  }
+  return found;
+});
+
+export type HalfLives = ReadonlyMap<string | undefined, number>;

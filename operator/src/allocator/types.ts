@@ -2,6 +2,7 @@ import type { DeviceFaults } from '../../../common/model/devicePause.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
+import type { PastShares } from '../../../common/model/pastUse.ts';
 import type { Pool } from '../../../common/model/pools.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
@@ -76,7 +77,7 @@ export interface AllocatorAgent {
 /** Policy of one role. Roles without a spec have weight 1.0, no guarantees and no limits. */
 export interface RoleSpec {
   readonly path: RolePath;
-  /** Weight in thousandths: 1000 means 1.0. */
+  /** The written weight in thousandths: 1000 means 1.0. See `effectiveWeightMilli`. */
   readonly weightMilli: number;
   readonly guarantees: Resources;
   /**
@@ -100,6 +101,8 @@ export interface RoleSpec {
   readonly sharing?: Sharing;
   /** The same for the top-level roles. The default role carries it, since they have no parent. */
   readonly topLevelSharing?: Sharing;
+  /** The past use of all paths, which the default role carries too. Read it with `pastShareOf`. */
+  readonly past?: { readonly byPool: PastShares; readonly pool?: string };
 }
 
 export interface PoolQuota extends Pick<RoleSpec, 'guarantees' | 'limits'> {

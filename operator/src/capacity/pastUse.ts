@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import type { PastShares } from '../../../common/model/pastUse.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import {
   add,
@@ -7,16 +8,22 @@ import {
   NO_RESOURCES,
   type Resources,
   subtract,
+  times,
 } from '../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { HalfLives } from '../allocator/sharingAt.ts';
+import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { liveTaskOf } from './ledger.ts';
+import { DEFAULT_ROLE } from './roleTable.ts';
 import { taskChanges } from './taskChanges.ts';
 
-/** Use of this age counts half as much as current use. */
+/** Use of this age counts half as much as current use, at a level without a half-life. */
 const HALF_LIFE_MS = 3_600_000;
+/** Tasks that run now are assumed to have run since the last save, but for no longer than this. */
+const MAX_ASSUMED_MS = 3_600_000;
 /** Maximum number of jobs, and of roles, that are remembered while they have no task. */
 const MAX_IDLE = 10_000;
 
@@ -25,6 +32,11 @@ interface Account {
   /** The exponential moving average of `held`, as of `atMs`. Its amounts are not integers. */
   readonly average: Resources;
   readonly atMs: number;
+  readonly halfLifeMs: number;
+}
+
+interface SavedAverage extends Pick<Account, 'average' | 'halfLifeMs'> {
+  readonly ageMs: number;
 }
 
 const keyIn = (pool: string, owner: string): string =>
@@ -35,8 +47,13 @@ export class Accounts {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #active = new Map<string, Account>();
   readonly #idle = new BoundedMap<string, Account>(MAX_IDLE);
+  readonly #halfLifeOf: (key: string) => number;
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(
+    clock: Pick<Clock, 'monotonicMs'>,
+    halfLifeOf?: (owner: string) => number | undefined,
+  ) {
+    this.#halfLifeOf = (key) => halfLifeOf?.(key.slice(key.indexOf(' ') + 1)) ?? HALF_LIFE_MS;
     this.#clock = clock;
   }
 
@@ -48,7 +65,7 @@ export class Accounts {
     const key = keyIn(pool, owner);
     const account = this.#active.get(key) ?? this.#idle.get(key);
     if (account === undefined) return NO_RESOURCES;
-    const kept = 0.5 ** ((this.#clock.monotonicMs() - account.atMs) / HALF_LIFE_MS);
+    const kept = 0.5 ** ((this.#clock.monotonicMs() - account.atMs) / account.halfLifeMs);
     const average = { ...account.average, ...account.held };
     for (const name in average)
       average[name] =
@@ -58,7 +75,29 @@ export class Accounts {
 
   charge(owner: string, amounts: Resources, by: 1 | -1): void {
     const held = (by === 1 ? add : subtract)(this.held(owner), amounts);
-    const account = { held, average: this.average(owner), atMs: this.#clock.monotonicMs() };
+    this.#set(owner, held, { average: this.average(owner), halfLifeMs: Infinity, ageMs: 0 });
+  }
+
+  restore(key: string, { average, halfLifeMs, ageMs: sinceSaveMs }: SavedAverage): void {
+    const ageMs = Math.min(sinceSaveMs, MAX_ASSUMED_MS);
+    const left = times(average, 0.5 ** ((sinceSaveMs - ageMs) / halfLifeMs));
+    this.#set(key, this.held(key), { average: left, halfLifeMs, ageMs });
+  }
+
+  applyHalfLives(): void {
+    for (const [key, { held, halfLifeMs }] of [...this.#active, ...this.#idle])
+      if (halfLifeMs !== this.#halfLifeOf(key))
+        this.#set(key, held, { average: this.average(key), halfLifeMs, ageMs: 0 });
+  }
+
+  #set(owner: string, held: Resources, known: SavedAverage): void {
+    const halfLifeMs = this.#halfLifeOf(owner);
+    // A longer half-life spreads the known use, so that a busy hour does not become a busy week.
+    const average =
+      halfLifeMs > known.halfLifeMs
+        ? times(known.average, known.halfLifeMs / halfLifeMs)
+        : known.average;
+    const account = { held, average, halfLifeMs, atMs: this.#clock.monotonicMs() - known.ageMs };
     const [to, from] = isEmpty(held) ? [this.#idle, this.#active] : [this.#active, this.#idle];
     from.delete(owner);
     to.set(owner, account);
@@ -67,7 +106,9 @@ export class Accounts {
 
 /**
  * Tracks the resources that the tasks of roles and jobs hold, and have held recently.
- * Does not: survive a restart, or follow a task's node into another pool. The history only breaks ties.
+ * An account has the half-life of the level where it competes: a subtree its parent's, and a role's
+ * own tasks that role's. Only the accounts of levels with a half-life survive a restart.
+ * Does not: follow a task's node into another pool.
  */
 export class PastUse {
   /** Accounts by pool and role path. `subtrees` includes the roles below; `roles` does not. */
@@ -78,16 +119,62 @@ export class PastUse {
   readonly #nodes: World['nodes'];
   /** The pool that each live task outside the default pool was charged in, by the uid of its Pod. */
   readonly #pools = new Map<string | undefined, string>();
+  #halfLives: HalfLives = new Map();
+  #shares: PastShares = new Map();
+  #added: { readonly to: readonly RoleSpec[]; readonly roles: readonly RoleSpec[] } | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, { pods, nodes }: Pick<World, 'pods' | 'nodes'>) {
     this.#nodes = nodes;
-    this.subtrees = new Accounts(clock);
-    this.roles = new Accounts(clock);
+    this.subtrees = new Accounts(clock, this.halfLifeMsOf);
+    this.roles = new Accounts(clock, (path) => this.#halfLives.get(path));
     this.jobs = new Accounts(clock);
     taskChanges(pods, 'charge').subscribe(({ before, after }) => {
       this.#charge(before, -1);
       this.#charge(after, 1);
     });
+  }
+
+  setHalfLives(halfLives: HalfLives): void {
+    if (halfLives === this.#halfLives) return;
+    this.#halfLives = halfLives;
+    this.subtrees.applyHalfLives();
+    this.roles.applyHalfLives();
+  }
+
+  /** Returns the average use of a subtree, or of a role's own tasks under the path `role/.`. */
+  readonly averageOf = (path: string, pool: string): Resources => {
+    const [accounts, owner] = this.#accountsOf(path);
+    return accounts.average(owner, pool);
+  };
+
+  /** Returns the half-life of the result of `averageOf`. */
+  readonly halfLifeMsOf = (path: string): number =>
+    this.#halfLives.get(parentPath(path)) ?? HALF_LIFE_MS;
+
+  /** Replaces the result of `averageOf` with one that a former leader has saved. */
+  restore(path: string, pool: string, saved: SavedAverage): void {
+    const [accounts, owner] = this.#accountsOf(path);
+    accounts.restore(keyIn(pool, owner), saved);
+  }
+
+  /** Puts new factors into effect. */
+  setShares(shares: PastShares): void {
+    [this.#shares, this.#added] = [shares, undefined];
+  }
+
+  /** Returns the roles with the factors in effect: the same list until either changes. */
+  addTo(specs: readonly RoleSpec[]): readonly RoleSpec[] {
+    if (this.#shares.size === 0) return specs;
+    if (this.#added?.to !== specs) {
+      const past = { byPool: this.#shares };
+      const roles = specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, past } : spec));
+      this.#added = { to: specs, roles };
+    }
+    return this.#added.roles;
+  }
+
+  #accountsOf(path: string): readonly [Accounts, string] {
+    return path.endsWith('/.') ? [this.roles, path.slice(0, -2)] : [this.subtrees, path];
   }
 
   #charge(pod: Pod | undefined, by: 1 | -1): void {

@@ -146,8 +146,16 @@ function sharingOf(role: RoleObject | undefined): Pick<RoleSpec, 'sharing'> {
     reclaim = DEFAULT_SHARING.reclaim,
     afterSeconds = DEFAULT_SHARING.afterMs / 1000,
     minRunSeconds = DEFAULT_SHARING.minRunMs / 1000,
+    halfLifeSeconds,
   } = role.spec.sharing;
-  return { sharing: { reclaim, afterMs: afterSeconds * 1000, minRunMs: minRunSeconds * 1000 } };
+  return {
+    sharing: {
+      reclaim,
+      afterMs: afterSeconds * 1000,
+      minRunMs: minRunSeconds * 1000,
+      ...(halfLifeSeconds && { halfLifeMs: halfLifeSeconds * 1000 }),
+    },
+  };
 }
 
 /** Adds the operator's setting for the top-level roles to the specs of a role table. */
@@ -155,7 +163,8 @@ export const withTopLevelSharing = (
   specs: readonly RoleSpec[],
   topLevelSharing: Sharing | undefined,
 ): readonly RoleSpec[] =>
-  topLevelSharing === undefined || topLevelSharing.reclaim === 'Never'
+  topLevelSharing === undefined ||
+  (topLevelSharing.reclaim === 'Never' && !topLevelSharing.halfLifeMs)
     ? specs
     : specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, topLevelSharing } : spec));
 

@@ -1,3 +1,4 @@
+import type { PastShare } from '../../../common/model/pastUse.ts';
 import type { PoolShare } from '../../../common/model/poolShare.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Sums } from './sums.ts';
@@ -24,6 +25,8 @@ export interface RoleView extends Sums {
   readonly entitlement?: Resources;
   /** Resources that their tasks hold beyond the entitlement. */
   readonly borrowed?: Resources;
+  /** Absent unless the role's level has a half-life. Only the leader knows it. */
+  readonly pastUse?: readonly (PastShare & { readonly pool: string })[];
   /** Absent while no agent is in a Pool. */
   readonly pools?: readonly PoolShare[];
 }

@@ -157,7 +157,7 @@ describe('work enqueued by a change', () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     all.make(ADHOC_JOBS, 'crunch', JOB);
     const role = all.make(ROLES, 'web', { path: 'web' });
-    const jobs = ['adhocJob apps/crunch', 'role web', 'serviceJob apps/shop'];
+    const jobs = ['adhocJob apps/crunch', 'pastUse decide', 'role web', 'serviceJob apps/shop'];
     expect(after(() => specOf(ROLES, role, { path: 'web', weight: 5 }))).toEqual(jobs);
     stop();
     expect(after(() => all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '1' } }))).toEqual([
@@ -273,6 +273,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'jobInstances',
     'maintenance',
     'notice',
+    'pastUse',
     'podSet',
     'pool',
     'preemption',

@@ -31,6 +31,7 @@ import { createAgentController } from '../platform/agent/agentController.ts';
 import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
+import { PastUseController } from '../platform/pastUse/pastUseController.ts';
 import { createStageController } from '../platform/stage/stageController.ts';
 import { AssumedBindings } from '../reservations/assumedBindings.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
@@ -113,6 +114,7 @@ export interface ControllerSet extends Predictions {
   readonly frameworks: FrameworkWorkloads;
   readonly placeholders: PlaceholderController | undefined;
   readonly sizing: SizingBook;
+  readonly pastUse: PastUseController;
   readonly revoker: Revoker;
   readonly feed: Feed;
   viewInput(): ViewInput;
@@ -153,6 +155,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
     onChange: (kind, key) => jobChanges.send(`${kind}/${key}`),
   });
   const shares = shownShares(options, preemption);
+  const pastUse = new PastUseController({ ...options, allocation, shares });
   const viewInput = (): ViewInput => ({
     world,
     gathered: allocation.snapshot(),
@@ -171,6 +174,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
   return {
     ...allocating,
     ...parts,
+    pastUse,
     scheduling,
     controllers: [
       ...createJobControllers({
@@ -194,6 +198,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
       noticeController(options),
       createGuestSizingStore({ guests: sizing.guests, kube, log, namespace: config.namespace }),
       preemption,
+      pastUse,
       standIns,
       ...(placeholders ? [placeholders] : []),
     ],

@@ -324,9 +324,10 @@ class OperatorProcess implements Operator {
   async #lead(): Promise<void> {
     const { clock, log, metrics, config } = this.#options;
     const { world } = this.#watches;
-    const { loop, audit, preemption, frameworks, holds } = this.#controllers;
+    const { loop, audit, preemption, frameworks, holds, pastUse } = this.#controllers;
     this.#quarantine.resume();
     if (!(await this.#watches.refresh())) return;
+    await pastUse.restore();
     // Several watches read every Pod, and the lease must be renewed in between.
     await inSlices(this.#queues.fill(), {
       clock,

@@ -1,3 +1,4 @@
+import { HALF_LIFE_SECONDS } from '../../../common/model/pastUse.ts';
 import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../../common/model/sharing.ts';
 import { integer, oneOf, SWITCH } from '../../../common/system/flagTypes.ts';
 
@@ -19,6 +20,10 @@ export const SHARING_FLAGS = {
     type: integer(0, 30 * DAY),
     default: DEFAULT_SHARING.minRunMs / 1000,
     help: 'How long a task runs before another top-level role can reclaim it.',
+  },
+  'half-life-seconds': {
+    type: integer(HALF_LIFE_SECONDS.min, HALF_LIFE_SECONDS.max),
+    help: 'If set, past use lowers the weight of a top-level role, and use of this age counts half.',
   },
   move: {
     type: SWITCH,

@@ -31,7 +31,7 @@ export interface ViewedParts {
   readonly watches: Watches;
   readonly controllers: Pick<
     ControllerSet,
-    'viewInput' | 'allocation' | 'audit' | 'frameworks' | 'preemption'
+    'viewInput' | 'allocation' | 'audit' | 'frameworks' | 'preemption' | 'pastUse'
   >;
   readonly election: LeaderElection;
   readonly quarantine: Quarantine;
@@ -68,6 +68,7 @@ export function createViews(parts: ViewedParts): Views {
     podScope: (key) => podScope(watches.world, key),
     frameworks: () => liveFrameworks(watches.world),
     frameworkAccesses: () => frameworkAccesses(watches.world),
+    pastUse: (role) => parts.controllers.pastUse.view(role),
     whyNoOffers: (id) =>
       explainFramework({ ...parts.controllers, world: watches.world, clock }, frameworkId(id)),
     watchStalenessSeconds: () =>

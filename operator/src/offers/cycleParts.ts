@@ -106,13 +106,13 @@ export class CycleParts {
     this.divided = new DividedAgents(this.updater, options.demand);
   }
 
-  /** The policies of all roles. The list stays the same object until a Role or Quota changes. */
+  /** The policies of all roles. The list stays the same object until a Role, a Quota or past use changes. */
   roles(): readonly RoleSpec[] {
     const { world, sharing } = this.options;
     const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
     const roles = this.#roles.get(specs) ?? withTopLevelSharing(specs, sharing);
     this.#roles.set(specs, roles);
-    return roles;
+    return this.pastUse.addTo(roles);
   }
 
   totals(): ClusterTotals {

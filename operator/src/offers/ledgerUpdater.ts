@@ -103,6 +103,7 @@ export class LedgerUpdater {
     const former = this.#specs;
     if (this.#allocator.setRoles(now)) changes.formerSpecs = former;
     this.#specs = now;
+    if (now !== former) this.#pastUseAtMs = Number.NEGATIVE_INFINITY;
     for (const id of frameworks) {
       const member = framework(id);
       if (member === undefined) this.#allocator.removeFramework(id);

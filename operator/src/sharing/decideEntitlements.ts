@@ -16,6 +16,7 @@ import {
   times,
 } from '../../../common/model/resources.ts';
 import { comparePaths, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { type Claimant, divide } from './divide.ts';
 import {
@@ -95,6 +96,14 @@ export interface Branch extends Claimant {
   readonly classes?: readonly CountedClass[];
 }
 
+/** Returns the part of a capacity that counts in dominant shares. */
+export const countedInShares = (capacity: Resources, fairnessExclude: readonly string[]) =>
+  resources(
+    mapBound(capacity, (all, name) =>
+      fairnessExclude.includes(name) || isHugePages(name) ? 0 : all,
+    ),
+  );
+
 /**
  * Divides the cluster from the root down. At each level, production tasks and reservations come
  * first, because they are never reclaimed. Then follow guarantees as far as they are wanted, and
@@ -105,11 +114,7 @@ export interface Branch extends Claimant {
 export function decideEntitlements(input: EntitlementInput, former?: Entitlements): Entitlements {
   const { capacity, unlent = {}, fairnessExclude } = input;
   const tree = treeOf(input, former);
-  const total = resources(
-    mapBound(capacity, (all, name) =>
-      fairnessExclude.includes(name) || isHugePages(name) ? 0 : all,
-    ),
-  );
+  const total = countedInShares(capacity, fairnessExclude);
   const guaranteed = divided(tree, {}, (budget, branches) =>
     divide(budget, branches, total).map((part, at) => max(part, branches[at]?.guarantees ?? {})),
   );
@@ -262,15 +267,13 @@ function ownBranch(input: EntitlementInput, role: string, wanted: readonly Count
   const demand = max(fixed, sumOf(ofTiers));
   const floors = [fixed, fixed] as const;
   const path = ownPath(role);
-  return { path, weightMilli: 1000, guarantees: {}, children: [], demand, floors, classes };
+  const weightMilli = effectiveWeightMilli(input.roles, path);
+  return { path, weightMilli, guarantees: {}, children: [], demand, floors, classes };
 }
 
 function branchOf(input: EntitlementInput, path: string, children: readonly Branch[]): Branch {
-  const {
-    weightMilli = 1000,
-    guarantees = {},
-    limits = {},
-  } = specsByPath(input.roles).get(path) ?? {};
+  const weightMilli = effectiveWeightMilli(input.roles, path);
+  const { guarantees = {}, limits = {} } = specsByPath(input.roles).get(path) ?? {};
   const sum = (of: (child: Branch) => Resources) => sumOf(children.map(of));
   const fixed = max(
     input.reserved.get(path) ?? {},

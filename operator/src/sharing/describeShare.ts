@@ -1,8 +1,11 @@
 import { GRADE } from '../../../common/model/grade.ts';
 import { NAMESPACE_TIER } from '../../../common/model/guest.ts';
-import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL, NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
+import { pastShareOf } from '../allocator/effectiveWeight.ts';
+import { ownPath } from './decideEntitlements.ts';
 import type { ShareBook } from './shareBook.ts';
+import type { ShareBooks } from './shareBooks.ts';
 import { type Level, Taker } from './taker.ts';
 import type { TaskClass } from './taskClasses.ts';
 
@@ -89,3 +92,27 @@ export function howToTurnOn({
 
 export const whenItComes = ({ sharing: { afterMs, minRunMs } }: Pick<Level, 'sharing'>): string =>
   `which may be reclaimed after a wait of ${afterMs / 1000} s from tasks that have run ${minRunMs / 1000} s`;
+
+/** A factor above this is not worth a sentence. */
+const MAX_NAMED_FACTOR = 0.95;
+
+/** Names the lowest factor by which past use cuts the weight of a role or of a role above it. */
+export function describePastUse(
+  { roles, hasPools }: ShareBooks,
+  role: string,
+  pools: readonly string[],
+): string | undefined {
+  const [lowest] = pathAndAncestors(ownPath(role))
+    .flatMap((path) =>
+      pools.flatMap((pool) => {
+        const share = pastShareOf(roles, path, pool);
+        return share && share.factor <= MAX_NAMED_FACTOR ? { ...share, path, pool } : [];
+      }),
+    )
+    .sort((left, right) => left.factor - right.factor);
+  if (lowest === undefined) return undefined;
+  const { path, pool, used, due, factor } = lowest;
+  const whose = path === ownPath(role) ? `role ${role}'s own work` : `role ${path}`;
+  const where = hasPools ? ` in pool ${pool}` : '';
+  return `past use multiplies the weight of ${whose}${where} by ${factor.toFixed(2)} (${Math.round(100 * used)}% used, ${Math.round(100 * due)}% due)`;
+}

@@ -160,13 +160,13 @@ const NOTHING = {
   fairnessExclude: [],
 };
 
-/** Gives roles the quotas by which a pool was divided. */
+/** Gives roles the quotas and the past use by which a pool was divided. */
 const rolesWith = memoize((roles: readonly RoleSpec[]) =>
   memoize(({ entitlements }: PoolShare): readonly RoleSpec[] => {
     const { specs } = guaranteedRoles(entitlements.input.roles);
     return roles.map((role) => {
-      const { guarantees = {}, limits = {} } = specs.get(role.path) ?? {};
-      return { ...role, guarantees, limits };
+      const { guarantees = {}, limits = {}, past } = specs.get(role.path) ?? {};
+      return { ...role, guarantees, limits, ...(past && { past }) };
     });
   }),
 );

@@ -11,8 +11,8 @@ import {
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
+import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
-import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { isAlternate, wouldBeAlternate } from './alternates.ts';
 import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
@@ -178,7 +178,7 @@ export class Taker {
     const book = this.#bookOf(victim);
     const shareOf = (path: string, change: typeof add, { resources }: TaskClass, count: number) => {
       const held = change(book.heldBy(path), times(resources, count));
-      const { weightMilli = 1000 } = guaranteedRoles(book.roles).specs.get(path) ?? {};
+      const weightMilli = effectiveWeightMilli(book.roles, path);
       return dominantShare(held, book.entitlements.input.capacity).share / weightMilli;
     };
     const [own, other] = [this.levelTo(victim.role).branch, this.pathsTo(victim.role).at(-1)];

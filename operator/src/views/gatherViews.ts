@@ -6,6 +6,7 @@ import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
+import { pastSharesOf } from '../allocator/effectiveWeight.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { ClusterTotals } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
@@ -77,6 +78,7 @@ export function* roleViewSteps(
     const { share } = dominantShare(sums.subtrees.of(role).allocated, totals.total);
     const charged = totals.consumption.consumed.get(role) ?? NO_RESOURCES;
     const pools = poolShares({ world, totals, ledger, book }, role);
+    const pastUse = pastSharesOf(input.gathered.snapshot.roles, role);
     return {
       role,
       weight: weightMilli / 1000,
@@ -89,6 +91,7 @@ export function* roleViewSteps(
       ...(book && { entitlement: book.entitlementOf(role), borrowed: book.borrowedBy(role) }),
       dominantSharePpm: Math.round(1e6 * share),
       ...(pools && { pools }),
+      ...(pastUse.length > 0 && { pastUse }),
     };
   });
 }

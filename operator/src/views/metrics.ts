@@ -328,6 +328,11 @@ class StateFigures {
     this.#all('mezzo_role_consumed', labels, role.consumed, others);
     if (role.entitlement) this.#all('mezzo_role_entitlement', labels, role.entitlement);
     if (role.borrowed) this.#all('mezzo_role_borrowed', labels, role.borrowed, others);
+    for (const { pool, used, due, factor } of role.pastUse ?? []) {
+      this.#set('mezzo_role_past_use_ratio', { ...labels, pool }, used);
+      this.#set('mezzo_role_past_due_ratio', { ...labels, pool }, due);
+      this.#set('mezzo_role_weight_factor_ratio', { ...labels, pool }, factor);
+    }
     this.#readUsage('mezzo_role', labels, role);
     this.#pair('mezzo_role_saves', labels, role.saves);
     this.#pair('mezzo_role_revocable', labels, role.revocable);

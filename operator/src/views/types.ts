@@ -1,3 +1,4 @@
+import type { PastUseView } from '../../../common/model/pastUse.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import type { RoleView } from '../capacity/roleView.ts';
@@ -97,6 +98,8 @@ export interface Views {
    * undefined if it is not connected.
    */
   whyNoOffers(framework: string): readonly FrameworkReasons[] | undefined;
+  /** A role's past use with its saved series. Only the leader knows it. */
+  pastUse(role: string): PastUseView;
   /** Seconds since the newest event or bookmark of each watch. */
   watchStalenessSeconds(): ReadonlyMap<string, number>;
   clusterHealth(): ClusterHealth;

@@ -166,7 +166,11 @@ function addRoles(api: Api): void {
   const weights = { eng: 2, 'eng/web': 2, ml: 2 } as { readonly [path: string]: number };
   const paths = 'eng eng/web eng/search eng/payments ml ml/serve ml/train data data/etl data/lake';
   for (const path of [...paths.split(' '), 'ops'])
-    make(api, ROLES, path.replace('/', '-'), { path, weight: weights[path] ?? 1 });
+    make(api, ROLES, path.replace('/', '-'), {
+      path,
+      weight: weights[path] ?? 1,
+      ...(path === 'ml' && { sharing: { halfLifeSeconds: 600 } }),
+    });
   make(api, QUOTAS, 'eng', { role: 'eng', guarantees: cpus(160), limits: cpus(340) });
   make(api, QUOTAS, 'eng-web', { role: 'eng/web', limits: { cpus: '100' } });
   make(api, QUOTAS, 'ml', { role: 'ml', guarantees: cpus(64) });

@@ -17,6 +17,7 @@ export interface Policy {
   readonly reclaim: 'Never' | 'Guarantee' | 'FairShare';
   readonly afterSeconds: number;
   readonly minRunSeconds: number;
+  readonly halfLifeSeconds?: number | undefined;
 }
 
 /** `instances` leaves out the instances that have ended for good. */

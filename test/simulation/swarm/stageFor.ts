@@ -22,8 +22,18 @@ const WRITE_FAULTS: readonly WriteFault[] = ['refused', 'lost', 'unanswered', 'u
 /** Renewals cost time, and only a story with kills needs a short lease. */
 const LONG_LEASE = { ...leaseOf(600_000), retryPeriodMs: 100_000 };
 
-export const configFor = ({ reclaim, afterSeconds, minRunSeconds }: Policy): ConfigChanges => ({
-  sharing: { reclaim, afterMs: afterSeconds * 1000, minRunMs: minRunSeconds * 1000 },
+export const configFor = ({
+  reclaim,
+  afterSeconds,
+  minRunSeconds,
+  halfLifeSeconds,
+}: Policy): ConfigChanges => ({
+  sharing: {
+    reclaim,
+    afterMs: afterSeconds * 1000,
+    minRunMs: minRunSeconds * 1000,
+    ...(halfLifeSeconds && { halfLifeMs: halfLifeSeconds * 1000 }),
+  },
 });
 
 const mayKill = (action: Action): boolean =>

@@ -115,6 +115,7 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
     // The operator under test runs with `--protect-metrics`.
     'GET /metrics': [{ reveals: true, status: 403 }],
     'GET /api/health': PLAIN,
+    'GET /api/past-use': [{ path: '/api/past-use?role=finance' }],
     'GET /api/roles': [FILTERED],
     'GET /api/agents': [{ partial: true }],
     'GET /api/jobs': [FILTERED, { path: '/api/jobs?namespace=payroll', ...FILTERED }],
@@ -180,6 +181,7 @@ export function consoleRoutes({ task, uid, framework }: HiddenNames): KnownRoute
     'GET /task-usage': [{ path: `/task-usage?task=${task}`, ...FILTERED }],
     'GET /usage': [{ path: `/usage?pod=${uid}`, ...FILTERED }],
     'GET /waste': [{ path: '/waste?days=1', partial: true }],
+    'GET /past-use': [{ path: '/past-use?role=finance', status: 404 }],
     'GET /why-no-offers': [{ path: `/why-no-offers?framework=${framework}`, status: 404 }],
     'POST /what-if': [
       { body: whatIf({ role: 'sales', tier: 'production' }), reveals: true },

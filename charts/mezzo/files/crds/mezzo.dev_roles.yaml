@@ -252,6 +252,13 @@ spec:
                       default: 300
                       minimum: 0
                       maximum: 2592000
+                    halfLifeSeconds:
+                      description: >-
+                        If set, past use lowers the weight of a child in each pool, and use of this age counts
+                        half.
+                      type: integer
+                      minimum: 60
+                      maximum: 7776000
                   x-kubernetes-preserve-unknown-fields: true
                 jobOrder:
                   description: >-
@@ -619,6 +626,40 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                pastUse:
+                  description: >-
+                    Past use of the role and its sub-roles in each pool. Absent unless the level above sets
+                    sharing.halfLifeSeconds.
+                  type: array
+                  maxItems: 65
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - used
+                      - due
+                      - factor
+                    properties:
+                      name:
+                        description: Name of the pool.
+                        type: string
+                        maxLength: 127
+                      used:
+                        description: Their average part of what the parent divides.
+                        type: string
+                        maxLength: 32
+                      due:
+                        description: Their part by weight among the siblings that had demand within the last half-life.
+                        type: string
+                        maxLength: 32
+                      factor:
+                        description: The number by which past use multiplies the weight.
+                        type: string
+                        maxLength: 32
                     x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:

@@ -28,11 +28,11 @@ variables:
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['path',
       'weight', 'tiers', 'namespaces', 'sorter', 'sharing', 'jobOrder', 'userLabel', 'preemption', 'notify']),
       'spec.' + k + '\n').join(), 'sharing' in o.spec ? o.spec['sharing'].map(k, !(k in ['reclaim',
-      'afterSeconds', 'minRunSeconds']), 'spec.sharing.' + k + '\n').join() : '', 'preemption' in o.spec ?
-      o.spec['preemption'].map(k, !(k in ['enabled', 'delaySeconds']), 'spec.preemption.' + k + '\n').join() :
-      '', 'notify' in o.spec ? o.spec['notify'].map(e0, e0.map(k, !(k in ['name', 'url', 'secretName',
-      'format', 'events', 'longWaitSeconds']), 'spec.notify[].' + k + '\n').join()).join() : ''].join() :
-      '').split('\n'))
+      'afterSeconds', 'minRunSeconds', 'halfLifeSeconds']), 'spec.sharing.' + k + '\n').join() : '',
+      'preemption' in o.spec ? o.spec['preemption'].map(k, !(k in ['enabled', 'delaySeconds']),
+      'spec.preemption.' + k + '\n').join() : '', 'notify' in o.spec ? o.spec['notify'].map(e0, e0.map(k, !(k
+      in ['name', 'url', 'secretName', 'format', 'events', 'longWaitSeconds']), 'spec.notify[].' + k +
+      '\n').join()).join() : ''].join() : '').split('\n'))
   - name: quotas
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',

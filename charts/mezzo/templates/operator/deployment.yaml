@@ -195,6 +195,10 @@ spec:
             - --priority-classes
             - {{ include "mezzo.priorityClasses" . | quote }}
             {{- end }}
+            {{- with $sharing.halfLifeSeconds }}
+            - --half-life-seconds
+            - {{ . | int64 | quote }}
+            {{- end }}
             {{- if $sharing.move }}
             - --move
             {{- end }}

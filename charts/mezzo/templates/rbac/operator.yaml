@@ -406,6 +406,11 @@ rules:
     resources: [configmaps]
     resourceNames: {{ include "mezzo.guests.sizingMaps" . }}
     verbs: [get, create, patch]
+  # The past use of roles, likewise.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [mezzo-past-use]
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

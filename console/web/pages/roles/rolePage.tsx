@@ -194,6 +194,7 @@ function Jobs({
 }
 
 const ShareTable = lazy(async () => (await import('../../app/rarePages.ts')).ShareTable);
+const PastUse = lazy(async () => (await import('../../app/rarePages.ts')).PastUse);
 
 const Pools = ({ row: { role, pools } }: { readonly row: RoleRow }) =>
   pools?.length ? (
@@ -335,6 +336,7 @@ export function RolePage({ params }: PageProps) {
       <Warnings of={[object, quota]} />
       <Amounts row={row} total={total} />
       <Pools row={row} />
+      {row.factor === undefined ? null : <PastUse role={role} />}
       <Tiers quota={quota} />
       <HistoryChart of={`role:${role}`} limit={limitsOf(row)} />
       <Jobs role={role} total={total} />

@@ -1,4 +1,5 @@
 import uPlot from 'uplot';
+import type { PastSeries } from '../../../../common/model/pastUse.ts';
 import { isBytes } from '../../../../common/model/resources.ts';
 import type { History } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
@@ -55,6 +56,58 @@ export function plot(
   const times = allocated.map((_, index) => (history.from + index * history.stepMs) / 1_000);
   const held = Math.max(0, ...allocated.map((value) => value ?? 0));
   const line = limit !== undefined && limit <= MAX_LIMIT_FACTOR * held ? limit : null;
+  return draw(place, {
+    data: [times, measured, unmeasured, series('used'), times.map(() => line)],
+    series: [
+      {},
+      { label: 'allocated', fill: colour('held'), width: 0, points: { show: false } },
+      {
+        label: 'unmeasured',
+        stroke: colour('used'),
+        width: 2,
+        dash: [2, 2],
+        points: { show: false },
+      },
+      { label: 'used', fill: colour('used'), width: 0, points: { show: false } },
+      { label: 'limit', stroke: colour('text'), width: 1, points: { show: false } },
+    ],
+    amounts: {
+      ...(isBytes(resource) ? { incrs: BYTE_STEPS } : {}),
+      values: (_, splits) => splits.map((tick) => amountText(resource, tick)),
+    },
+    setPoint,
+  });
+}
+
+/** Draws a role's average use as an area, and what was due as a dashed line. */
+export function plotPastUse(
+  place: HTMLElement,
+  { endMs, stepMs, used, due }: PastSeries,
+  setPoint: PlotOptions['setPoint'],
+): () => void {
+  const colour = colourReader();
+  const times = used.map((_, index) => (endMs - (used.length - 1 - index) * stepMs) / 1_000);
+  return draw(place, {
+    data: [times, [...used], [...due]],
+    series: [
+      {},
+      { stroke: colour('used'), fill: colour('held'), width: 2, points: { show: false } },
+      { stroke: colour('text'), width: 1.5, dash: [6, 4], points: { show: false } },
+    ],
+    amounts: { values: (_, splits) => splits.map((tick) => `${tick / 10} %`) },
+    setPoint,
+  });
+}
+
+interface Drawing extends Pick<PlotOptions, 'setPoint'> {
+  readonly data: uPlot.AlignedData;
+  readonly series: uPlot.Series[];
+  /** The vertical axis. */
+  readonly amounts: uPlot.Axis;
+}
+
+function draw(place: HTMLElement, { data, series, amounts, setPoint }: Drawing): () => void {
+  const colour = colourReader();
   const axis: uPlot.Axis = {
     stroke: colour('muted'),
     font: '12px system-ui, sans-serif',
@@ -80,26 +133,13 @@ export function plot(
         {
           ...axis,
           size: 64,
-          ...(isBytes(resource) ? { incrs: BYTE_STEPS } : {}),
-          values: (_, splits) => splits.map((tick) => amountText(resource, tick)),
+          ...amounts,
         },
       ],
-      series: [
-        {},
-        { label: 'allocated', fill: colour('held'), width: 0, points: { show: false } },
-        {
-          label: 'unmeasured',
-          stroke: colour('used'),
-          width: 2,
-          dash: [2, 2],
-          points: { show: false },
-        },
-        { label: 'used', fill: colour('used'), width: 0, points: { show: false } },
-        { label: 'limit', stroke: colour('text'), width: 1, points: { show: false } },
-      ],
+      series,
       hooks: { setCursor: [({ cursor }) => setPoint(cursor.idx ?? undefined)] },
     },
-    [times, measured, unmeasured, series('used'), times.map(() => line)],
+    data,
     place,
   );
   const watcher = new ResizeObserver(() =>

@@ -1,26 +1,29 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { AverageUse } from '../types.ts';
+import { pastShareOf } from '../effectiveWeight.ts';
+import type { AverageUse, RoleSpec } from '../types.ts';
 import type { Ledger } from './ledger.ts';
 import { NONE } from './roleTree.ts';
 import type { Shares } from './shareTable.ts';
 
-/** Sets the past use by which the sorter orders roles with equal shares. */
-export function enterPastUse(ledger: Ledger, use: AverageUse): void {
+/** Sets the factors of weights, and the past use by which the sorter orders roles with equal shares. */
+export function enterPastUse(ledger: Ledger, use: AverageUse, specs: readonly RoleSpec[]): void {
   const { roles, pools } = ledger;
   const byCount = aboveExternalClients(ledger);
-  const enter = (shares: Shares, row: number, average: Resources): void => {
+  const enter = (shares: Shares, row: number, average: Resources, factor = 0): void => {
     const past = byCount.has(roles.parent[row] as number) ? 0 : fractionOf(shares, average);
-    if (past === shares.past[row]) return;
+    if (past === shares.past[row] && factor === shares.factor[row]) return;
+    shares.factor[row] = factor;
     shares.past[row] = past;
     roles.touch(row);
   };
   for (const { name } of pools.specs) {
     const shares = pools.find(name)?.roles ?? roles.shares;
+    const factorOf = (path: string) => pastShareOf(specs, path, name)?.factor;
     for (const role of roles.roles()) {
       const [path, leaf] = [roles.paths[role] as string, roles.leaf[role] as number];
-      enter(shares, role, use.subtrees.average(path, name));
-      if (leaf !== NONE) enter(shares, leaf, use.roles.average(path, name));
+      enter(shares, role, use.subtrees.average(path, name), factorOf(path));
+      if (leaf !== NONE) enter(shares, leaf, use.roles.average(path, name), factorOf(`${path}/.`));
     }
   }
 }

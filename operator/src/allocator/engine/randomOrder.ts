@@ -17,9 +17,9 @@ export function randomOrder(
       comparePaths(tree.shares.names[left] as string, tree.shares.names[right] as string),
     );
     let sum = 0;
-    for (const row of rows) sum += tree.shares.weightMilli[row] as number;
+    for (const row of rows) sum += tree.shares.weightIn(row);
     for (const row of rows) {
-      const weight = (relative * (tree.shares.weightMilli[row] as number)) / sum;
+      const weight = (relative * tree.shares.weightIn(row)) / sum;
       if (tree.isLeaf[row] === 1) drawn.push({ role: parent, key: keyOf(weight, rng) });
       else if (tree.leaf[row] === NONE) drawn.push({ role: row, key: keyOf(weight, rng) });
       else enter(row, weight);
@@ -57,13 +57,12 @@ export function drawNext(
   left: number,
   rng: { next(): number },
 ): number {
-  const { weightMilli } = tree.shares;
   let sum = 0;
-  for (let at = 0; at < left; at++) sum += weightMilli[rows[at] as number] as number;
+  for (let at = 0; at < left; at++) sum += tree.shares.weightIn(rows[at] as number);
   let over = rng.next() * sum;
   let at = 0;
   for (; at < left - 1; at++) {
-    over -= weightMilli[rows[at] as number] as number;
+    over -= tree.shares.weightIn(rows[at] as number);
     if (over < 0) break;
   }
   const drawn = rows[at] as number;

@@ -48,6 +48,8 @@ export class Shares {
   count = new Float64Array(16);
   /** The dominant share of the member's average use. It stays 0 in mode `mesos`. */
   past = new Float64Array(16);
+  /** The factor by which past use multiplies the member's weight. 0 stands for none. */
+  factor = new Float64Array(16);
 
   constructor(totals: ClusterTotals) {
     this.totals = totals;
@@ -59,22 +61,26 @@ export class Shares {
     if (row >= this.count.length) {
       this.count = grownFloats(this.count, row + 1);
       this.past = grownFloats(this.past, row + 1);
+      this.factor = grownFloats(this.factor, row + 1);
     }
     this.allocated.ensure(row);
     this.allocated.clear(row);
     this.count[row] = 0;
     this.past[row] = 0;
+    this.factor[row] = 0;
   }
 
   copy(from: Shares): void {
     this.allocated.data = from.allocated.data.slice();
     this.count = from.count.slice();
     this.past = from.past.slice();
+    this.factor = from.factor.slice();
   }
 
   forgetHistory(): void {
     this.count.fill(0);
     this.past.fill(0);
+    this.factor.fill(0);
   }
 
   charge(row: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
@@ -161,11 +167,16 @@ export class ShareTable extends Shares {
     this.#hasUnranked = true;
   }
 
+  /** Returns a member's effective weight in the cluster or pool. */
+  weightIn(row: number, shares = this.#sortedBy): number {
+    return Math.max(1, this.weightMilli[row] as number) * (shares.factor[row] || 1);
+  }
+
   refreshKey(row: number): void {
-    const weight = this.weightMilli[row] as number;
+    const weight = this.weightIn(row);
     const shares = this.#sortedBy;
-    this.keyShare[row] = (shares.fraction(row) * 1000) / Math.max(1, weight);
-    this.keyPast[row] = (shares.past[row] as number) / Math.max(1, weight);
+    this.keyShare[row] = (shares.fraction(row) * 1000) / weight;
+    this.keyPast[row] = (shares.past[row] as number) / weight;
     this.keyCount[row] = shares.count[row] as number;
     this.touched[row] = 0;
   }

@@ -1,4 +1,5 @@
 import { type RequestHandler, Router } from 'express';
+import { formatPastShare } from '../../../../common/model/pastUse.ts';
 import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
@@ -10,7 +11,7 @@ import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
 import { jobAccess, podAccess } from '../feed/rowAccess.ts';
 import { seenRows, type View } from '../feed/seenRows.ts';
-import { createGuard } from './guard.ts';
+import { answeredElsewhere, createGuard } from './guard.ts';
 
 /**
  * Serves the CLI with the roles, jobs, agents and tasks that the caller may see. Amounts are
@@ -59,6 +60,20 @@ export function viewRoutes(context: RouteContext): Router {
   );
   serve('jobs', jobs, showJob);
   serve('tasks', tasks, (task) => ({ ...task, ...held(task) }));
+  router.get('/api/past-use', async (request, response) => {
+    if (answeredElsewhere(context.leadership(), request, response)) return;
+    const principal = await guard(request, response);
+    if (principal === undefined) return;
+    const { role } = request.query;
+    const rows = typeof role === 'string' ? views.pastUse(role).pools : [];
+    const found = await seenRows(
+      context,
+      { principal, response },
+      { rows, accessOf: () => ({ ref: ROLES }) },
+    );
+    if (found !== undefined) response.json({ pools: found.seen, ...found.note });
+  });
+  router.all('/api/past-use', methodNotAllowed('GET', 'HEAD'));
   return router;
 }
 
@@ -82,6 +97,7 @@ const showRole = (role: RoleView): object => ({
   saves: formatResources(role.saves),
   entitlement: role.entitlement && formatResources(role.entitlement),
   borrowed: role.borrowed && formatResources(role.borrowed),
+  pastUse: role.pastUse?.map(formatPastShare),
   pools: role.pools?.map(({ pool, dominantSharePpm, ...figures }) => ({
     pool,
     dominantSharePpm,

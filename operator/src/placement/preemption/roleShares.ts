@@ -11,6 +11,7 @@ import {
   times,
 } from '../../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { effectiveWeightMilli } from '../../allocator/effectiveWeight.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { ownPath } from '../../sharing/decideEntitlements.ts';
@@ -29,7 +30,7 @@ const ROLES_PER_LOSS = 20;
 /** The weighted shares of the roles once the victims have ended, in one pool or in the cluster. */
 export class RoleShares {
   readonly #forecast: Forecast;
-  readonly #roles: ReadonlyMap<string, RoleSpec>;
+  readonly #roles: readonly RoleSpec[];
   readonly #cluster: RoleShares | undefined;
   readonly #pool: string | undefined;
   readonly #shares = new Map<string, readonly number[]>();
@@ -45,7 +46,7 @@ export class RoleShares {
     part?: { readonly pool: string; readonly cluster: RoleShares },
   ) {
     this.#forecast = forecast;
-    this.#roles = specsByPath(part ? rolesIn(roles, part.pool) : roles);
+    this.#roles = part ? rolesIn(roles, part.pool) : roles;
     this.#pool = part?.pool;
     this.#cluster = part?.cluster;
   }
@@ -88,7 +89,7 @@ export class RoleShares {
   }
 
   #shareOf(path: string): number {
-    const { weightMilli = 1000 } = this.#roles.get(path) ?? {};
+    const weightMilli = effectiveWeightMilli(this.#roles, path);
     const { agents } = this.#forecast;
     const total = this.#pool === undefined ? totalOf(agents) : totalsByPool(agents).get(this.#pool);
     const { share } = dominantShare(this.#heldNow().get(path) ?? {}, total ?? {});
@@ -96,7 +97,7 @@ export class RoleShares {
   }
 
   #isGuaranteed(path: string): boolean {
-    const { guarantees = {} } = this.#roles.get(path) ?? {};
+    const { guarantees = {} } = specsByPath(this.#roles).get(path) ?? {};
     const held = this.#heldNow().get(path) ?? {};
     for (const name in guarantees)
       if ((name in held || isEmpty(held)) && amountOf(held, name) <= amountOf(guarantees, name))
@@ -143,7 +144,7 @@ const pathsByRole = memoize(
     ),
 );
 const specsByPath = memoize(
-  (roles: readonly RoleSpec[]) => new Map(roles.map((role) => [role.path, role])),
+  (roles: readonly RoleSpec[]) => new Map<string, RoleSpec>(roles.map((role) => [role.path, role])),
 );
 const totalOf = memoize((agents: Forecast['agents']) =>
   sumOf(Array.from(agents.values(), ({ total }) => total)),

@@ -1,5 +1,7 @@
 import { formatShare } from '../../../../common/model/dominantShare.ts';
+import { formatPastShare } from '../../../../common/model/pastUse.ts';
 import type { PoolShare } from '../../../../common/model/poolShare.ts';
+import { MAX_POOLS } from '../../../../common/model/pools.ts';
 import {
   amountOf,
   isEmpty,
@@ -68,6 +70,7 @@ export function roleStatus(
     revocable: formatResources(tree.revocable),
     ...(isEmpty(saves) ? {} : { saves: formatResources(saves) }),
     tasks: tree.tasks,
+    ...(view.pastUse && { pastUse: view.pastUse.slice(0, MAX_POOLS + 1).map(formatPastShare) }),
     ...(view.pools && { pools: view.pools.map((share) => poolRow(role, share)) }),
   };
 }

@@ -8,7 +8,7 @@ import { needsReclaim } from '../../placement/preemption/rules.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import { describeShare } from '../../sharing/describeShare.ts';
+import { describePastUse, describeShare } from '../../sharing/describeShare.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
@@ -51,8 +51,9 @@ export function explainShare(
   figures.helpfulLabel ??= helpfulLabel(sources, group, books) ?? '';
   if (figures.helpfulLabel !== '') return suggestPool(figures.helpfulLabel);
   const used = describeUsedShare(books, group, figures);
-  const missing = used && explainMissingBurst(bursts, books, group);
-  return missing ? `${used}; ${missing}` : used;
+  if (used === undefined) return undefined;
+  const past = describePastUse(books, group.role, books.poolsOf(group));
+  return [used, past, explainMissingBurst(bursts, books, group)].filter(Boolean).join('; ');
 }
 
 /** Applies if the group is beyond its role's share in every pool that it can use. */

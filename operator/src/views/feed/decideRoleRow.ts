@@ -4,6 +4,7 @@ import { roleBounds } from '../../../../common/model/roleBounds.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import { pastShareOf } from '../../allocator/effectiveWeight.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
 import { shownConsumed } from '../../capacity/shownConsumed.ts';
@@ -38,6 +39,7 @@ export function decideRoleRow(role: string, facts: RoleFacts, sums: FeedSums): F
   return {
     role,
     weight: (spec?.weightMilli ?? 1000) / 1000,
+    factor: book && pastShareOf(book.roles, role)?.factor,
     guaranteed: spec?.guarantees ?? {},
     ...quotaOf(role),
     bounds: roleBounds(role, quotaOf),
