@@ -70,10 +70,10 @@ export const BURST_ROWS: readonly Row[] = [
       await trial.play([...CLUSTER, ...backlog(5, 180)], 40);
       trial.apply([wideGang('wide', 6, { runSeconds: 600 })]);
       const { small, wide } = await averageGpus(trial, HOUR);
-      const [{ phase }, busy] = [statusOf(trial, 'wide'), percent(small + wide, 64)];
+      const [{ finished = 'none' }, busy] = [statusOf(trial, 'wide'), percent(small + wide, 64)];
       return {
-        seen: `${phase}; ${trial.victims.size} evictions; ${busy} % busy`,
-        isRight: phase === 'Succeeded' && trial.victims.size === 0 && busy >= 85,
+        seen: `${finished} finished; ${trial.victims.size} evictions; ${busy} % busy`,
+        isRight: finished === '0-5' && trial.victims.size === 0 && busy >= 85,
       };
     },
   },
@@ -103,12 +103,12 @@ export const BURST_ROWS: readonly Row[] = [
   exactly({
     row: 48,
     situation: 'time 3: as 46, but the gang runs for an hour, after a had everything for a day',
-    right: 'Succeeded; 0 evictions',
+    right: '0-5 finished; 0 evictions',
     async see(trial) {
       await trial.play([...CLUSTER, job('a', 8, { gpus: 8, runSeconds: 24 * HOUR })], 24 * HOUR);
       await trial.play(backlog(5, 300), 60);
       await trial.play([wideGang('wide', 6, { runSeconds: HOUR })], 1.5 * HOUR);
-      return `${statusOf(trial, 'wide').phase}; ${trial.victims.size} evictions`;
+      return `${statusOf(trial, 'wide').finished} finished; ${trial.victims.size} evictions`;
     },
   }),
   exactly({

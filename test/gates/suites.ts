@@ -21,8 +21,8 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [/^test\/conformance\/faults\//, 'long'],
   // Many seeds each. The short suite runs fewer seeds of every scenario.
   [/^test\/simulation\/.*\/seeds\./, 'long'],
-  // Many simulated hours of cron jobs.
-  [/^test\/simulation\/dependencies\//, 'long'],
+  // Many simulated hours of cron jobs, or of backlogs.
+  [/^test\/simulation\/(dependencies\/|training\/bursts\.)/, 'long'],
 ];
 
 export const suiteOf = (path: string): Suite =>

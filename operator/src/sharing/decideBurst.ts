@@ -42,6 +42,13 @@ export interface Excess {
   readonly siblings: readonly Branch[];
 }
 
+interface Wait {
+  /** How long the work has waited since the last burst of its branch. */
+  readonly waitedMs: number;
+  /** True for a sibling that has a burst, or only work that needs one. */
+  readonly isOversized: (sibling: Branch) => boolean;
+}
+
 export type BurstRefusal =
   | { readonly kind: 'keptForOthers'; readonly roles: readonly string[] }
   | { readonly kind: 'holdsShare' | 'hadShare'; readonly path: string };
@@ -83,13 +90,15 @@ export function excessesOf(facts: BurstFacts): readonly Excess[] {
 
 /**
  * Returns why work with these excesses gets no burst, or undefined if it gets one.
- * Input: `isOversized` is true for a sibling that has a burst, or only work that needs one.
+ * Work that has waited a day needs only that its role is not ahead. Otherwise the small tasks of its
+ * own role would keep it waiting for ever.
  */
 export function decideBurst(
   facts: BurstFacts,
   excesses: readonly Excess[],
-  isOversized: (sibling: Branch) => boolean,
+  { isOversized, waitedMs }: Wait,
 ): BurstRefusal | undefined {
+  if (waitedMs >= PHASE.longestMs) return decideNextBurst(facts, excesses);
   const holding = excesses.find(
     ({ path, resource, entitled }) =>
       amountOf(facts.book.heldBy(path), resource) > BEHIND * entitled,

@@ -90,7 +90,7 @@ test('a burst ends at the time in its status, and the next comes when the others
   expect(wide()).toBe(24);
   await trial.play([], 900);
   expect([wide(), gpusOf(trial, 'small')]).toEqual([0, 32]);
-  expect(why('wide')).toContain('only when role b has lately had less of its share');
+  expect(why('wide')).toContain('role b has lately had its part');
   await trial.play([], HOUR);
   expect(wide()).toBe(24);
 });

@@ -56,7 +56,8 @@ export class BurstCover {
     const burst = this.#bursts.get(workloadUidOf(task));
     if (burst === undefined || !isOfKind(burst, task.role, task.resources)) return false;
     const others = this.tasksOf(burst.uid).filter(({ key }) => key !== task.key);
-    return gang ? spareAmong(gang, others) < 0 : others.length < burst.tasks;
+    if (gang === undefined) return others.length < burst.tasks;
+    return gang.minCount <= burst.tasks && spareAmong(gang, others) < 0;
   }
 
   /** Whether the group has a burst, whose work does not run yet or has lost a task. */

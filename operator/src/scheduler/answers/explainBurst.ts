@@ -13,9 +13,9 @@ function describeVerdict(verdict: BurstVerdict): string {
     case 'keptForOthers':
       return `it gets no burst, because the guarantee of ${nameRoles(verdict.roles)} leaves too little`;
     case 'holdsShare':
-      return `it gets no burst while other work of ${roleAt(verdict.path)} holds most of that share`;
+      return `it waits a day for a burst while other work of ${roleAt(verdict.path)} holds most of that share`;
     case 'hadShare':
-      return `it gets a burst only when ${roleAt(verdict.path)} has lately had less of its share than the others`;
+      return `it gets no burst yet, because ${roleAt(verdict.path)} has lately had its part`;
     case 'taken':
     case 'next':
       return 'it waits for the burst that other work of its role or branch has';

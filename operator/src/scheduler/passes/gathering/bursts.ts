@@ -50,7 +50,7 @@ export type BurstVerdict =
   | { readonly kind: 'taken'; readonly path: string }
   | { readonly kind: 'paused'; readonly path: string; readonly untilMs: number }
   | { readonly kind: 'next'; readonly after: Burster }
-  | { readonly kind: 'due'; readonly missedAtMs: number };
+  | { readonly kind: 'due'; readonly patienceMs: number };
 
 /** A burst that work gets if it finds agents on which to gather. */
 export interface BurstOffer {
@@ -80,7 +80,7 @@ export class Bursts {
 
   /** Returns undefined for a group that needs no burst in the pool, or has one. */
   judge(group: TaskGroup, pool: string | undefined): BurstVerdict | undefined {
-    const { index, clock } = this.#options;
+    const { index, clock, workloads } = this.#options;
     const { role, jobUid } = group;
     if (group.tier !== 'preemptible' || group.offer?.isAssumed) return undefined;
     if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
@@ -96,21 +96,23 @@ export class Bursts {
       if (!isOpen) return { kind: 'taken', path };
       return decideNextBurst(facts, excesses) ?? { kind: 'next', after };
     }
-    const refusal = decideBurst(
-      facts,
-      excesses,
-      (sibling) =>
-        hasOnlyOversized(facts.book, sibling) || this.#within(sibling.path, pool).length > 0,
-    );
     const { untilMs = 0, missedAtMs = 0 } = this.#pauses.get(pauseKey(excesses, pool)) ?? {};
+    const nowMs = clock.nowMs();
+    const pending = workloads.get(group.jobKey)?.pending ?? [];
+    const { sinceMs = nowMs } =
+      (pending.find(({ task }) => task.group === group) ?? pending[0])?.task ?? {};
+    const refusal = decideBurst(facts, excesses, {
+      waitedMs: nowMs - Math.max(sinceMs, untilMs),
+      isOversized: (sibling) =>
+        hasOnlyOversized(facts.book, sibling) || this.#within(sibling.path, pool).length > 0,
+    });
     if (refusal !== undefined) return refusal;
-    return clock.nowMs() < untilMs
-      ? { kind: 'paused', path, untilMs }
-      : { kind: 'due', missedAtMs };
+    if (nowMs < untilMs) return { kind: 'paused', path, untilMs };
+    return { kind: 'due', patienceMs: patienceMs(nowMs - Math.max(sinceMs, missedAtMs)) };
   }
 
-  /** Returns the burst that is due to a group, which has waited since `sinceMs`. */
-  offer(group: TaskGroup, sinceMs: number, pool: string | undefined): BurstOffer | undefined {
+  /** Returns the burst that is due to a group. */
+  offer(group: TaskGroup, pool: string | undefined): BurstOffer | undefined {
     const verdict = this.judge(group, pool);
     if (verdict?.kind !== 'due' && verdict?.kind !== 'next') return undefined;
     const nowMs = this.#options.clock.nowMs();
@@ -134,12 +136,11 @@ export class Bursts {
         mayAwait: ({ key }) => awaited.has(key),
       };
     }
-    const patience = patienceMs(nowMs - Math.max(sinceMs, verdict.missedAtMs));
     return {
-      record: { ...record, until: isoTime(nowMs + patience) },
+      record: { ...record, until: isoTime(nowMs + verdict.patienceMs) },
       // A task is expected to run as long again. So no work waits twice for one that does not end.
       mayAwait: ({ createdAtMs }, endMs) =>
-        Math.min(endMs - nowMs, nowMs - (createdAtMs || nowMs)) < patience,
+        Math.min(endMs - nowMs, nowMs - (createdAtMs || nowMs)) < verdict.patienceMs,
     };
   }
 

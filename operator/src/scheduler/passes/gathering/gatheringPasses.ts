@@ -69,6 +69,7 @@ type Search = PlacesRequest & { readonly isStarving: boolean; readonly burst?: S
  *    stored in the workload's `status.gathering`. The workload is now a *gatherer*.
  * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
  *    size. Other work may use that room only for the reasons in `mayUseGathered`.
+ *    Work that is larger than its role's share needs a burst to keep fair shares out (`Bursts`).
  * 4. Later passes check the holds (`review`). A hold becomes usable once its instance passes all
  *    checks there. The holds of a gang become usable together.
  * 5. Gathering ends when the instances have started or their room can no longer come. If the room
@@ -135,14 +136,10 @@ export class GatheringPasses {
   #withNewBurst(state: GatheredState, gatherer: JudgedGatherer, outlook: Outlook) {
     const { workload, record, group, pool } = gatherer;
     const { forecast } = state;
-    const sinceMs = workload.pending[0]?.task.sinceMs;
-    if (sinceMs === undefined || record.phase !== 'Gathering' || !forecast.shares) return undefined;
+    if (workload.pending.length === 0 || record.phase !== 'Gathering' || !forecast.shares)
+      return undefined;
     if (group.gang === undefined && gatherer.places.length > 1) return undefined;
-    const offer = this.#tools.bursts.offer(
-      group,
-      sinceMs,
-      forecast.pools.length < 2 ? undefined : pool,
-    );
+    const offer = this.#tools.bursts.offer(group, forecast.pools.length < 2 ? undefined : pool);
     const review = offer && reviewGatherer(state, gatherer, withBurst(outlook, offer));
     if (offer === undefined || review?.kind !== 'keep') return undefined;
     return { gathering: { ...review.record, until: offer.record.until }, burst: offer.record };
@@ -267,8 +264,7 @@ export class GatheringPasses {
         isStarving,
       };
       const isDue = isStarving || queues.isFirst(group, pool);
-      const offer =
-        state.forecast.shares && this.#tools.bursts.offer(group, tasks[0].sinceMs, pool);
+      const offer = state.forecast.shares && this.#tools.bursts.offer(group, pool);
       if (!offer || !(isDue || offer.record.follows)) return isDue ? [search] : [];
       const bursting = { ...search, ...withBurst(outlook, offer), burst: offer.record };
       return isDue ? [bursting, search] : [bursting];

@@ -1,0 +1,89 @@
+import { expect, test } from '@jest/globals';
+import { rolePath } from '../../../common/model/ids.ts';
+import { DEFAULT_SHARING } from '../../../common/model/sharing.ts';
+import { burstLengthMs, decideBurst, excessesOf, hasOnlyOversized } from './decideBurst.ts';
+import { decideEntitlements } from './decideEntitlements.ts';
+import { ShareBook } from './shareBook.ts';
+import type { CountedClass } from './taskClasses.ts';
+
+const HOUR_MS = 3_600_000;
+
+const tasks = (role: string, count: number, minCount = 1): CountedClass => ({
+  key: `${role} ${minCount}`,
+  role: rolePath(`org/${role}`),
+  tier: 'preemptible',
+  priority: 0,
+  resources: { gpus: 1 },
+  minCount,
+  count,
+});
+
+interface Scene {
+  readonly size?: number;
+  readonly held?: number;
+  readonly used?: Readonly<Record<string, number>>;
+  readonly more?: readonly CountedClass[];
+  readonly waitedMs?: number;
+}
+
+/** Of 60 GPUs, role a wants all, and b has a gang. */
+function factsOf({ size = 48, held = 0, used = { a: 60 }, more = [] }: Scene) {
+  const sharing = { ...DEFAULT_SHARING, reclaim: 'FairShare' } as const;
+  const roles = [{ path: rolePath('org'), weightMilli: 1000, guarantees: {}, limits: {}, sharing }];
+  const running = held === 0 ? [] : [tasks('b', held)];
+  const entitlements = decideEntitlements({
+    roles,
+    capacity: { gpus: 60 },
+    demand: [tasks('a', 60), tasks('b', size, size), ...running, ...more],
+    production: new Map(),
+    reserved: new Map(),
+    fairnessExclude: [],
+  });
+  return {
+    book: new ShareBook(roles, entitlements, running),
+    role: 'org/b',
+    size: { gpus: size },
+    beside: { gpus: held },
+    pastUseOf: (path: string) => ({ gpus: used[path.slice('org/'.length)] ?? 0 }),
+  };
+}
+
+test.each<[string, Scene, string]>([
+  ['fits its share', { size: 30 }, 'needless'],
+  ['is no larger than what its role holds', { size: 16, held: 16 }, 'needless'],
+  ['fits its share only without a notebook', { size: 30, held: 1 }, 'due'],
+  ['has had 4/5 as much as the others', { used: { a: 30, b: 24 } }, 'due'],
+  ['has had more than that', { used: { a: 30, b: 25 } }, 'hadShare'],
+  ['has a sibling that has just arrived', { used: { a: 58, b: 2 }, more: [tasks('c', 1)] }, 'due'],
+  [
+    'is behind only another wide gang',
+    { used: { a: 10, b: 10, c: 40 }, more: [tasks('c', 48, 48)] },
+    'hadShare',
+  ],
+  ['waits behind its own small tasks', { held: 30, used: { a: 30, b: 30 } }, 'holdsShare'],
+  ['has done so for a day', { held: 30, used: { a: 30, b: 30 }, waitedMs: 24 * HOUR_MS }, 'due'],
+  [
+    'has waited a day while its role was ahead',
+    { used: { a: 24, b: 36 }, waitedMs: 24 * HOUR_MS },
+    'hadShare',
+  ],
+])('the burst of a gang that %s', (_name, scene, expected) => {
+  const facts = factsOf(scene);
+  const excesses = excessesOf(facts);
+  const refusal = decideBurst(facts, excesses, {
+    waitedMs: scene.waitedMs ?? 0,
+    isOversized: (sibling) => hasOnlyOversized(facts.book, sibling),
+  });
+  expect(excesses.length === 0 ? 'needless' : (refusal?.kind ?? 'due')).toBe(expected);
+});
+
+test.each([
+  { name: 'until the average is 6/5 of the share', scene: {}, hours: 2 },
+  { name: 'longer with a longer half-life', scene: {}, halfLife: 6, hours: 12 },
+  { name: 'at least an hour', scene: { used: { b: 35 } }, hours: 1 },
+  { name: 'at least twice its gathering', scene: {}, gathered: 3, hours: 6 },
+  { name: 'at most a day', scene: { size: 32 }, hours: 24 },
+])('a burst lasts $name', ({ scene, halfLife = 1, gathered = 0, hours }) => {
+  const times = { gatheredMs: gathered * HOUR_MS, halfLifeMsOf: () => halfLife * HOUR_MS };
+  expect(burstLengthMs(excessesOf(factsOf(scene)), times)).toBe(hours * HOUR_MS);
+});
