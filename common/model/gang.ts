@@ -36,7 +36,10 @@ export const minTogetherOf = ({ gang, jobKey, constraints }: TaskGroup): number 
     : Math.max(1, partMinimumOf(gang));
 
 /** Returns the resources of the minimum of a group's gang, or of its one task. */
-export const minimumSizeOf = ({ gang, resources }: TaskGroup): Resources =>
+export const minimumSizeOf = ({
+  gang,
+  resources,
+}: Pick<TaskGroup, 'resources' | 'gang'>): Resources =>
   gang?.parts === undefined
     ? times(resources, gang?.minCount ?? 1)
     : sumOf(gang.parts.map((part) => times(part.resources, part.minCount)));

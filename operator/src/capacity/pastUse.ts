@@ -134,6 +134,10 @@ export class PastUse {
     });
   }
 
+  get hasHalfLives(): boolean {
+    return this.#halfLives.size > 0;
+  }
+
   setHalfLives(halfLives: HalfLives): void {
     if (halfLives === this.#halfLives) return;
     this.#halfLives = halfLives;

@@ -6,6 +6,7 @@ import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/c
 import type { BurstRecord, GatheringRecord } from '../../../common/schema/crd/gathering.ts';
 import type { RecentMoveRecord, TaskMoveRecord } from '../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import type { OwnerTerms } from '../tasks/essential.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
@@ -114,6 +115,10 @@ export interface OfferTaker {
 export type OfferOutcome =
   | { readonly kind: 'launching' | 'unused' }
   | { readonly kind: 'placed'; readonly agent: AgentId };
+
+/** Returns the key of the workload of a framework's task. */
+export const frameworkKeyOf = ({ metadata: { namespace, ownerReferences } }: Pod): string =>
+  `${FRAMEWORKS.kind}/${namespace}/${ownerReferences?.[0]?.name}`;
 
 export const roleOfInstance = ({ role, framework }: Workload, instance: number): RolePath =>
   framework?.roleOf(instance) ?? role;

@@ -40,6 +40,8 @@ export interface Excess {
   readonly wanted: number;
   readonly average: number;
   readonly siblings: readonly Branch[];
+  /** True if the level has a half-life, so that the entitlement shrinks as the work runs. */
+  readonly isShrinking: boolean;
 }
 
 interface Wait {
@@ -79,12 +81,22 @@ export function excessesOf(facts: BurstFacts): readonly Excess[] {
   if (amountOf(beside, resource) >= amountOf(size, resource)) return [];
   const wanted = amountOf(beside, resource) + amountOf(size, resource);
   return pathAndAncestors(ownPath(role)).flatMap((path) => {
-    if (sharingAt(book.roles, parentPath(path)).reclaim !== 'FairShare') return [];
+    const { reclaim, halfLifeMs } = sharingAt(book.roles, parentPath(path));
+    if (reclaim !== 'FairShare') return [];
     const entitled = amountOf(book.entitlementOf(path), resource);
     if (entitled === 0 || wanted <= entitled) return [];
     const siblings = siblingsOf(book, path).filter(({ demand }) => resource in demand);
     const average = amountOf(pastUseOf(path), resource);
-    return siblings.length === 0 ? [] : { path, resource, entitled, wanted, average, siblings };
+    if (siblings.length === 0) return [];
+    return {
+      path,
+      resource,
+      entitled,
+      wanted,
+      average,
+      siblings,
+      isShrinking: halfLifeMs !== undefined,
+    };
   });
 }
 
@@ -119,6 +131,15 @@ export function decideNextBurst(
   const ahead = excesses.find(({ average, entitled }) => average >= AHEAD * entitled);
   return keptForOthers(facts) ?? (ahead && { kind: 'hadShare', path: ahead.path });
 }
+
+/**
+ * Whether running work gets a burst. With a half-life it may start within a share that past use has
+ * enlarged, and would be reclaimed long before its role has caught up.
+ */
+export const outgrowsShare = (facts: BurstFacts, excesses: readonly Excess[]): boolean =>
+  excesses.some(({ isShrinking }) => isShrinking) &&
+  excesses.every((excess) => isBehind(facts, excess, () => false)) &&
+  keptForOthers(facts) === undefined;
 
 /** No burst holds against the guarantees that other roles want to use. */
 function keptForOthers(facts: BurstFacts): BurstRefusal | undefined {
@@ -172,10 +193,10 @@ export function burstLengthMs(
   excesses: readonly Excess[],
   { gatheredMs, halfLifeMsOf }: { gatheredMs: number; halfLifeMsOf: (path: string) => number },
 ): number {
-  const untilAhead = excesses.map(({ path, wanted, entitled, average }) => {
-    if (average >= AHEAD * entitled) return 0;
-    if (wanted <= AHEAD * entitled) return Number.POSITIVE_INFINITY;
-    return halfLifeMsOf(path) * Math.log2((wanted - average) / (wanted - AHEAD * entitled));
+  const untilAhead = excesses.map(({ path, wanted, entitled, average, isShrinking }) => {
+    if (average >= Math.min(wanted, AHEAD * entitled)) return 0;
+    const halfLives = Math.log2((wanted - average) / Math.max(0, wanted - AHEAD * entitled));
+    return halfLifeMsOf(path) * (isShrinking ? Math.min(2, halfLives) : halfLives);
   });
   return bounded(Math.max(2 * gatheredMs, excesses.length === 0 ? 0 : Math.min(...untilAhead)));
 }

@@ -7,6 +7,7 @@ import {
   wideGang,
 } from '../../../bench/fairness/burstRows.ts';
 import { job, nodes, quota, reclaiming, role, Trial } from '../../../bench/fairness/trial.ts';
+import { configFor } from '../swarm/stageFor.ts';
 import type { Change } from '../untidy/changes.ts';
 
 const HOUR = 3600;
@@ -151,4 +152,20 @@ test('a gang keeps its gathered room when its share shrinks', async () => {
     'Gathering',
     before?.since,
   ]);
+});
+
+test('a gang that starts within a share enlarged by past use stays until its role has caught up', async () => {
+  trial = new Trial(
+    configFor({ reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 10, halfLifeSeconds: 1800 }),
+  );
+  await trial.play(
+    [role('a'), role('b'), ...FOUR_NODES, job('small', 8, { role: 'a', gpus: 4, ...LONG })],
+    3 * HOUR,
+  );
+  await trial.play([wideGang('wide', 3, LONG)], 60);
+  expect([wide(), statusOf(trial, 'wide').burst]).toEqual([24, undefined]);
+  await trial.play([], HOUR);
+  expect([wide(), trial.started('wide')]).toEqual([24, 3]);
+  await trial.play([], HOUR / 2);
+  expect(wide()).toBe(0);
 });

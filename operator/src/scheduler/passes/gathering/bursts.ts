@@ -1,12 +1,15 @@
-import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
-import { type Resources, subtract, sumOf } from '../../../../../common/model/resources.ts';
-import { isWithin, parentPath } from '../../../../../common/model/rolePaths.ts';
-import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
+import { lazy } from '../../../../../common/model/memo.ts';
+import { subtract, sumOf } from '../../../../../common/model/resources.ts';
+import { isWithin } from '../../../../../common/model/rolePaths.ts';
+import { isoTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
+import { hasFairShare } from '../../../allocator/sharingAt.ts';
+import type { RoleSpec } from '../../../allocator/types.ts';
 import type { PastUse } from '../../../capacity/pastUse.ts';
 import { BurstCover } from '../../../placement/preemption/burstCover.ts';
+import type { RunningClass } from '../../../placement/preemption/taskIndex.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import {
   type BurstFacts,
@@ -14,36 +17,22 @@ import {
   burstLengthMs,
   decideBurst,
   decideNextBurst,
-  type Excess,
   excessesOf,
   hasOnlyOversized,
+  outgrowsShare,
   patienceMs,
 } from '../../../sharing/decideBurst.ts';
 import { ownPath } from '../../../sharing/decideEntitlements.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import {
-  type Burster,
-  burstersIn,
-  burstsIn,
-  describeBurst,
-  sharesPool,
-} from '../../records/burstRecords.ts';
+import { type Burster, burstersIn, burstsIn, sharesPool } from '../../records/burstRecords.ts';
 import type { RecordTools } from '../../records/preemptionRecords.ts';
-import type { StoredBurst } from '../../workload.ts';
+import { frameworkKeyOf, type StoredBurst, type Workload } from '../../workload.ts';
 import type { PreemptionSources } from '../gatherPreemption.ts';
-
-/** Gathered room is idle. So after a branch has gathered for a burst, it pauses this many times as long. */
-const PAUSE_FACTOR = 3;
-const MAX_PAUSES = 10_000;
+import { BurstPauses } from './burstPauses.ts';
+import { type BurstStep, type BurstWork, decideBurstStep, startBurst } from './decideBurstStep.ts';
 
 type Options = Pick<PreemptionSources, 'workloads' | 'shares' | 'index' | 'clock' | 'holds'> &
   Pick<RecordTools, 'recorder'> & { readonly pastUse: () => PastUse };
-
-interface Pause {
-  readonly untilMs: number;
-  /** When room last failed to come in time. Work counts its waiting time from then. */
-  readonly missedAtMs: number;
-}
 
 export type BurstVerdict =
   | BurstRefusal
@@ -65,10 +54,9 @@ export interface BurstOffer {
  */
 export class Bursts {
   readonly #options: Options;
-  /** By `pauseKey`. */
-  readonly #pauses = new BoundedMap<string, Pause>(MAX_PAUSES);
-  /** The bursts that gather room, by workload uid. One that is deleted causes a pause too. */
-  readonly #gathering = new Map<string, { readonly key: string; readonly record: StoredBurst }>();
+  readonly #pauses = new BurstPauses();
+  /** The roles, with their weights, for which running work was last judged. */
+  #roles: readonly RoleSpec[] | undefined;
 
   constructor(options: Options) {
     this.#options = options;
@@ -85,7 +73,7 @@ export class Bursts {
     if (group.tier !== 'preemptible' || group.offer?.isAssumed) return undefined;
     if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
     if (this.all().some(({ workload }) => workload.uid === jobUid)) return undefined;
-    const facts = this.#factsOf({ role, pool }, minimumSizeOf(group));
+    const facts = this.#factsOf(workOf(group, pool));
     const excesses = excessesOf(facts);
     const path = excesses.at(-1)?.path;
     if (path === undefined) return undefined;
@@ -96,7 +84,7 @@ export class Bursts {
       if (!isOpen) return { kind: 'taken', path };
       return decideNextBurst(facts, excesses) ?? { kind: 'next', after };
     }
-    const { untilMs = 0, missedAtMs = 0 } = this.#pauses.get(pauseKey(excesses, pool)) ?? {};
+    const { untilMs, missedAtMs } = this.#pauses.of(path, pool);
     const nowMs = clock.nowMs();
     const pending = workloads.get(group.jobKey)?.pending ?? [];
     const { sinceMs = nowMs } =
@@ -116,14 +104,7 @@ export class Bursts {
     const verdict = this.judge(group, pool);
     if (verdict?.kind !== 'due' && verdict?.kind !== 'next') return undefined;
     const nowMs = this.#options.clock.nowMs();
-    const record = {
-      phase: 'Gathering',
-      role: group.role,
-      ...(pool !== undefined && { pool }),
-      resources: formatResources(minimumSizeOf(group)),
-      tasks: group.gang?.minCount ?? 1,
-      since: isoTime(nowMs),
-    } as const;
+    const record = { ...workOf(group, pool), phase: 'Gathering', since: isoTime(nowMs) } as const;
     if (verdict.kind === 'next') {
       const { workload, record: before } = verdict.after;
       const awaited = new Set(
@@ -149,82 +130,73 @@ export class Bursts {
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(): Promise<void> {
-    const { recorder, shares } = this.#options;
+    const { shares, clock } = this.#options;
     const all = this.all();
     if (all.length > 0) shares.refresh();
     const cover = this.#cover();
-    const steps = all.flatMap((burster) => this.#decideStep(burster, cover) ?? []);
-    await tryEach(steps, async ({ workload, records, event }) => {
-      await workload.saveRecords(records);
-      if (event) recorder.event(workload.object, 'Normal', event.reason, event.note);
-    });
-    this.#notePauses();
+    const steps = all.map((burster) => ({ ...burster, step: this.#stepOf(burster, cover) }));
+    await tryEach(steps, async ({ workload, step }) => step && (await this.#apply(workload, step)));
+    this.#pauses.note(
+      this.all(),
+      clock.nowMs(),
+      (record) => excessesOf(this.#factsOf(record)).at(-1)?.path,
+    );
+    if (this.#options.pastUse().hasHalfLives) await this.#coverRunningWork();
   }
 
-  #decideStep({ workload, record }: Burster, cover: BurstCover) {
+  #stepOf({ workload, record }: Burster, cover: BurstCover): BurstStep | undefined {
     const { clock, holds, workloads } = this.#options;
-    const { gathering } = workload.records;
-    const nowMs = clock.nowMs();
-    const runs = cover.tasksOf(workload.uid).length > 0;
-    const { follows, ...own } = record;
-    if (record.phase === 'Gathering' && runs) {
-      const lengthMs = burstLengthMs(excessesOf(this.#factsOf(record)), {
-        gatheredMs: follows === undefined ? nowMs - parseTime(record.since) : 0,
-        halfLifeMsOf: () => 3_600_000,
-      });
-      const burst = {
-        ...own,
-        phase: 'Running',
-        since: isoTime(nowMs),
-        until: isoTime(nowMs + lengthMs),
-      } as const;
-      return {
-        workload,
-        records: { burst },
-        event: { reason: 'BurstStarted', note: describeBurst(burst) } as const,
-      };
-    }
-    const isHeld = () =>
-      gathering ?? holds.requests().some(({ jobKey }) => jobKey === workload.key);
-    if (!runs && workload.isPendingKnown !== false && !isHeld())
-      return { workload, records: { burst: undefined } };
-    if (record.phase === 'Gathering' && gathering?.phase === 'Starting') return undefined;
-    const isOver = nowMs >= parseTime(record.until);
-    const records = {
-      burst: undefined,
-      ...(!runs && gathering?.phase === 'Gathering' && { gathering: undefined }),
-    };
-    if (follows !== undefined) {
-      const facts = this.#factsOf(record);
-      const isRefused =
-        workloads.get(follows)?.records.burst && decideNextBurst(facts, excessesOf(facts));
-      return isOver || isRefused ? { workload, records } : undefined;
-    }
-    const note = runs
-      ? `the burst is over; other roles may reclaim what role ${record.role} holds beyond its share`
-      : `the room did not come free by ${record.until}, and is released; the work waits for another burst`;
-    return isOver
-      ? { workload, records, event: { reason: 'BurstEnded', note } as const }
-      : undefined;
+    const facts = lazy(() => this.#factsOf(record));
+    return decideBurstStep(record, {
+      nowMs: clock.nowMs(),
+      runs: cover.tasksOf(workload.uid).length > 0,
+      gathering: workload.records.gathering,
+      mayHoldRoom: () =>
+        workload.isPendingKnown === false ||
+        holds.requests().some(({ jobKey }) => jobKey === workload.key),
+      mayNotFollow: () =>
+        workloads.get(record.follows ?? '')?.records.burst !== undefined &&
+        decideNextBurst(facts(), excessesOf(facts())) !== undefined,
+      lengthMs: (gatheredMs) => this.#lengthMs(facts(), gatheredMs),
+    });
   }
 
-  #notePauses(): void {
-    const nowMs = this.#options.clock.nowMs();
-    const now = this.all().filter(({ record }) => record.phase === 'Gathering' && !record.follows);
-    for (const [uid, { key, record }] of this.#gathering) {
-      if (now.some(({ workload }) => workload.uid === uid)) continue;
-      this.#gathering.delete(uid);
-      const { missedAtMs = 0 } = this.#pauses.get(key) ?? {};
-      this.#pauses.set(key, {
-        untilMs: nowMs + PAUSE_FACTOR * (nowMs - parseTime(record.since)),
-        missedAtMs: nowMs >= parseTime(record.until) ? nowMs : missedAtMs,
-      });
-    }
-    for (const { workload, record } of now) {
-      const excesses = excessesOf(this.#factsOf(record));
-      if (excesses.length > 0)
-        this.#gathering.set(workload.uid, { key: pauseKey(excesses, record.pool), record });
-    }
+  /** When weights change, gives a burst to the running work that `outgrowsShare`. */
+  async #coverRunningWork(): Promise<void> {
+    const { shares, index, workloads, clock } = this.#options;
+    const snapshot = shares.refresh();
+    if (snapshot.roles === this.#roles || !hasFairShare(snapshot.roles)) return;
+    const books = shares.read(snapshot);
+    const samples = new Map<RunningClass, TaskView>();
+    for (const { rank, tasks } of index.kinds())
+      for (const task of rank.tier === 'preemptible' ? tasks : [])
+        if (!task.deleting) samples.set(index.classOf(task), task);
+    await tryEach([...samples], async ([running, { pod, jobKey = frameworkKeyOf(pod) }]) => {
+      const workload = workloads.get(jobKey);
+      if (workload === undefined || workload.records.burst) return;
+      const gang = workload.gang && { gang: workload.gang };
+      const work = workOf({ ...running, ...gang }, books.pools.size < 2 ? undefined : running.pool);
+      const facts = this.#factsOf(work, { books, running: work });
+      const excesses = excessesOf(facts);
+      if (
+        outgrowsShare(facts, excesses) &&
+        this.#within(excesses.at(-1)?.path ?? '', work.pool).length === 0
+      )
+        await this.#apply(workload, startBurst(work, clock.nowMs(), this.#lengthMs(facts, 0)));
+    });
+    this.#roles = snapshot.roles;
+  }
+
+  async #apply(workload: Workload, { records, event }: BurstStep): Promise<void> {
+    await workload.saveRecords(records);
+    if (event) this.#options.recorder.event(workload.object, 'Normal', event.reason, event.note);
+  }
+
+  #lengthMs(facts: BurstFacts, gatheredMs: number): number {
+    return burstLengthMs(excessesOf(facts), {
+      gatheredMs,
+      halfLifeMsOf: this.#options.pastUse().halfLifeMsOf,
+    });
   }
 
   #cover(): BurstCover {
@@ -237,27 +209,33 @@ export class Bursts {
     );
   }
 
+  /** Input: the `running` work does not count as what the role holds otherwise. */
   #factsOf(
-    { role, pool, resources }: Pick<StoredBurst, 'role' | 'pool'> & Partial<StoredBurst>,
-    size: Resources = parseResources(resources),
+    { role, pool, resources }: BurstWork,
+    {
+      books = this.#options.shares.now(),
+      running = this.#within(ownPath(role), pool)[0]?.record as BurstWork | undefined,
+    } = {},
   ): BurstFacts {
-    const [books, { roles, subtrees }] = [this.#options.shares.now(), this.#options.pastUse()];
     const pools = pool === undefined ? [...books.pools.keys()] : [pool];
     const book = pools.length === 1 ? books.in(pools[0]) : books.asOneCluster();
-    const [bursting] = this.#within(ownPath(role), pool);
-    const averageOf = (path: string, name: string): Resources =>
-      path.endsWith(ownPath(''))
-        ? roles.average(parentPath(path) ?? '', name)
-        : subtrees.average(path, name);
     return {
       book,
       role,
-      size,
-      beside: subtract(book.heldBy(ownPath(role)), parseResources(bursting?.record.resources)),
-      pastUseOf: (path) => sumOf(pools.map((name) => averageOf(path, name))),
+      size: parseResources(resources),
+      beside: subtract(book.heldBy(ownPath(role)), parseResources(running?.resources)),
+      pastUseOf: (path) =>
+        sumOf(pools.map((name) => this.#options.pastUse().averageOf(path, name))),
     };
   }
 }
 
-const pauseKey = (excesses: readonly Excess[], pool = ''): string =>
-  `${pool} ${excesses.at(-1)?.path}`;
+const workOf = (
+  group: Pick<TaskGroup, 'role' | 'resources' | 'gang'>,
+  pool: string | undefined,
+): BurstWork => ({
+  role: group.role,
+  ...(pool !== undefined && { pool }),
+  resources: formatResources(minimumSizeOf(group)),
+  tasks: group.gang?.minCount ?? 1,
+});

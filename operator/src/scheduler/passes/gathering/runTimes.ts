@@ -1,7 +1,5 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
-import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { FRAMEWORKS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
 import type { Reclaimers } from '../../../placement/gathering/rules.ts';
 import { wouldBeReclaimed } from '../../../placement/gathering/rules.ts';
@@ -13,7 +11,7 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import { graceMsOf } from '../../goneByMs.ts';
-import type { Workloads } from '../../workload.ts';
+import { frameworkKeyOf, type Workloads } from '../../workload.ts';
 import type { BurstOffer } from './bursts.ts';
 
 /** What one pass expects of the running and the waiting tasks. */
@@ -56,9 +54,6 @@ export function withBurst(
     },
   };
 }
-
-const frameworkKeyOf = ({ metadata: { namespace, ownerReferences } }: Pod): string =>
-  `${FRAMEWORKS.kind}/${namespace}/${ownerReferences?.[0]?.name}`;
 
 /** Filters an agent's tasks to those that end by themselves. The result is cached per pass. */
 const endingBy = memoize((endOf: PlacesInput['endOf']) =>
