@@ -120,3 +120,9 @@ test('a change of the Role applies to the jobs that exist, and to their position
   ).toEqual([1, 2, 3]);
   expect(await usersOfFirst(2)).toBe('ab');
 });
+
+test('a gang that has waited longer gathers no room ahead of the user who is next', async () => {
+  const pod = { ...GANG, runSeconds: 60 };
+  const { usersOfFirst } = await withTwoUsers({ by: 'namespace', nodes: [1, 1], pods: 2, pod });
+  expect(await usersOfFirst(2)).toBe('ab');
+});

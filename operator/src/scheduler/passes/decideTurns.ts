@@ -23,6 +23,8 @@ export interface Contender {
   readonly displaces?: boolean;
   /** Since when a preemptible group of the same role with a lower priority has waited. */
   readonly lowerSinceMs?: number;
+  /** Since when a user who comes later has waited. The group gathers room as if it had waited as long. */
+  readonly behindSinceMs?: number;
 }
 
 /** Maps each queue to the pass in which it last had a turn. Passes are numbered. */
@@ -135,22 +137,27 @@ export function usersInTurn(turns: readonly Contender[], users: UserShares): rea
   return turns.map((turn) => byRank.get(rankOf(turn))?.pop() as Contender);
 }
 
-/** Returns the first of the `others` in each rank, if one of the `chosen` would pass its user. */
-export function passedUsers(
+/** Adds the first of `all` in each rank if one of the `chosen` would pass its user, and sets its `behindSinceMs`. */
+export function withPassedUsers(
   chosen: readonly Contender[],
-  others: readonly Contender[],
+  all: readonly Contender[],
   users: UserShares,
-): readonly Contender[] {
+): Contender[] {
   const compare = ({ tasks: [left] }: Contender, { tasks: [right] }: Contender) =>
     users.compare(left.group, right.group);
   const fair = chosen.filter(({ tasks }) => users.of(tasks[0].group));
-  const byRank = Map.groupBy(fair.length === 0 ? [] : others, rankOf);
-  return [...Map.groupBy(fair, rankOf)].flatMap(([rank, rivals]) => {
-    const [first] = (byRank.get(rank) ?? []).sort(
-      (left, right) => compare(left, right) || byUrgency(left.tasks[0], right.tasks[0]),
+  const byRank = Map.groupBy(fair.length === 0 ? [] : all, rankOf);
+  const result = new Map(chosen.map((each) => [each, each]));
+  for (const [rank, rivals] of Map.groupBy(fair, rankOf)) {
+    const first = (byRank.get(rank) ?? rivals).reduce((best, next) =>
+      (compare(next, best) || byUrgency(next.tasks[0], best.tasks[0])) < 0 ? next : best,
     );
-    return first && rivals.some((rival) => compare(first, rival) < 0) ? first : [];
-  });
+    const times = rivals.flatMap((rival) =>
+      compare(first, rival) < 0 ? rival.tasks[0].sinceMs : [],
+    );
+    if (times.length > 0) result.set(first, { ...first, behindSinceMs: Math.min(...times) });
+  }
+  return [...result.values()];
 }
 
 /** Gives the turns of each backlog to its members by urgency, so that none overtakes when it moves up. */

@@ -18,7 +18,7 @@ import { describeGathering, recordPlaces } from '../../records/gatheringRecords.
 import { abandon } from '../../records/preemptionRecords.ts';
 import type { Gathering, PreemptionRecords, StoredBurst, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
-import { type Contender, passedUsers } from '../decideTurns.ts';
+import { type Contender, withPassedUsers } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
 import {
@@ -246,11 +246,14 @@ export class GatheringPasses {
   /** Returns a search for each pool in which the group is first in line, or is starving. */
   #searchesFor(
     state: GatheredState,
-    { tasks, stopsNothing = false }: Contender,
+    { tasks, stopsNothing = false, behindSinceMs = Infinity }: Contender,
     { queues, ...outlook }: Outlook & { readonly queues: GatheringQueues },
   ): readonly Search[] {
     const { group } = tasks[0];
-    const sinceMs = Math.max(tasks[0].sinceMs, outlook.nowMs - PROGRESS_MS);
+    const sinceMs = Math.max(
+      Math.min(tasks[0].sinceMs, behindSinceMs),
+      outlook.nowMs - PROGRESS_MS,
+    );
     const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
     return queues.scopesOf(group).flatMap((pool) => {
       const isStarving = isOvertaken(state, group, { sinceMs, pool });
@@ -320,24 +323,21 @@ export class GatheringPasses {
     ]);
     const searches = this.#searches;
     this.#searches = new Map();
-    const resting: Contender[] = [];
-    const due = contenders.filter((contender) => {
-      const { tasks } = contender;
-      const [{ group, sinceMs }] = tasks;
-      if (nowMs - sinceMs < GATHER_AFTER_MS || served.has(group.jobKey)) return false;
-      if (scheduler.nextInLine.delays(group)) return false;
+    const isRunnable = (tasks: Contender['tasks']) =>
+      shares.runnable(tasks[0].group, tasks.length) > 0;
+    const unserved = contenders.filter(
+      ({ tasks: [{ group }] }) => !served.has(group.jobKey) && !scheduler.nextInLine.delays(group),
+    );
+    const due = unserved.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
+      if (nowMs - sinceMs < GATHER_AFTER_MS) return false;
       const last = searches.get(group.jobKey);
       if (last !== undefined) this.#searches.set(group.jobKey, last);
       const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;
-      const rests = last !== undefined && Math.abs(nowMs - last.atMs) < retryMs;
-      if (rests) resting.push(contender);
-      return !rests && shares.runnable(group, tasks.length) > 0;
+      return (last === undefined || Math.abs(nowMs - last.atMs) >= retryMs) && isRunnable(tasks);
     });
-    const passed = passedUsers(due, resting, scheduler.userShares());
-    return [
-      ...due,
-      ...passed.filter(({ tasks }) => shares.runnable(tasks[0].group, tasks.length) > 0),
-    ];
+    return withPassedUsers(due, unserved, scheduler.userShares()).filter(({ tasks }) =>
+      isRunnable(tasks),
+    );
   }
 
   /**
