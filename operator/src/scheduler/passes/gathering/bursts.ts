@@ -23,6 +23,7 @@ import {
   patienceMs,
 } from '../../../sharing/decideBurst.ts';
 import { ownPath } from '../../../sharing/decideEntitlements.ts';
+import type { ShareBooks } from '../../../sharing/shareBooks.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { type Burster, burstersIn, burstsIn, sharesPool } from '../../records/burstRecords.ts';
 import type { RecordTools } from '../../records/preemptionRecords.ts';
@@ -214,8 +215,8 @@ export class Bursts {
     { role, pool, resources }: BurstWork,
     {
       books = this.#options.shares.now(),
-      running = this.#within(ownPath(role), pool)[0]?.record as BurstWork | undefined,
-    } = {},
+      running = this.#within(ownPath(role), pool)[0]?.record,
+    }: { readonly books?: ShareBooks; readonly running?: BurstWork } = {},
   ): BurstFacts {
     const pools = pool === undefined ? [...books.pools.keys()] : [pool];
     const book = pools.length === 1 ? books.in(pools[0]) : books.asOneCluster();
