@@ -7,6 +7,7 @@ import { watchFeatures } from './coverage.ts';
 import { act } from './events.ts';
 import { playFreshLeader, playPlenty } from './judges/endings.ts';
 import { JUDGES } from './judges/judges.ts';
+import { judgePastUse } from './judges/pastUse.ts';
 import { REFERENCE_JUDGES } from './judges/references.ts';
 import { Run } from './run.ts';
 import type { Action, Period, Story } from './story.ts';
@@ -20,7 +21,8 @@ type Table = {
 
 export const PERIODS: Table = {
   wait: (run, { seconds, until }) => run.wait(seconds, until),
-  rest: (run) => run.rest(),
+  rest: (run, { quietSeconds }) => run.rest(quietSeconds && 1000 * quietSeconds),
+  pastUse: (run) => Promise.resolve(judgePastUse(run)),
   freshLeader: playFreshLeader,
   plenty: playPlenty,
   async pipeline(run) {
@@ -35,6 +37,11 @@ export const PERIODS: Table = {
 
 const isPeriod = (action: Action): action is Period => action.kind in PERIODS;
 
+function playPeriod(run: Run, period: Period): Promise<unknown> {
+  const playIt: (run: Run, period: never) => Promise<unknown> = PERIODS[period.kind];
+  return playIt(run, period as never);
+}
+
 /** Plays a story with the real operator, and stops at the first finding. */
 export async function play(story: Story, options: StoryOptions): Promise<RunResult> {
   const run = new Run(story, options);
@@ -45,7 +52,7 @@ export async function play(story: Story, options: StoryOptions): Promise<RunResu
   history.record('==>', `settings ${compact(settings)}`);
   for (const action of actions) {
     if (run.hasFailed) break;
-    if (isPeriod(action)) await PERIODS[action.kind](run, action as never);
+    if (isPeriod(action)) await playPeriod(run, action);
     else act(run, action);
   }
   for (const { onEnd } of run.judges) if (!run.hasFailed) await onEnd?.();

@@ -51,8 +51,10 @@ export type Event =
 export type Period =
   /** Ends early at the moment `until`. */
   | { readonly kind: 'wait'; readonly seconds: number; readonly until?: Moment }
-  /** The cluster comes to rest, and is judged. */
-  | { readonly kind: 'rest' }
+  /** The cluster comes to rest, and is judged. No Pod may change for `quietSeconds`. */
+  | { readonly kind: 'rest'; readonly quietSeconds?: number }
+  /** Roles with backlogs must hold what their past use entitles them to. */
+  | { readonly kind: 'pastUse' }
   /** A new leader must find nothing to do in a cluster at rest. */
   | { readonly kind: 'freshLeader' }
   /** Large nodes come and all restrictions go, so that everything must run. */

@@ -26,3 +26,17 @@
   replacement: count
   scenario: pools
   caughtBy: shares
+
+- name: entitlementsForgetPastUse
+  bug: entitlements read the written weights, whatever a role has used
+  file: sharing/decideFactors.ts
+  text: Math.min(MAX_HALVINGS, perWeight * all)
+  replacement: '0'
+  scenario: swarm
+
+- name: factorsNeverRest
+  bug: factors fall for a difference of one task, so equal roles evict each other for ever
+  file: sharing/decideFactors.ts
+  text: 'isFree ? 0 : nextFall(active)'
+  replacement: '0'
+  scenario: swarm

@@ -3,6 +3,7 @@ import type { Action, Story } from '../story.ts';
 import { Author, REST, wait } from './author.ts';
 import { drawDuel } from './drawDuel.ts';
 import { drawFrameworks } from './drawFrameworks.ts';
+import { drawHalfLives } from './drawHalfLives.ts';
 import { drawNight } from './drawNight.ts';
 import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventTable.ts';
 import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
@@ -19,8 +20,14 @@ import { drawCron } from './work.ts';
  * 2. In each of one or two contests, new work needs room, and events disturb it.
  * 3. Endings ask the questions that need a cluster at rest.
  * 4. Some jobs become frameworks. That has its own random numbers, so the rest of the story stays.
+ * 5. Some levels get a half-life, likewise.
  */
-export function drawStory({ throughFrameworks = 0, ...preset }: Preset, seed: string): Story {
+export function drawStory({ halfLives = 0, ...preset }: Preset, seed: string): Story {
+  const author = new Author(createSeededRng(`${seed}/half-lives`), { halfLives });
+  return drawHalfLives(author, drawWithFixedWeights(preset, seed));
+}
+
+function drawWithFixedWeights({ throughFrameworks = 0, ...preset }: Preset, seed: string): Story {
   const author = new Author(createSeededRng(`${seed}/story`), preset);
   const actions = [
     ...(author.has('gathering') ? drawInterruptions(author) : []),

@@ -8,6 +8,7 @@ const SWARM = {
   // Sharing. Without `defaultDelays`, reclaim waits only for seconds. `oldTasks` have had a long minimum run time.
   reclaim: 0.8, defaultDelays: 0.2, oldTasks: 0.05, moves: 0.4, reservations: 0.35, budgets: 0.35,
   limits: 0.45, guarantees: 0.35, tierLimits: 0.15, forcedQuotas: 0.4, rolesWithoutPreemption: 0.02,
+  halfLives: 0.15,
   // Work. `surges` gives updates an extra Pod, as the default strategy of a Deployment does.
   guests: 0.5, batch: 0.4, gangs: 0.3, parts: 0.3, framework: 0.3, revocable: 0.3, cron: 0.2,
   dependencies: 0.15, memory: 0.1, unequalSizes: 0.4, podRules: 0.1, slas: 0.5, surges: 0.75,

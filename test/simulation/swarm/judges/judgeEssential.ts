@@ -17,6 +17,7 @@ import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
+import { withExtremeFactors } from './pastUse.ts';
 import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
@@ -86,15 +87,23 @@ const hasPlainShares = ({ run, facts, scene }: Rest): boolean =>
 
 /** A fair share comes back from spare tasks, and from essential ones whose tier is named. */
 export function judgeSharesDue(rest: Rest): readonly Verdict[] {
-  const { scene } = rest;
-  const moment = { scene, entitled: entitlements(scene), past: { evictions: [] } };
-  return (hasPlainShares(rest) ? demandsOf(rest) : [])
+  if (!hasPlainShares(rest)) return [];
+  const [moment, ...others] = withExtremeFactors(rest).map((scene) => ({
+    scene,
+    entitled: entitlements(scene),
+    past: { evictions: [] },
+  }));
+  return demandsOf(rest)
     .filter(({ job, gang }) => !gang && job.mayPreempt)
     .map(({ job }) => {
-      const { kind, detail } = owedRoom(moment, job) ?? {};
+      const { kind, detail } = (moment && owedRoom(moment, job)) ?? {};
       return {
         subject: `${job.name} ("${job.status.pending?.summary}"); ${detail}`,
         fault: kind?.includes('fair share') && kind,
+        excuse:
+          kind &&
+          others.some((other) => !owedRoom(other, job)) &&
+          'past use may have changed the shares',
       };
     });
 }
