@@ -15,6 +15,8 @@ export interface DeviceFaults {
   readonly onTrial: readonly DevicePause[];
   /** The `sizeKey` of each amount of devices that the node rejects, perhaps because it is invalid. */
   readonly rejectedSizes: readonly string[];
+  /** The frameworks whose own Pods the node rejects in this way. They are not offered its devices. */
+  readonly rejectedFrameworks: readonly string[];
 }
 
 export const usesAnyOf = (pauses: readonly DevicePause[], size: Resources): boolean =>

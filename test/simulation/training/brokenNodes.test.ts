@@ -8,8 +8,9 @@ import {
   WITH_GUESTS,
 } from '../../../bench/fairness/brokenNodeRows.ts';
 import { job, nodes, PRODUCTION, quota, Trial } from '../../../bench/fairness/trial.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { PODS, PRIORITY_CLASSES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { StoryFramework } from '../everything/framework.ts';
 import { onHost } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
@@ -147,6 +148,29 @@ describe('a node that rejects Pods', () => {
     await trial.play([job('a', 8, { gpus: 1 })]);
     await trial.play([job('b', 8, { gpus: 1 })], 120);
     expect(trial.split('a', 'b', 'old')).toBe('6:2:1');
+  });
+
+  test('gets placeholders for its idle GPUs, so that one more needs a new node', async () => {
+    trial = new Trial(
+      { placeholders: { priorityClass: 'low', image: 'pause', maxPods: 10 } },
+      true,
+    );
+    trial.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
+    await pause(1);
+    await trial.play([job('a', 1, { gpus: 2 })], 20);
+    expect(([...trial.api.all(PODS)] as Pod[]).filter(isPlaceholder)).toHaveLength(3);
+  });
+
+  test('is not offered to a framework whose amount of GPUs no node has accepted yet', async () => {
+    const { tries, devices } = await setUpGpus(trial, 1);
+    const plan = { name: 'grower', role: 'a', instances: 1, cpus: 1, gpus: 3, framework: {} };
+    const framework = new StoryFramework(trial.api, plan, NAMESPACE);
+    trial.apply([breaks('rejectsPods')]);
+    for (const _ of range(60)) {
+      framework.poll(trial.operator);
+      await trial.play([], 1);
+    }
+    expect([tries(), devices()]).toEqual([3, 'no pause']);
   });
 
   test('offers its GPUs to a framework only after the pause', async () => {

@@ -31,7 +31,10 @@ export class AgentTable {
   readonly ids: string[] = [];
   /** The most recent input for each agent. */
   readonly facts: (AllocatorAgent | undefined)[] = [];
-  /** A copy of `facts[row].onlyForJobs`, so that a run does not load the agent's object. */
+  /**
+   * A copy of `facts[row].onlyForJobs`, so that a run does not load the agent's object. It is also
+   * set if the agent has `deviceFaults`.
+   */
   readonly onlyForJobs: AllocatorAgent['onlyForJobs'][] = [];
   firstBucket = new Int32Array(16).fill(NONE);
   firstHolding = new Int32Array(16).fill(NONE);

@@ -1,4 +1,5 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { isDevice } from '../../../../common/model/resources.ts';
 import { BucketKind } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';
 import type { Ledger } from './ledger.ts';
@@ -90,7 +91,12 @@ export class Draft {
     if (hasHolds) this.#withHolds(client, agent);
     if (isOverdrawn) this.#cutToPhysical(client, agent);
     const onlyForJobs = agents.onlyForJobs[agent];
-    if (onlyForJobs && clients.framework[client]?.id !== JOBS_FRAMEWORK) this.#omit(onlyForJobs);
+    if (onlyForJobs && clients.framework[client]?.id !== JOBS_FRAMEWORK) {
+      this.#omit(onlyForJobs);
+      const { deviceFaults, total = {} } = agents.facts[agent] ?? {};
+      if (deviceFaults?.rejectedFrameworks.includes(clients.framework[client]?.id ?? ''))
+        this.#omit(Object.keys(total).filter(isDevice));
+    }
     this.#sumUp();
   }
 

@@ -163,7 +163,7 @@ function enterFields(
   pools.setAgent(row, agent);
   headroom.setAgent(row, agents.facts[row], agent);
   agents.facts[row] = agent;
-  agents.onlyForJobs[row] = agent.onlyForJobs;
+  agents.onlyForJobs[row] = agent.onlyForJobs ?? (agent.deviceFaults && []);
   core.constraints.forgetAgent(row);
   if (before === undefined || !isSameReservations(before.reservations, agent.reservations))
     dropOtherBuckets(core, row);

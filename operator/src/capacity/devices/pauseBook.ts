@@ -26,6 +26,7 @@ interface Rejection {
   readonly request: string;
   /** The `sizeKey` of the Pod's devices. */
   readonly size: string;
+  readonly framework: string;
   readonly atMs: number;
 }
 
@@ -121,7 +122,13 @@ export class PauseBook {
       this.#valid.set(request, true);
       if (isNew) for (const other of this.#streaks.keys()) this.#review(other);
     } else if (hasDeviceError(pod) && isPlacedByMezzo(pod)) {
-      const rejection = { request, size: sizeKey(devices), atMs: this.#sources.clock.nowMs() };
+      const { framework } = taskViewOf(pod);
+      const rejection = {
+        request,
+        framework,
+        size: sizeKey(devices),
+        atMs: this.#sources.clock.nowMs(),
+      };
       for (const streak of resources.map((resource) => this.#streakOf(name, resource)))
         streak.rejections = [...streak.rejections, rejection].slice(-MAX_REJECTIONS);
     }
@@ -171,14 +178,21 @@ const endOf = (pause: DevicePause | undefined): number => (pause ? parseTime(pau
 
 function faultsOf(streaks: readonly Streak[], nowMs: number): DeviceFaults | undefined {
   const pauses = streaks.flatMap(({ pause }) => pause ?? []);
-  const rejectedSizes = streaks
-    .flatMap(({ rejections }) => [...Map.groupBy(rejections, ({ size }) => size)])
-    .filter(([, equal]) => equal.length >= REJECTIONS_IN_A_ROW)
-    .filter(([, equal]) => equal.some(({ atMs }) => nowMs < atMs + FIRST_PAUSE_MS))
-    .map(([size]) => size);
+  const repeated = (field: 'size' | 'framework') =>
+    streaks
+      .flatMap(({ rejections }) => [...Map.groupBy(rejections, (rejection) => rejection[field])])
+      .filter(([, equal]) => equal.length >= REJECTIONS_IN_A_ROW)
+      .filter(([, equal]) => equal.some(({ atMs }) => nowMs < atMs + FIRST_PAUSE_MS))
+      .map(([value]) => value);
+  const rejectedSizes = repeated('size');
   if (pauses.length + rejectedSizes.length === 0) return undefined;
   const paused = pauses.filter((pause) => nowMs < endOf(pause));
-  return { paused, onTrial: pauses.filter((pause) => !paused.includes(pause)), rejectedSizes };
+  return {
+    paused,
+    onTrial: pauses.filter((pause) => !paused.includes(pause)),
+    rejectedSizes,
+    rejectedFrameworks: repeated('framework'),
+  };
 }
 
 const hasDevices = (pod: Pod): boolean => !isEmpty(devicesIn(podRequests(pod)));
