@@ -16,6 +16,10 @@ const DAY_MS = 86_400_000;
 /** A Ready node lets each new program exit with 1 after 5 s, or rejects each Pod with GPUs. */
 export type NodeDefect = 'failsPrograms' | 'rejectsPods';
 
+export const hasMetDefect = ({ status }: Pod): boolean =>
+  status?.reason === 'UnexpectedAdmissionError' ||
+  status?.containerStatuses?.[0]?.state?.terminated?.exitCode === 1;
+
 interface Machine {
   defect?: NodeDefect | undefined;
   readonly skewMs: number;

@@ -45,6 +45,9 @@ const toCluster = ({ facts, occupants, sinceMs }: Moment): Cluster => ({
   agents: facts.nodes.map((node) => ({
     ...readAgent(node, facts.pools.latest ?? []),
     isCordoned: !facts.isOpen(node.metadata.name, sinceMs),
+    ...(facts.rejections.mayBePaused(node.metadata.name, Math.min(sinceMs, facts.nowMs)) && {
+      allocatable: { ...readAgent(node, []).allocatable, gpus: 0 },
+    }),
   })),
   pods: occupants.map(({ pod, owner = '', role, tier, amounts }) => ({
     ...readPod(pod, facts.api),

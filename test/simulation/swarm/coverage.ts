@@ -10,6 +10,7 @@ import {
   type ReservationObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import { type Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { hasMetDefect } from '../kubelet.ts';
 import { cronTargetOf } from '../oracles.ts';
 import { isReady } from '../safety/facts/facts.ts';
 import { isMoment } from './moments.ts';
@@ -41,6 +42,7 @@ const SIGNS = {
   guests: moment('a guest is released'),
   updates: moment('an update stops an instance'),
   'failed nodes': ofKind<Node>(NODES, (node) => !isReady(node)),
+  'broken nodes': ofKind(PODS, hasMetDefect),
   'new leaders': ofKind<{ spec: { leaseTransitions?: number } }>(
     LEASES,
     ({ spec }) => spec.leaseTransitions,

@@ -114,3 +114,19 @@
   text: 'limits: parseLimits(pool.limits),'
   replacement: 'limits: parseResources(pool.limits),'
   scenario: pools
+
+- name: failuresAreForgotten
+  bug: a retry returns to the node on which it has failed
+  file: capacity/failureBook.ts
+  text: const MEMORY_MS = 3_600_000
+  replacement: const MEMORY_MS = 0
+  scenario: training
+  caughtBy: 'placement: a retry returns'
+
+- name: rejectionsPauseNothing
+  bug: a node that rejects every Pod stays in use
+  file: capacity/devices/pauseBook.ts
+  text: const REJECTIONS_IN_A_ROW = 3
+  replacement: const REJECTIONS_IN_A_ROW = 300
+  scenario: training
+  caughtBy: 'placement: a node that rejects'

@@ -22,6 +22,7 @@ import { GangOwners } from './gangOwners.ts';
 import { type MoveClaim, MoveClaims } from './moveClaims.ts';
 import { DEFAULT_POOL, poolFor } from './nodePools.ts';
 import { isOperator, nextRecord, type PodRecord, stopIntent } from './podRecord.ts';
+import { Rejections } from './rejections.ts';
 import { Versions } from './versions.ts';
 import { Windows } from './windows.ts';
 
@@ -91,6 +92,7 @@ export class Facts {
   readonly frameworks = new Map<string, { suppressedMs: number | undefined }>();
   readonly operatorClocks = new Map<string, { nowMs(): number }>();
   readonly windows = new Windows();
+  readonly rejections = new Rejections();
   readonly moves = new MoveClaims();
   /** The versions of the list of all Roles. */
   readonly roles = new Versions<readonly RoleObject[]>();
@@ -320,6 +322,7 @@ export class Facts {
     const write = { pod, gang, by, atMs: this.nowMs, isRemoved: change.type === 'deleted' };
     const after = nextRecord(this.api, before, write);
     this.#pods.set(uid, after);
+    this.rejections.note(before, after, this.nowMs);
     if (after.node !== '' && after.endedMs === undefined) this.#live.set(uid, after);
     else this.#live.delete(uid);
     this.#byOwner.set(after.owner, (this.#byOwner.get(after.owner) ?? new Map()).set(uid, after));

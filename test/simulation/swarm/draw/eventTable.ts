@@ -1,3 +1,4 @@
+import type { NodeDefect } from '../../kubelet.ts';
 import { appOf } from '../../training/story/gangController.ts';
 import { cordon, editService, type JobPlan, taintsFor } from '../../untidy/changes.ts';
 import type { Moment } from '../moments.ts';
@@ -185,6 +186,28 @@ function stickMember(author: Author): Action[] {
 const closeNode = (close: (name: string) => Event) => (author: Author) =>
   undoable(author, close(anyNode(author)), { kind: 'openNodes' });
 
+/** A Ready node is broken while work arrives. It is repaired before the next rest, which retries would prevent. */
+const breakNode =
+  (defect: NodeDefect) =>
+  (author: Author): Action[] => {
+    const added = author.some([0, 1, 2, 2], () => drawNode(author, 4));
+    const { name } = added[0] ?? author.pick(author.nodes);
+    const batch = drawJob(author, 'job', 1, { isAdhoc: true, instances: author.pick([1, 3, 4]) });
+    return [
+      ...added,
+      { kind: 'nodeBreaks', name, defect },
+      batch.isGuest || 'maxRunSeconds' in { ...batch.spec }
+        ? batch
+        : { ...batch, spec: { ...batch.spec, maxRetries: 3 } },
+      wait(8),
+      ...author.oneOf(ARRIVALS),
+      ...(author.has('leaderChange', 0.5) ? [KILL] : []),
+      wait(author.pick([15, 50])),
+      { kind: 'nodeIsRepaired', name },
+      wait(6),
+    ];
+  };
+
 /** The second break makes the gang time out, and it must try again when its back-off ends. */
 // biome-ignore format: one row per break
 const BROKEN_GANG: readonly Action[] = [
@@ -249,6 +272,8 @@ export const EVENT_TABLE: readonly Row[] = [
   [['nodeFailure'],  8, closeNode((name) => ({ kind: 'nodeDies', name }))],
   [['nodeChurn'],    4, closeNode((name) => ({ kind: 'nodeDies', name, awaySeconds: 285 }))],
   [['nodeChurn'],    3, (a) => [{ kind: 'nodeLeaves', name: anyNode(a) }]],
+  [['brokenNodes'],  20, breakNode('failsPrograms')],
+  [['brokenNodes', 'gpus'], 40, breakNode('rejectsPods')],
   [['crashes'],      4, crash],
   [['crashes'],      2, () => [{ kind: 'deleteYoungest' }]],
   [['crashes', 'moves'], 1, ofService(({ name }, a) => [{ kind: 'break', app: name }, ...a.oneOf(ARRIVALS)])],

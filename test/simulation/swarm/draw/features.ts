@@ -19,7 +19,7 @@ const SWARM = {
   haste: 0.9, restarts: 0.5, resizes: 0.45, cordons: 0.3, drains: 0.25, maintenance: 0.35, evictions: 0.4,
   // Faults
   nodeFailure: 0.35, nodeChurn: 0.2, crashes: 0.2, leaderChange: 0.35, apiFaults: 0.3, lag: 0.3,
-  outages: 0.08, standby: 0.05, roughNetwork: 0.05, lateStatuses: 0.04,
+  outages: 0.08, standby: 0.05, roughNetwork: 0.05, lateStatuses: 0.04, brokenNodes: 0.15,
   // Small work beside the contest: careless users, guests by namespace, and a protected database
   chores: 0.08, tenants: 0.06, databases: 0.05,
   // Openings and endings
@@ -77,7 +77,7 @@ export const PRESETS = {
   training: {
     moves: 1, gpus: 1, parts: 0.85, gangs: 0.4, guests: 0.9, slas: 1, budgets: 0.6, surges: 1, haste: 1,
     reclaim: 0.5, pools: 0.25, limits: 0.15, guarantees: 0.15, restarts: 0.5, crashes: 0.6,
-    leaderChange: 0.15, stuckMembers: 0.4,
+    leaderChange: 0.15, stuckMembers: 0.4, brokenNodes: 0.15,
   },
 } satisfies Record<string, Preset>;
 

@@ -3,6 +3,7 @@ import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit, habitsOf } from '../../frameworkJobs.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
+import { hasMetDefect } from '../../kubelet.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import { isOperator, isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
@@ -10,6 +11,7 @@ import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts'
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce } from './judge.ts';
+import { hasBrokenNodes } from './judgeBrokenNodes.ts';
 import { neverStarts, workloads } from './restScene.ts';
 
 /** Without a new event, an instance may be updated, moved and preempted. More stops are a loop. */
@@ -65,9 +67,12 @@ function judgeMinimum(run: Run, old: PodRecord, lostMs: readonly number[]): void
 
 function judgeLoop(run: Run, { pod, owner }: PodRecord): void {
   const own = run.stage.facts.pods.filter((other) => other.role && other.owner === owner);
-  const stops = own.filter(
-    (other) => stopIntent(other) && (other.placed?.atMs ?? 0) > run.editedMs,
-  );
+  // A failure on a broken node is an event too: it frees room, and its retry may take that back.
+  const failures = run.stage.facts.pods
+    .filter((other) => hasMetDefect(other.pod))
+    .map(({ endedMs = 0 }) => endedMs);
+  const sinceMs = Math.max(run.editedMs, ...(hasBrokenNodes(run) ? failures : []));
+  const stops = own.filter((other) => stopIntent(other) && (other.placed?.atMs ?? 0) > sinceMs);
   const aliveAt = (atMs: number) =>
     own.filter(
       ({ placed, stopped, endedMs = Infinity }) =>

@@ -1,4 +1,5 @@
 import type { JudgeOf } from '../run.ts';
+import { judgeBrokenNodes } from './judgeBrokenNodes.ts';
 import { judgeProgress } from './judgeProgress.ts';
 import { judgeRest } from './judgeRest.ts';
 import { judgeStops } from './judgeStops.ts';
@@ -14,6 +15,7 @@ export const JUDGES: readonly JudgeOf[] = [
   judgeStops,
 
   judgeSuspensions,
+  judgeBrokenNodes,
   judgeLeftovers,
   ...PROMISE_JUDGES,
   ...WRITE_JUDGES,

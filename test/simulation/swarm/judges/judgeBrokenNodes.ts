@@ -1,0 +1,117 @@
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import { readGang } from '../../safety/facts/gang.ts';
+import { isOperator, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { FIRST_PAUSE_MS, IN_A_ROW } from '../../safety/facts/rejections.ts';
+import { isOpen, poolOf, readPod } from '../../untidy/cluster.ts';
+import { fits } from '../../untidy/reference.ts';
+import type { JudgeOf, Run } from '../run.ts';
+import { pronounce, type Verdict } from './judge.ts';
+import { workloads } from './restScene.ts';
+
+/** A Pod may be placed this long after its node was chosen, for example in held room. */
+const CHOICE_MS = 4000;
+/** The frameworks of a story answer an offer within this time. */
+const ANSWER_MS = 10_000;
+const MEMORY_MS = 3_000_000;
+
+const isNewLeader = ({ leader }: Facts, { endedMs = 0 }: PodRecord) =>
+  (leader?.sinceMs ?? 0) > endedMs && 'the leader has changed';
+
+/** After three rejections of one amount of GPUs, the node gets no such Pod for five minutes. */
+function judgePause(
+  facts: Facts,
+  { pod, node, amounts, firstNode, owner }: PodRecord,
+): Verdict | undefined {
+  // An offer names no size, so only its own rejections are sure to keep a framework away.
+  const isOffered = pod.metadata.ownerReferences?.[0]?.kind === 'Framework';
+  const equal = facts.rejections
+    .on(node)
+    .filter(
+      (other) => other.amounts.gpus === amounts.gpus && (!isOffered || other.owner === owner),
+    );
+  const [first, thirdMs = Infinity] = [equal[0], equal[IN_A_ROW - 1]?.endedMs];
+  if (first === undefined || node !== firstNode) return undefined;
+  const isPaused =
+    facts.hasHad(CHOICE_MS + (isOffered ? ANSWER_MS : 0), thirdMs) &&
+    facts.nowMs < (first.endedMs ?? 0) + FIRST_PAUSE_MS - REACTION_MS;
+  return {
+    subject: `${pod.metadata.name} on ${node}`,
+    fault: isPaused && 'a node that rejects Pods gets another',
+    excuse: isNewLeader(facts, first),
+  };
+}
+
+/** Batch work returns to a node on which it has failed only if no other node of that pool has room. */
+function judgeRetry(
+  { stage: { facts, api }, observer: { cluster } }: Run,
+  record: PodRecord,
+): Verdict | undefined {
+  const { pod, node, owner = '' } = record;
+  const job = cluster.jobs.find(({ name }) => name === readPod(pod, api).task?.job);
+  const failed = facts.podsOf(owner).filter((other) => other.pod.status?.phase === 'Failed');
+  if (!job?.isAdhoc || job.framework || job.tier === 'revocable' || failed.length === 0)
+    return undefined;
+  const sinceMs = facts.nowMs - facts.lagMs - CHOICE_MS;
+  const here = failed.findLast(
+    ({ node: name, stopped, endedMs = 0 }) =>
+      name === node && !stopped && endedMs < sinceMs && endedMs > facts.nowMs - MEMORY_MS,
+  );
+  const others = facts.aliveSince(sinceMs).filter((other) => other !== record);
+  const fullest = {
+    ...cluster,
+    pods: others.map((other) => ({ ...readPod(other.pod, api), node: other.node })),
+  };
+  const pool = poolOf(cluster.agents.find(({ name }) => name === node)).name;
+  const better = cluster.agents
+    .filter((agent) => poolOf(agent).name === pool && fits(fullest, job, agent))
+    .filter(({ name }) => facts.isOpen(name, sinceMs) && !facts.hasChanged(name, sinceMs))
+    .find(
+      ({ name }) =>
+        !failed.some((other) => other.node === name) && facts.rejections.on(name).length === 0,
+    );
+  const isAnyHeld = workloads(facts).some(
+    ({ status = {} }) =>
+      status.gathering ?? (status.preemptions?.some(isOpen) || 'successors' in status),
+  );
+  return {
+    subject: `${pod.metadata.name} on ${node}, although ${better?.name} has room`,
+    fault: here && better && 'a retry returns to the node on which it has failed',
+    excuse:
+      (here && isNewLeader(facts, here)) ||
+      (readGang(facts, record) &&
+        facts.podsOf(owner).length > failed.length + 1 &&
+        'its gang may need both nodes') ||
+      ((isAnyHeld || cluster.jobs.some(({ update }) => update)) && 'the room may be held') ||
+      (facts.frameworks.size > 0 && 'the room may be on offer'),
+  };
+}
+
+export const hasBrokenNodes = ({ story }: Run): boolean =>
+  story.actions.some(({ kind }) => kind === 'nodeBreaks');
+
+/** Judges where Pods go after failures and rejections. The cluster is not at rest during a pause. */
+export const judgeBrokenNodes: JudgeOf = (run) => {
+  const { stage } = run;
+  const { facts } = stage;
+  if (!hasBrokenNodes(run)) return undefined;
+  const judged = new WeakSet();
+  stage.api.onCommit(({ ref, change }) => {
+    const record = ref.plural === PODS.plural ? facts.recordOf(change.object) : undefined;
+    if (!record?.placed || !isOperator(record.placed.by) || judged.has(record.placed)) return;
+    judged.add(record.placed);
+    const verdicts = { retries: judgeRetry(run, record), 'paused GPUs': judgePause(facts, record) };
+    for (const [judge, verdict] of Object.entries(verdicts))
+      if (verdict) pronounce(run, judge, 'placement', verdict);
+  });
+  return {
+    onTick() {
+      if (
+        facts.nodeNames.some((name) =>
+          facts.rejections.mayBePaused(name, facts.nowMs - facts.lagMs),
+        )
+      )
+        stage.changedMs = facts.nowMs;
+    },
+  };
+};
