@@ -44,7 +44,7 @@ const isNear = (splits: readonly string[], parts: readonly number[]): boolean =>
 
 export const PAST_USE_ROWS: readonly Row[] = [
   {
-    row: 70,
+    row: 50,
     situation: `time 5: a had all 40 GPUs for a week, and now b has a backlog too ${SCALED}`,
     right: '8:32, a day later 16:24, after four days 20:20, each ±1',
     config: configWith(DAY),
@@ -59,7 +59,7 @@ export const PAST_USE_ROWS: readonly Row[] = [
     },
   },
   exactly({
-    row: 71,
+    row: 51,
     situation: `time 6: as time 5; the operator is killed, and then again with its ConfigMap ${SCALED}`,
     right: 'no change; 20:20 with an event',
     config: configWith(DAY),
@@ -77,7 +77,7 @@ export const PAST_USE_ROWS: readonly Row[] = [
     },
   }),
   exactly({
-    row: 72,
+    row: 52,
     situation: `time 7: as time 5, but a is guaranteed 16; first b wants nothing ${BRIEF}`,
     right: '40:0, then 16:24',
     config: configWith(SHORT_DAY),
@@ -87,7 +87,7 @@ export const PAST_USE_ROWS: readonly Row[] = [
     },
   }),
   exactly({
-    row: 73,
+    row: 61,
     situation: `time 7: as time 5, but a's week was in another pool ${BRIEF}`,
     right: '20:20',
     config: configWith(SHORT_DAY),
@@ -102,7 +102,7 @@ export const PAST_USE_ROWS: readonly Row[] = [
     },
   }),
   exactly({
-    row: 74,
+    row: 53,
     situation: `time 8: weights 3:1, and both have backlogs for four days ${BRIEF}`,
     right: '30:10, 0 later victims',
     config: configWith(SHORT_DAY),

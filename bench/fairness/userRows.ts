@@ -5,7 +5,7 @@ const jobOf = (name: string, team: string) =>
 
 export const USER_ROWS: readonly Row[] = [
   {
-    row: 75,
+    row: 62,
     situation:
       "one job comes after a colleague's 40, and the limit allows one at a time (userLabel)",
     right: 'it starts second',

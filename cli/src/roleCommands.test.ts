@@ -73,3 +73,12 @@ test('mezzo role tree shows past use and the factor', async () => {
   });
   expect(stdout).toMatch(/PAST USE +DUE +WEIGHT +FACTOR\nh100 +\* +99.2% +50.0% +2 +0.25/);
 });
+
+test('mezzo role tree shows the shares of devices without Pools', async () => {
+  const status = { allocated: { cpus: '6', gpus: '48' }, entitlement: { gpus: '32' } };
+  const role = { kind: 'Role', metadata: { name: 'all' }, spec: { path: '*' }, status };
+  const { stdout } = await mezzoWith(`echo '${JSON.stringify({ items: [role] })}'`, {
+    args: ['role'],
+  });
+  expect(stdout).toMatch(/DEVICE +ALLOCATED +ENTITLED +LIMIT\n\* +gpus +48 +32 +-\n$/);
+});

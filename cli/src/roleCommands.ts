@@ -1,5 +1,6 @@
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { mainResources } from '../../common/model/poolShare.ts';
+import { isDevice } from '../../common/model/resources.ts';
 import { roleBounds } from '../../common/model/roleBounds.ts';
 import { parseResources } from '../../common/schema/quantity.ts';
 import type { Call, CommandEntry } from './command.ts';
@@ -102,6 +103,29 @@ function rolePoolTable(
     ['BORROWED', ({ borrowed, resource }) => borrowed && (borrowed[resource] ?? 0), 'minor'],
     ['GUARANTEE', ({ guaranteed, resource }) => guaranteed[resource]],
     ['LIMIT', ({ limit }) => limit],
+  ];
+  return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
+}
+
+/** Returns a table of the roles' devices, unless the table of pools has them. */
+function deviceTable(
+  roles: readonly RoleObject[],
+  all: readonly RoleObject[],
+  style?: TableStyle,
+): readonly string[] {
+  if (roles.some(({ status }) => status?.pools?.length)) return [];
+  const limits = withFigures(all);
+  const rows = roles.flatMap((role) =>
+    Object.keys({ ...role.status?.allocated, ...role.status?.entitlement })
+      .filter(isDevice)
+      .map((device) => ({ ...role, device })),
+  );
+  const columns: readonly Column<(typeof rows)[number]>[] = [
+    ['ROLE', ({ spec }) => spec.path],
+    ['DEVICE', ({ device }) => device],
+    ['ALLOCATED', ({ status, device }) => status?.allocated?.[device] ?? 0],
+    ['ENTITLED', ({ status, device }) => status?.entitlement && (status.entitlement[device] ?? 0)],
+    ['LIMIT', (role) => limitText(role, role.device, limits)],
   ];
   return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
 }
@@ -221,6 +245,7 @@ export const ROLE_COMMANDS: readonly CommandEntry[] = [
         ...tree,
         details: () => [
           ...rolePoolTable(tree.objects, all, style),
+          ...deviceTable(tree.objects, all, style),
           ...pastUseTable(tree.objects, style),
           ...unlisted.map(unlimitedNote),
         ],

@@ -44,7 +44,12 @@ export function explainPods({ pods, ...facts }: PodFacts): string {
   if (unbound.length === 0) {
     const phases = countEach(pods.map(({ status }) => status?.phase ?? 'Pending'));
     const counts = [...phases].map(([phase, count]) => `${count} ${phase}`);
-    return `no Pod waits for a node (${counts.join(', ') || 'it has no Pods now'})`;
+    const burst = facts.sets.find(({ status }) => status?.burst?.phase === 'Running')?.status
+      ?.burst;
+    const until = burst
+      ? `; its burst keeps fair shares from taking its room until ${burst.until}`
+      : '';
+    return `no Pod waits for a node (${counts.join(', ') || 'it has no Pods now'})${until}`;
   }
   const queued = facts.sets.reduce((sum, { status }) => sum + (status?.pending?.instances ?? 0), 0);
   const hasUngated = queued > unbound.filter(waitsForMezzo).length;

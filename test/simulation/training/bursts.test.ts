@@ -122,6 +122,35 @@ test('a burst keeps no service down', async () => {
   expect(await trial.timeToRun(job('a', 1, { gpus: 1 }))).toBeLessThan(340);
 });
 
+test('services find room beside a burst that gathers', async () => {
+  await fill(
+    [role('c'), job('web', 1, { role: 'a', gpus: 1, isGuest: true, surges: true })],
+    backlog(3, 150),
+  );
+  trial.apply([wideGang('wide', 3, LONG)]);
+  await trial.until(
+    () => statusOf(trial, 'wide').burst !== undefined && gpusOf(trial, 'small') <= 16,
+  );
+  await trial.play([{ kind: 'restart', name: 'web' }, job('c', 1, { gpus: 3 })], 400);
+  expect([wide(), trial.running('c')]).toEqual([24, 1]);
+});
+
+test('a new service waits for a task to end before it reclaims a burst', async () => {
+  await fill([role('c')], [job('small', 40, { role: 'a', gpus: 4, runSeconds: 200 })]);
+  await trial.play([wideGang('wide', 3, LONG)], 800);
+  const before = trial.started('small');
+  await trial.until(() => trial.started('small') > before);
+  expect(await trial.timeToRun(job('c', 1, { gpus: 3 }))).toBeLessThan(210);
+  expect([wide(), trial.victims.size]).toEqual([24, 0]);
+});
+
+test('a service that finds no other room takes that of a gathering burst', async () => {
+  await fill([role('c'), job('a', 1, { gpus: 8, ...LONG })], backlog(2, 100));
+  trial.apply([wideGang('wide', 4, LONG)]);
+  await trial.until(() => gpusOf(trial, 'small') === 0);
+  expect(await trial.timeToRun(job('c', 1, { gpus: 1 }))).toBeLessThan(340);
+});
+
 test('a burst covers only the minimum of a gang', async () => {
   await fill([], [job('small', 20, { role: 'a', gpus: 4, runSeconds: 200 })]);
   await trial.play([wideGang('wide', 4, { ...LONG, spec: { gang: { minCount: 3 } } })], 1200);

@@ -66,6 +66,8 @@ interface Rivalry {
    * running when `gatherer` began to gather room.
    */
   readonly isEstablished?: boolean;
+  /** True while `group` must look for room beside the burst of `gatherer`, even if it is a service. */
+  readonly awaitsOtherRoom?: boolean;
 }
 
 /** Whether two waiting groups have one role and rank, and only the first has an essential task. */
@@ -83,10 +85,11 @@ export const isMoreEssential = (
 /** The reasons for which a group may use gathered room. */
 const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boolean } = {
   HigherRank: ({ group, gatherer }) => ruleFor(group, gatherer) !== undefined,
-  Essential: ({ state, group, gatherer }) =>
+  Essential: ({ state, group, gatherer, awaitsOtherRoom }) =>
+    !awaitsOtherRoom &&
     isMoreEssential(group, gatherer, (each) => state.forecast.essentials.lackedBy(each)),
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
-  Established: ({ isEstablished = false }) => isEstablished,
+  Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
   Guarantee: (rivalry) => guaranteeRank(rivalry) > guaranteeRank(reversed(rivalry)),
   FairShare: (rivalry) =>
     rivalry.gatherer.tier === 'preemptible' &&
@@ -116,7 +119,12 @@ export const mayUseGathered = (rivalry: Rivalry): boolean =>
  * Only rank, essential tasks, guarantee and fair share count here.
  */
 export const precedes = (rivals: Rivals): boolean =>
-  mayUseGathered({ ...rivals, startsByMs: undefined, goneByMs: () => 0 });
+  mayUseGathered({
+    ...rivals,
+    startsByMs: undefined,
+    goneByMs: () => 0,
+    awaitsOtherRoom: rivals.state.forecast.bursts.keepsRoomFor(rivals.gatherer),
+  });
 
 /** A guarantee for the pool (2) goes before one for the cluster (1), and that before none (0). */
 function guaranteeRank({ state, group, gatherer, pool }: Rivals): number {
@@ -137,8 +145,14 @@ function isGuaranteed(quota: RoleConsumption, group: TaskGroup, other: TaskGroup
   });
 }
 
-const yieldsToBurst = ({ state: { forecast }, group, gatherer }: Rivals): boolean =>
-  forecast.bursts.keepsRoomFor(gatherer) && forecast.essentials.lackedBy(group) <= 0;
+const yieldsToBurst = ({
+  state: { forecast },
+  group,
+  gatherer,
+  awaitsOtherRoom = false,
+}: Rivalry): boolean =>
+  forecast.bursts.keepsRoomFor(gatherer) &&
+  (awaitsOtherRoom || forecast.essentials.lackedBy(group) <= 0);
 
 function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
   if (group.role === other.role) return false;

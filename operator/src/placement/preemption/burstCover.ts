@@ -51,10 +51,16 @@ export class BurstCover {
     return all.filter((task) => !task.deleting && !this.#isGone(task));
   }
 
+  /** Whether the task stays, and is of the kind for which its workload has a burst. */
+  has(task: TaskView): boolean {
+    const burst = this.#bursts.get(workloadUidOf(task));
+    return burst !== undefined && !task.deleting && isOfKind(burst, task.role, task.resources);
+  }
+
   /** Whether a burst would lose its work with this task. `gang` is the task's gang. */
   needs(task: TaskView, gang: TaskGroup['gang']): boolean {
     const burst = this.#bursts.get(workloadUidOf(task));
-    if (burst === undefined || !isOfKind(burst, task.role, task.resources)) return false;
+    if (burst === undefined || !this.has(task)) return false;
     const others = this.tasksOf(burst.uid).filter(({ key }) => key !== task.key);
     if (gang === undefined) return others.length < burst.tasks;
     return gang.minCount <= burst.tasks && spareAmong(gang, others) < 0;

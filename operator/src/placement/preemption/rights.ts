@@ -292,8 +292,9 @@ export class Rights {
     }
     if (this.taker === undefined) return this.#ruleByRank(order.standingOf(task), grade);
     const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running, grade));
-    if (this.#yieldsToBursts(rule) && forecast.bursts.needs(task, order.standingOf(task).gang))
-      return undefined;
+    const isInBurst =
+      rule === 'ReclaimFairShare' && forecast.bursts.needs(task, order.standingOf(task).gang);
+    if (isInBurst && !this.#passesBurstOf(task.role)) return undefined;
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
     if (this.#isUrgent) return rule;
@@ -318,16 +319,26 @@ export class Rights {
     const booked = isWhole ? undefined : forecast.place(held, agent);
     const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
     if (booked) forecast.unplace(booked);
-    if (this.#yieldsToBursts(rule) && (hasBurst ?? forecast.bursts.awaits(held))) return false;
+    const isInBurst = rule === 'ReclaimFairShare' && (hasBurst ?? forecast.bursts.awaits(held));
+    if (isInBurst && !(times && this.#passesBurstOf(held.role))) return false;
     if (!allows(rule) || rule === 'PriorityWithinRole' || !times) return allows(rule);
     return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
   }
 
   /** A burst holds against fair shares, but keeps no service down. */
-  #yieldsToBursts(rule: PreemptionRule | undefined): boolean {
-    return (
-      rule === 'ReclaimFairShare' && this.#state.forecast.essentials.lackedBy(this.#group) <= 0
-    );
+  #passesBurstOf(role: string): boolean {
+    return this.#state.forecast.essentials.lackedBy(this.#group) > 0 && this.hasWaitedFor(role);
+  }
+
+  /**
+   * Whether the instance has waited as long as a young task of the role could make it wait. Until
+   * then it looks for room beside a burst, because one task in the way costs the whole burst.
+   */
+  hasWaitedFor(role: string): boolean {
+    const { times } = this.#terms;
+    if (!times || !this.taker || this.#isUrgent) return true;
+    const { afterMs, minRunMs } = this.taker.sharingWith(role);
+    return this.#hasCome(times.sinceMs + afterMs + minRunMs);
   }
 
   /**

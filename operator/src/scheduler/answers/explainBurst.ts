@@ -22,7 +22,7 @@ function describeVerdict(verdict: BurstVerdict): string {
     case 'paused':
       return `it gets no burst before ${isoTime(verdict.untilMs)}, because ${roleAt(verdict.path)} has just gathered room for one`;
     case 'due':
-      return 'a burst stops no task, so it begins only if the tasks in the way are expected to end';
+      return 'a burst stops no task, so it begins only if the tasks in the way are expected to end, which those of services are not';
   }
 }
 

@@ -95,7 +95,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     fairShareVictims: tools.pace.left(forecast.index.size),
   };
   const tasks = withoutPlace(contender.tasks, gathered.of(group.jobKey));
-  const { usable, kept } = splitGatherers(tools, state, group);
+  const { usable, kept, ...split } = splitGatherers(tools, state, group, terms);
   const wanted = { ...terms, ...wantedOf(tools, state, group, alikeIn(usable, state, tasks)) };
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, group.gang ? terms : withLowerWait(terms));
@@ -147,7 +147,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     agents: plans.map(({ agent }) => agent.id),
     hasPlans: plans.length > 0,
     noPlan: isExplained ? noPlan : withoutVictims(group, terms, victims),
-    changesAtMs: Math.min(changesAtMs, victims.changesAtMs, turns.changesAtMs),
+    changesAtMs: Math.min(changesAtMs, victims.changesAtMs, turns.changesAtMs, split.changesAtMs),
     awaitsOffers,
     hasChangedState: ownRoom.length > 0 || plans.length < found.length,
   };

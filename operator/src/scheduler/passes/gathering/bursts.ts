@@ -151,6 +151,7 @@ export class Bursts {
     return decideBurstStep(record, {
       nowMs: clock.nowMs(),
       runs: cover.tasksOf(workload.uid).length > 0,
+      waits: workload.pending.length > 0,
       gathering: workload.records.gathering,
       mayHoldRoom: () =>
         workload.isPendingKnown === false ||

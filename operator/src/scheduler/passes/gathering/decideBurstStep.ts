@@ -6,6 +6,7 @@ interface StepFacts {
   readonly nowMs: number;
   /** True if a task of the burst runs. */
   readonly runs: boolean;
+  readonly waits: boolean;
   readonly gathering: Gathering | undefined;
   /** Whether the workload may have held room other than `gathering`. */
   readonly mayHoldRoom: () => boolean;
@@ -18,6 +19,11 @@ export interface BurstStep {
   readonly records: Partial<PreemptionRecords>;
   readonly event?: { readonly reason: 'BurstStarted' | 'BurstEnded'; readonly note: string };
 }
+
+const ROOM_LOST = {
+  reason: 'BurstEnded',
+  note: 'the burst has lost its room, and the work waits for another',
+} as const;
 
 export type BurstWork = Pick<StoredBurst, 'role' | 'pool' | 'resources' | 'tasks'>;
 
@@ -39,7 +45,8 @@ export function decideBurstStep(
   const { nowMs, runs, gathering } = facts;
   if (record.phase === 'Gathering' && runs)
     return startBurst(record, nowMs, facts.lengthMs(follows ? 0 : nowMs - parseTime(record.since)));
-  if (!runs && !gathering && !facts.mayHoldRoom()) return { records: { burst: undefined } };
+  if (!runs && !gathering && !facts.mayHoldRoom())
+    return { records: { burst: undefined }, ...(facts.waits && !follows && { event: ROOM_LOST }) };
   if (record.phase === 'Gathering' && gathering?.phase === 'Starting') return undefined;
   const isOver = nowMs >= parseTime(record.until);
   const releasesRoom = !runs && gathering?.phase === 'Gathering';

@@ -70,20 +70,24 @@ export class GatheredPlaces {
 
   /**
    * Marks the room that these workloads are still gathering as occupied, calls `decide`, and
-   * removes the marks. So `decide` cannot give that room to other work.
+   * removes the marks. So `decide` cannot give that room to other work. For a burst, that includes the room
+   * that victims would leave. `held` is the room that has been gathered so far.
    */
   beside<T>(gatherers: readonly JudgedGatherer[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
+    const held: Resources[] = [];
     const placed = gatherers.flatMap(({ group: first, open }) =>
       open.flatMap(({ hold, group = first }) => {
         const agent = forecast.agents.get(hold.agent);
         if (agent === undefined) return [];
-        const resources = min(hold.resources, forecast.hostFor(agent, group).resources);
+        const free = min(hold.resources, forecast.hostFor(agent, group).resources);
+        held.push(free);
+        const resources = forecast.bursts.keepsRoomFor(group) ? hold.resources : free;
         return forecast.place({ ...group, resources }, agent, { isWhole: false });
       }),
     );
     forecast.visits += PLACE_VISITS * placed.length;
-    const decision = decide(sumOf(placed.map(({ group }) => group.resources)));
+    const decision = decide(sumOf(held));
     for (const task of placed) forecast.unplace(task);
     return decision;
   }

@@ -108,6 +108,9 @@ export function placesInput(
   const hasVictims = lazy(() =>
     index.agentsWith(rights.isOwed ? rights.kinds() : [], forecast.agents.size),
   );
+  // A burst may last hours and pass its room on, so room beside it would stay idle in vain.
+  const isInOtherBurst = (task: TaskView): boolean =>
+    task.role !== group.role && forecast.bursts.has(task);
   const endingAmong = endingBy(endOf);
   return {
     forecast,
@@ -115,6 +118,8 @@ export function placesInput(
     wouldBeReclaimed: (instance) => wouldBeReclaimed(state, instance, reclaimers),
     group,
     nowMs,
-    endOf: (task) => endOf(task) ?? (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),
+    endOf: (task) =>
+      (isInOtherBurst(task) ? undefined : endOf(task)) ??
+      (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),
   };
 }

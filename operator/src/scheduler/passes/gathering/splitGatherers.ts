@@ -1,6 +1,8 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import { mayUseGathered } from '../../../placement/gathering/rules.ts';
+import { Rights } from '../../../placement/preemption/rights.ts';
+import type { Terms } from '../../../placement/preemption/terms.ts';
 import { MAX_WAIT_MS } from '../../../placement/preemption/victimOrder.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { goneByMs } from '../../goneByMs.ts';
@@ -10,19 +12,26 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 
 /**
  * Decides whose gathered room the task group may use. Each workload that is still gathering goes
- * into one list: `usable` if the group may use its room, and `kept` otherwise.
+ * into one list: `usable` if the group may use its room, and `kept` otherwise. The lists may
+ * change at `changesAtMs`.
  */
 export function splitGatherers(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
   state: GatheredState,
   group: TaskGroup,
-): Record<'usable' | 'kept', readonly JudgedGatherer[]> {
+  terms: Terms = {},
+): Record<'usable' | 'kept', readonly JudgedGatherer[]> & { readonly changesAtMs: number } {
   const gatherers = state.gathered.gatherers.filter(({ open }) => open.length > 0);
   const own = gatherers.length === 0 ? undefined : workloads.get(group.jobKey);
   const isRunningGang =
     own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
   const mustStayUp =
     own !== undefined && !group.offer?.isAssumed && (own.deadlineMs === undefined || isRunningGang);
+  let rights: Rights | undefined;
+  const awaitsOtherRoom = (gatherer: TaskGroup): boolean =>
+    !isRunningGang &&
+    state.forecast.bursts.keepsRoomFor(gatherer) &&
+    !(rights ??= new Rights(state, group, terms)).hasWaitedFor(gatherer.role);
   let goneMs: number | undefined;
   const mayUse = ({ workload, record, pool, group: gatherer }: JudgedGatherer): boolean =>
     workload.key === group.jobKey ||
@@ -32,6 +41,7 @@ export function splitGatherers(
       gatherer,
       pool,
       isEstablished: mustStayUp && hasRunWholeSince(own, parseTime(record.since)),
+      awaitsOtherRoom: awaitsOtherRoom(gatherer),
       startsByMs: timeOf(record.startsBy),
       goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),
     });
@@ -39,7 +49,7 @@ export function splitGatherers(
   const { usable = [], kept = [] } = Object.groupBy(gatherers, (gatherer) =>
     mayUse(gatherer) ? 'usable' : 'kept',
   );
-  return { usable, kept };
+  return { usable, kept, changesAtMs: rights?.changesAtMs ?? Number.POSITIVE_INFINITY };
 }
 
 /**
