@@ -140,6 +140,7 @@ test('a new service waits for a task to end before it reclaims a burst', async (
   await trial.play([wideGang('wide', 3, LONG)], 800);
   const before = trial.started('small');
   await trial.until(() => trial.started('small') > before);
+  await trial.play([], 30);
   expect(await trial.timeToRun(job('c', 1, { gpus: 3 }))).toBeLessThan(210);
   expect([wide(), trial.victims.size]).toEqual([24, 0]);
 });
