@@ -164,6 +164,8 @@ function judgeOutcome(
         firstNode === agent &&
         createdMs >= Math.max(sinceMs, placed.atMs - 100),
     ),
+    'its CronJob replaces the run':
+      message?.includes('no longer needed') && isReplacedNow(run, owner),
     'a CronJob began a run': [...facts.jobs.values()].some(
       (job) =>
         job.latest?.metadata.ownerReferences &&
@@ -176,6 +178,13 @@ function judgeOutcome(
     fault: phase === 'Abandoned' && 'a task is stopped in vain',
     excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
   });
+}
+
+/** `KillExisting` ends a run at the full minute, before the next run exists. */
+function isReplacedNow({ stage: { api } }: Run, { metadata }: KubeObject): boolean {
+  const crons = api.list(CRON_JOBS, {}).items as readonly CronJobObject[];
+  const cron = crons.find((each) => each.metadata.uid === metadata.ownerReferences?.[0]?.uid);
+  return cron?.spec.collisionPolicy === 'KillExisting' && api.clock.nowMs() % 60_000 < 1000;
 }
 
 const tierOf = (owner: KubeObject) => (owner as ServiceJobObject).spec.tier;
