@@ -34,6 +34,7 @@ const pool = (name: string): Change => ({
 afterEach(() => expect(trial.close([]).violations).toEqual([]));
 
 const T4 = nodes(4, { name: 't4', cpus: 64, gpus: 8, labels: { model: 't4' } });
+const ON_H100 = { nodeSelector: { model: 'h100' } };
 const POOLS = [...T4, pool('h100'), pool('t4')];
 
 test.each([
@@ -113,6 +114,21 @@ test.each([
   expect(wide()).toBe(24);
   await trial.play([change], 600);
   expect([wide(), statusOf(trial, 'wide').gathering]).toEqual([0, undefined]);
+});
+
+test('a task in another pool does not use up the burst of its job', async () => {
+  const t4 = nodes(1, { name: 't4', cpus: 64, gpus: 8, labels: { model: 't4' } });
+  await fill([...t4, pool('h100'), role('c', { weight: 0.1 })], backlog(3, 200, ON_H100));
+  await trial.play([job('wide', 2, { role: 'c', gpus: 8, ...LONG })], 900);
+  expect([wide(), trial.victims.size]).toEqual([16, 0]);
+});
+
+test('a gang in a pool gets a burst under a limit that it shares with a backlog', async () => {
+  const roles = [role('org', { sharing: { reclaim: 'FairShare' } }), role('org/a'), role('org/b')];
+  const limit = quota('org', { limits: { gpus: 32 } });
+  await fill([...POOLS, ...roles, limit], backlog(3, 200, { role: 'org/a' }));
+  await trial.play([wideGang('wide', 3, { ...LONG, ...ON_H100, role: 'org/b' })], 900);
+  expect([wide(), trial.victims.size]).toEqual([24, 0]);
 });
 
 test('a burst keeps no service down', async () => {

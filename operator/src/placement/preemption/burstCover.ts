@@ -11,6 +11,7 @@ export interface Burst {
   /** The uid of the workload. */
   readonly uid: string;
   readonly role: string;
+  readonly pool?: string | undefined;
   readonly size: Resources;
   readonly tasks: number;
   /** The uid of the workload whose room this one will take over. */
@@ -44,9 +45,7 @@ export class BurstCover {
       this.#index
         .kinds()
         .flatMap(({ rank, tasks }) => (rank.role === burst.role ? [...tasks] : []))
-        .filter(
-          (task) => workloadUidOf(task) === uid && isOfKind(burst, task.role, task.resources),
-        ),
+        .filter((task) => workloadUidOf(task) === uid && this.#covers(burst, task)),
     );
     return all.filter((task) => !task.deleting && !this.#isGone(task));
   }
@@ -54,7 +53,7 @@ export class BurstCover {
   /** Whether the task stays, and is of the kind for which its workload has a burst. */
   has(task: TaskView): boolean {
     const burst = this.#bursts.get(workloadUidOf(task));
-    return burst !== undefined && !task.deleting && isOfKind(burst, task.role, task.resources);
+    return burst !== undefined && !task.deleting && this.#covers(burst, task);
   }
 
   /** Whether a burst would lose its work with this task. `gang` is the task's gang. */
@@ -80,6 +79,15 @@ export class BurstCover {
   keepsRoomFor(group: TaskGroup): boolean {
     const before = this.#bursts.get(this.#bursts.get(group.jobUid)?.follows);
     return this.awaits(group) && !(before && this.#runsWhole(before));
+  }
+
+  /** The parts of a gang may run in several pools. */
+  #covers(burst: Burst, task: TaskView): boolean {
+    const { pool = burst.pool } = this.#index.classOf(task);
+    return (
+      isOfKind(burst, task.role, task.resources) &&
+      (burst.tasks > 1 || pool === (burst.pool ?? pool))
+    );
   }
 
   #runsWhole({ uid, tasks }: Burst): boolean {

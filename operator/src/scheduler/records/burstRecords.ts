@@ -15,9 +15,10 @@ export const burstersIn = (workloads: Workloads): readonly Burster[] =>
     );
 
 export const burstsIn = (workloads: Workloads): readonly Burst[] =>
-  burstersIn(workloads).map(({ workload, record: { role, resources, tasks, follows } }) => ({
+  burstersIn(workloads).map(({ workload, record: { role, pool, resources, tasks, follows } }) => ({
     uid: workload.uid,
     role,
+    pool,
     size: parseResources(resources),
     tasks,
     follows: follows && workloads.get(follows)?.uid,

@@ -219,7 +219,9 @@ export class Bursts {
       running = this.#within(ownPath(role), pool)[0]?.record,
     }: { readonly books?: ShareBooks; readonly running?: BurstWork } = {},
   ): BurstFacts {
-    const pools = pool === undefined ? [...books.pools.keys()] : [pool];
+    // A limit for the cluster is divided first, and can leave a role no demand in the pool.
+    const isInPool = pool !== undefined && books.in(pool).entitlements.tree.branches.has(role);
+    const pools = isInPool ? [pool] : [...books.pools.keys()];
     const book = pools.length === 1 ? books.in(pools[0]) : books.asOneCluster();
     return {
       book,
