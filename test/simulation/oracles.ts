@@ -38,6 +38,7 @@ export const ORACLES = {
   moves: 'only a movable task moves, at no cost to its service, and for a task that then starts',
   pools: 'a task starts in the first of its pools that has room, and a gang in one pool',
   shares: 'each role gets its share of each pool, and its status shows that share',
+  bursts: 'only work that is larger than its share gets a burst, and no fair share ends it',
   holds: 'every hold has an owner and an end, and survives a restart',
   release: 'a guest is released once, to a node, and only when no other gate is left',
   untouched: 'a guest gets no finalizer, and keeps what its author wrote',

@@ -1,5 +1,6 @@
 import type { Cases } from '../safety/cases.ts';
 import { poolsNamedBy, quotasIn } from '../safety/facts/quotaRules.ts';
+import { breaksBurst } from '../sharing/bursts.ts';
 import { guarantee, used } from '../sharing/entitlements.ts';
 import {
   type Moment,
@@ -188,7 +189,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
       findVictims(scene, {
         isCandidate: ({ node }) => poolAt(scene, node).name === pool,
         mayGoTogether: (set) =>
-          !(isShare && hasExempt(scene, set)) &&
+          !(isShare && (hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
           set.every((pod, at) => mayGo(ownerOf(scene, pod) ?? job, set.slice(0, at))),
         hasRoom: fitsIn,
       });

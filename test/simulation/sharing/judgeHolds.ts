@@ -3,6 +3,7 @@ import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
 import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { outranks } from '../untidy/reference.ts';
+import { burstOf, isFollowing, passesBursts } from './bursts.ts';
 import { entitlements, guarantee, used } from './entitlements.ts';
 import { type HoldChange, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
 import { hasRoom, withoutGuarantees } from './room.ts';
@@ -29,7 +30,7 @@ import { roomFor } from './taskClasses.ts';
  * Source: docs/reference/scheduling-rules.md, "Gathering".
  */
 function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
-  if (outranks(job, gatherer)) return true;
+  if (outranks(job, gatherer) || isFollowing(scene, gatherer)) return true;
   if (job.role === gatherer.role)
     return (
       !outranks(gatherer, job) &&
@@ -45,6 +46,7 @@ function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boo
   const isSettled = scene.jobs.every((other) => other === job || openRecords(other).length === 0);
   if (isSettled && isGuaranteed(gatherer, job, quorum(gatherer))) return false;
   if (isGuaranteed(job, gatherer, 1)) return true;
+  if (burstOf(gatherer) && !passesBursts(scene, job)) return false;
   const need = { job: gatherer, count: nextCount(scene, gatherer) };
   return (
     gatherer.tier !== 'production' &&

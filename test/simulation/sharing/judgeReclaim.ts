@@ -10,6 +10,7 @@ import {
   SPARE,
 } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
+import { breaksBurst } from './bursts.ts';
 import { guarantee, used } from './entitlements.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
@@ -242,6 +243,7 @@ function doBorrowedSuffice(decision: Decision): boolean {
     isCandidate,
     mayGoTogether: (set) =>
       !hasExempt(scene, set) &&
+      !breaksBurst(scene, set, job) &&
       [...standingsOf(decision, set, job, 'must').values()].every(
         (standing) => standing === 'borrowed',
       ),

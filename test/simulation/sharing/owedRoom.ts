@@ -2,6 +2,7 @@ import { onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { hasExempt } from '../untidy/essential.ts';
 import { outranks, ranksAbove } from '../untidy/reference.ts';
+import { breaksBurst } from './bursts.ts';
 import { COVERS } from './entitlements.ts';
 import { type Past, SLACK_SECONDS, type Suspicion } from './oracle.ts';
 import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
@@ -96,7 +97,8 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       isCandidate: (pod) =>
         pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
       mayGoTogether: (set) =>
-        (right === 'guarantee' || !(mayFairSharesPause(moment) || hasExempt(scene, set))) &&
+        (right === 'guarantee' ||
+          !(mayFairSharesPause(moment) || hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
         [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
           standings(pod).includes(standing),
         ),

@@ -13,6 +13,7 @@ import {
   waitingCount,
 } from '../untidy/cluster.ts';
 import { fits, outranks, withTask } from '../untidy/reference.ts';
+import { burstOf, isFollowing } from './bursts.ts';
 import {
   activeTasks,
   branch,
@@ -102,6 +103,7 @@ export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
   for (const other of scene.jobs) {
     if (other.name === job.name || outranks(job, other) || waitingCount(scene, other) <= 0)
       continue;
+    if (isFollowing(scene, other)) continue;
     for (const agent of other.places.flatMap((place) =>
       scene.agents.filter(({ name }) => name === place),
     )) {
@@ -151,4 +153,9 @@ export function isHopeless(scene: Scene, job: SharedJob): boolean {
  * because each frees the room of a whole instance at once: `owedRoom` demands that room as free.
  */
 export const afterAdhocTasks = (scene: Scene, job: SharedJob): Scene =>
-  dropping(scene, (pod) => pod.task?.job !== job.name && ownerOf(scene, pod)?.isAdhoc !== false);
+  dropping(scene, (pod) => {
+    const owner = ownerOf(scene, pod);
+    // Nobody waits for the burst of another role.
+    if (burstOf(owner) && owner?.role !== job.role) return false;
+    return pod.task?.job !== job.name && owner?.isAdhoc !== false;
+  });

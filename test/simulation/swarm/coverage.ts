@@ -39,6 +39,7 @@ const SIGNS = {
   budgets: ofKind<KubeObject>(DISRUPTION_BUDGETS, ({ metadata }) => !metadata.ownerReferences),
   parts: placed('app', /-worker$/),
   moves: moment('a move begins'),
+  bursts: moment('a burst runs'),
   guests: moment('a guest is released'),
   updates: moment('an update stops an instance'),
   'failed nodes': ofKind<Node>(NODES, (node) => !isReady(node)),

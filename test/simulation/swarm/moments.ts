@@ -7,6 +7,7 @@ import type { Commit } from '../../support/fakeApiServer.ts';
 import { isEvicted, isGated, isRelease } from '../guests/guestFacts.ts';
 import { cronTargetOf } from '../oracles.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
+import { burstOf } from '../sharing/bursts.ts';
 import { hasFinished } from '../sharing/scene.ts';
 
 // These predicates aim events, such as the kills of the leader. They judge nothing, so they may read the operator's records.
@@ -38,6 +39,7 @@ export const MOMENTS = {
   'a victim is evicted': podBecomes(isEvicted),
   'room is held': recordBecomes('Held'),
   'room is gathered': becomes<ServiceJobObject>(({ status }) => status?.gathering !== undefined),
+  'a burst runs': becomes<ServiceJobObject>((job) => burstOf(job)?.phase === 'Running'),
   'an update stops an instance': podBecomes(isReplaced),
   'a replaced instance ends': podBecomes((pod) => isReplaced(pod) && isTerminal(pod)),
   'a task is stopped': podBecomes(({ metadata }) => metadata.deletionTimestamp !== undefined),

@@ -37,6 +37,9 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
     compact((job as ServiceJobObject | undefined)?.status?.gathering ?? {}),
   );
   const gathering = `${change.object.metadata.name} gathers ${gathers || 'no more'}`;
+  const [had, has] = [change.previous, change.object].map((job) =>
+    compact((job as ServiceJobObject | undefined)?.status?.burst ?? {}),
+  );
   return records(change.object)
     .filter(({ id, phase }) =>
       records(change.previous).every((old) => old.id !== id || old.phase !== phase),
@@ -45,7 +48,8 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
       ({ preemptor, instance, phase, rule, agent, victims, moves = [], message = '' }) =>
         `preemption (${rule}) for ${preemptor} #${instance} on ${agent} is ${phase}: [${[...victims.map(({ pod }) => pod), ...moves.map(({ pod, to }) => `${pod}>${to}`)].join(' ')}] ${message}`,
     )
-    .concat(gathers === gathered ? [] : [gathering]);
+    .concat(gathers === gathered ? [] : [gathering])
+    .concat(has === had ? [] : [`${change.object.metadata.name} bursts ${has || 'no more'}`]);
 }
 
 function stateOf(pod: Pod): string {

@@ -189,3 +189,19 @@
   replacement: "if (!arePeers(this.#group, running))"
   scenario: swarm
   caughtBy: victim
+
+- name: burstIsNotProtected
+  bug: a fair share reclaims the minimum of a running burst
+  file: placement/preemption/rights.ts
+  text: forecast.bursts.needs(task,
+  replacement: false && forecast.bursts.needs(task,
+  scenario: sharing
+  caughtBy: 'bursts: a fair share reclaims'
+
+- name: roomIsGatheredInVain
+  bug: wide work keeps a part of its room empty, while fair shares take the rest each time
+  file: placement/gathering/rules.ts
+  text: '!yieldsToBurst(rivalry) &&'
+  replacement: ''
+  scenario: swarm
+  caughtBy: 'holds: room idles'

@@ -40,3 +40,27 @@
   text: 'isFree ? 0 : nextFall(active)'
   replacement: '0'
   scenario: swarm
+
+- name: noBurstIsGiven
+  bug: work that is larger than its share never gets a burst
+  file: sharing/decideBurst.ts
+  text: const BEHIND = 4 / 5;
+  replacement: const BEHIND = -1;
+  scenario: sharing
+  caughtBy: 'due: short tasks starve'
+
+- name: anyWorkGetsABurst
+  bug: work that fits its share gets a burst
+  file: sharing/decideBurst.ts
+  text: ' || wanted <= entitled'
+  replacement: ''
+  scenario: sharing
+  caughtBy: 'bursts: work that fits'
+
+- name: burstWithoutFairShare
+  bug: work gets a burst under the policy Guarantee
+  file: sharing/decideBurst.ts
+  text: reclaim !== 'FairShare'
+  replacement: reclaim === 'Never'
+  scenario: sharing
+  caughtBy: 'bursts: a burst without'

@@ -7,7 +7,7 @@ import { drawHalfLives } from './drawHalfLives.ts';
 import { drawNight } from './drawNight.ts';
 import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventTable.ts';
 import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
-import { type Preset, referenceFor } from './features.ts';
+import { type Preset, referenceFor, WITH_WIDE_WORK } from './features.ts';
 import { drawOpening } from './openings.ts';
 import { drawPolicy, LONG_RUN_SECONDS } from './platform.ts';
 import { drawCron } from './work.ts';
@@ -27,10 +27,17 @@ export function drawStory({ halfLives = 0, ...preset }: Preset, seed: string): S
   return drawHalfLives(author, drawWithFixedWeights(preset, seed));
 }
 
-function drawWithFixedWeights({ throughFrameworks = 0, ...preset }: Preset, seed: string): Story {
-  const author = new Author(createSeededRng(`${seed}/story`), preset);
+function drawWithFixedWeights(
+  { throughFrameworks = 0, wideWork = 0, ...preset }: Preset,
+  seed: string,
+): Story {
+  const isWide = createSeededRng(`${seed}/wide`).next() < wideWork;
+  const author = new Author(createSeededRng(`${seed}/story`), {
+    ...preset,
+    ...(isWide && WITH_WIDE_WORK),
+  });
   const actions = [
-    ...(author.has('gathering') ? drawInterruptions(author) : []),
+    ...(isWide || author.has('gathering') ? drawInterruptions(author) : []),
     ...drawOpening(author),
     ...drawSmallWork(author),
     ...(author.has('oldTasks') ? [wait(LONG_RUN_SECONDS)] : []),

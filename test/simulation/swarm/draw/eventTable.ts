@@ -289,6 +289,7 @@ export const MOMENT_TABLE: readonly Row<Moment>[] = [
   [['batch'],     1, () => ['a task finishes']],
   [['gangs'],     3, (a) => [a.pick(['room is gathered', 'a task is created', 'a task is stopped'])]],
   [['gathering'], 8, () => ['room is gathered']],
+  [['wideWork'],  12, (a) => [a.pick(['room is gathered', 'a burst runs'])]],
   [['resizes'],   3, (a) => [a.pick(['an update stops an instance', 'a replaced instance ends'])]],
   [['moves'],     5, (a) => [a.pick(['a move begins', 'a move begins', 'a task is stopped'])]],
   [['guests'],    1, (a) => [a.pick(['a guest is nominated', 'a guest is released'])]],

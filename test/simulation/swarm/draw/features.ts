@@ -23,7 +23,7 @@ const SWARM = {
   // Small work beside the contest: careless users, guests by namespace, and a protected database
   chores: 0.08, tenants: 0.06, databases: 0.05,
   // Openings and endings
-  gathering: 0.05, splitGuarantee: 0.02, secondDay: 0.2,
+  gathering: 0.05, splitGuarantee: 0.02, secondDay: 0.2, wideWork: 0.06,
   duel: 0, night: 0, pipeline: 0, freshLeader: 0.1, plenty: 0.3,
 };
 
@@ -42,12 +42,14 @@ const UNTIDY: Preset = {
 const SHARING: Preset = {
   reclaim: 1, haste: 1, limits: 0.4, guarantees: 0.6, batch: 0.8, gangs: 0.35, memory: 0.15,
   budgets: 0.15, cordons: 0.5, leaderChange: 0.4, gathering: 0.12, splitGuarantee: 0.06, oldTasks: 0.15,
+  wideWork: 0.04,
 };
 
 // biome-ignore format: a table
 const POOLS: Preset = {
   pools: 1, reclaim: 1, haste: 1, gpus: 0.5, taints: 0.25, limits: 0.55, guarantees: 0.55, batch: 0.3,
   gangs: 0.3, guests: 0.35, strays: 1, restarts: 0.4, resizes: 0.25, leaderChange: 0.15, namedTiers: 0.5,
+  wideWork: 0.04,
 };
 
 // biome-ignore format: a table
@@ -80,6 +82,16 @@ export const PRESETS = {
     leaderChange: 0.15, stuckMembers: 0.4, brokenNodes: 0.15,
   },
 } satisfies Record<string, Preset>;
+
+/** Wide work needs fair shares and a small cluster. Most quotas would leave it no room. */
+export const WITH_WIDE_WORK: Preset = {
+  wideWork: 1,
+  reclaim: 1,
+  manyNodes: 0,
+  gathering: 0,
+  limits: 0.2,
+  guarantees: 0.2,
+};
 
 /** An exact reference runs if the feature that it is about is on, and it knows all others that are. */
 const REFERENCES = [

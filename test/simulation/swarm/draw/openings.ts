@@ -2,6 +2,7 @@ import { type Change, editService, type JobPlan, type PodPlan } from '../../unti
 import { sum } from '../../untidy/cluster.ts';
 import type { Action } from '../story.ts';
 import { Author, REST, wait } from './author.ts';
+import { drawWideWork } from './drawWideWork.ts';
 import { drawNode, drawPools, drawQuota, drawReservation, drawRole, quotaOf } from './platform.ts';
 import {
   drawBorrower,
@@ -214,8 +215,15 @@ function secondDay(author: Author): Action[] {
   ];
 }
 
+function wideBesideBacklog(author: Author): Action[] {
+  const count = author.pick(author.has('pools') ? [2] : [1, 2, 2, 3, 4]);
+  const units = count === 1 || author.has('pools') ? 4 : 2;
+  return [...platform(author, [count], units), ...drawWideWork(author)];
+}
+
 /** Draws a cluster in use. The first row that applies wins. */
 export function drawOpening(author: Author): Action[] {
+  if (author.has('wideWork')) return wideBesideBacklog(author);
   if (author.has('splitGuarantee')) return splitGuarantee(author);
   if (author.has('gathering')) return largeAmongSmall(author);
   if (author.has('secondDay')) return secondDay(author);

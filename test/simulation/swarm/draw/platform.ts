@@ -33,8 +33,11 @@ export function drawNode(author: Author, units: number = author.pick([2, 2, 3, 4
 export function drawPolicy(author: Author): Policy {
   if (author.has('defaultDelays')) return { ...DEFAULT_POLICY, reclaim: 'FairShare' };
   const isOff = author.chance(author.has('gathering') ? 0.7 : 0.1);
+  const reclaim = isOff
+    ? 'Never'
+    : author.pick(['Guarantee', 'FairShare', 'FairShare', 'FairShare']);
   return {
-    reclaim: isOff ? 'Never' : author.pick(['Guarantee', 'FairShare', 'FairShare', 'FairShare']),
+    reclaim: author.has('wideWork', 0.7) ? 'FairShare' : reclaim,
     afterSeconds: author.pick([2, 2, 3]),
     minRunSeconds: author.has('oldTasks') ? LONG_RUN_SECONDS : author.pick([0, 0, 6, 10]),
   };

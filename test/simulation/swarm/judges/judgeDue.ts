@@ -36,7 +36,15 @@ import {
 } from './demands.ts';
 import type { Verdict } from './judge.ts';
 import { judgeRollout, outdatedTasks, replaceable } from './judgeServices.ts';
-import { historyOf, isHarmed, neverStarts, type Rest, recordOf, workloads } from './restScene.ts';
+import {
+  guaranteesIn,
+  historyOf,
+  isHarmed,
+  neverStarts,
+  type Rest,
+  recordOf,
+  workloads,
+} from './restScene.ts';
 
 /** Whether a guarantee covers the task beside all other work of its role, and borrowers have the room. */
 function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
@@ -52,11 +60,7 @@ function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
       ({ role, guarantees }) =>
         role === job.role && consumed(part, role, unit) + wanted <= (guarantees[unit] ?? 0),
     );
-  const guaranteed = scene.quotas.filter((quota) =>
-    [quota, ...Object.values(quota.pools ?? {})].some(
-      ({ guarantees }) => namesIn(guarantees).length > 0,
-    ),
-  );
+  const guaranteed = guaranteesIn(scene);
   const after = dropping(scene, (pod) => {
     const owner = ownerOf(scene, pod);
     if (!owner || !isPlainVictim(rest, pod) || namesIn(pod.reserved).length > 0) return false;

@@ -65,20 +65,19 @@ export const judgeEssentialDue = (rest: Rest): readonly Verdict[] =>
     });
 
 /** Whether the reference of `sharing` can compute the entitlements of this state, whatever has led to it. */
-const hasPlainShares = ({ run, facts, scene }: Rest): boolean =>
+export const hasPlainShares = ({ run, facts, scene }: Rest): boolean =>
   run.gangs.size +
     run.tenants.size +
     scene.reservations.length +
     (facts.pools.latest?.length ?? 0) ===
     0 &&
   scene.agents.every(({ isCordoned, taints }) => !isCordoned && taints.length === 0) &&
-  scene.pods.every(({ task, state }) => task && state === 'running') &&
+  scene.pods.every(({ task, state }) => task && ['starting', 'running'].includes(state)) &&
   scene.quotas.every(({ tierLimits }) => Object.keys(tierLimits).length === 0) &&
   scene.jobs.every(
     (job) =>
       !hasRules(job) &&
       !job.update &&
-      !job.status.gathering &&
       job.maxPerValue.length === 0 &&
       job.tier !== 'revocable' &&
       !hasUnknownDemand(scene, job) &&
@@ -87,7 +86,10 @@ const hasPlainShares = ({ run, facts, scene }: Rest): boolean =>
 
 /** A fair share comes back from spare tasks, and from essential ones whose tier is named. */
 export function judgeSharesDue(rest: Rest): readonly Verdict[] {
-  if (!hasPlainShares(rest)) return [];
+  const { pods, jobs } = rest.scene;
+  const isSettled =
+    pods.every(({ state }) => state === 'running') && jobs.every(({ status }) => !status.gathering);
+  if (!isSettled || !hasPlainShares(rest)) return [];
   const [moment, ...others] = withExtremeFactors(rest).map((scene) => ({
     scene,
     entitled: entitlements(scene),

@@ -14,6 +14,7 @@ import { Chronicle } from './chronicle.ts';
 import { demandsOf, isFor } from './demands.ts';
 import { judgePlenty } from './endings.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
+import { judgeBurstsAtRest } from './judgeBursts.ts';
 import { delayedUntilMs, judgeDue } from './judgeDue.ts';
 import { judgeEssentialDue, judgeSharesDue, watchEssential } from './judgeEssential.ts';
 import {
@@ -24,6 +25,7 @@ import {
   needsReplacement,
 } from './judgeServices.ts';
 import { neverStarts, openWindows, type Rest, readRest, workloads } from './restScene.ts';
+import { watchMotion } from './watchMotion.ts';
 
 /** A fault counts if it lasts this long. A new leader waits 60 s for the writes of the former one. */
 const PATIENCE_MS = 130_000;
@@ -108,6 +110,7 @@ const QUESTIONS = [
   ['drains', 'due', judgeDrains],
   ['plenty of room', 'due', judgePlenty],
   ['holds at rest', 'holds', judgeHolds],
+  ['bursts at rest', 'bursts', judgeBurstsAtRest],
   ['parts at rest', 'gangs', judgeParts],
   ['stuck members', 'gangs', judgeStuckMembers],
   [
@@ -159,6 +162,7 @@ export function judgeRest(run: Run): Judge {
   watchEssential(run, () => readRest(run, chronicle));
   let last: ReturnType<typeof review> | undefined;
   return {
+    onTick: watchMotion(run, () => readRest(run, chronicle)),
     isAtRest() {
       if (facts.live.some((record) => isInMotion(facts, record))) return false;
       if (openWindows(facts).some(({ leftMs }) => leftMs < SHORT_WINDOW_MS)) return false;

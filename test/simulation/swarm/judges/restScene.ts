@@ -15,6 +15,7 @@ import { frameworkJobs } from '../../frameworkJobs.ts';
 import { isActive } from '../../guests/guestFacts.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { FAILS_TO_START } from '../../kubelet.ts';
+import { namesIn } from '../../safety/facts/amounts.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
 import {
@@ -46,6 +47,9 @@ export interface Rest {
   readonly facts: Facts;
   readonly scene: Scene;
 }
+
+/** A judge that looks at the cluster now and then. No event or outage is later than `calmSinceMs`. */
+export type Sampler = (read: () => Rest, calmSinceMs: number) => void;
 
 // biome-ignore format: defaults
 const PLAIN_JOB = {
@@ -157,6 +161,17 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
   };
   return { run, facts, scene };
 }
+
+/** Returns the guarantees for the cluster and for pools. */
+export const guaranteesIn = ({ quotas }: Scene) =>
+  quotas
+    .flatMap((quota) =>
+      [quota, ...Object.values(quota.pools ?? {})].map(({ guarantees }) => ({
+        role: quota.role,
+        guarantees,
+      })),
+    )
+    .filter(({ guarantees }) => namesIn(guarantees).length > 0);
 
 const withCpus = <T extends Pick<Job, 'amounts'>>(item: T, cpus: number): T => ({
   ...item,

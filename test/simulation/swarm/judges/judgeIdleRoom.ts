@@ -1,0 +1,136 @@
+import { jobNameOf } from '../../guests/guestJobs.ts';
+import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { branch, openRecords, ownerOf, policyBetween } from '../../sharing/scene.ts';
+import { copies } from '../../sharing/taskClasses.ts';
+import { outranks } from '../../untidy/reference.ts';
+import type { Run } from '../run.ts';
+import { canStart, type Demand, demandsOf, isFor } from './demands.ts';
+import { pronounce } from './judge.ts';
+import { guaranteesIn, type Rest, recordOf, type Sampler, workloads } from './restScene.ts';
+
+// Room may idle for a workload until the batch tasks that ran at the beginning have ended. The
+// workload must then start. A status only says for whom room is held; Pods and specs say that it idles.
+
+/** A task that starts this soon may have had its offer or its victims before. */
+const DECIDED_MS = 11_000;
+/** Room may idle this long after those tasks have ended. */
+const OVERTIME_MS = 25_000;
+/** A hold that has kept work waiting for this long is not given up without a cause. */
+const LONG_MS = 60_000;
+
+/** The time since room began to idle for a workload. A start of the workload ends it, and so does any event. */
+interface Spell {
+  readonly sinceMs: number;
+  idleMs: number;
+  overtimeMs: number;
+  heldMs: number;
+}
+
+const heldNodes = ({ facts }: Rest, holder: Demand): readonly string[] =>
+  workloads(facts)
+    .flatMap((workload) => (isFor(workload, holder) && workload.status?.gathering?.places) || [])
+    .map(({ agent }) => agent);
+
+/** Returns work that would start on these nodes if the holder's room were its own. */
+const keptOutBy = (rest: Rest, holder: Demand, nodes: readonly string[]): Demand | undefined =>
+  demandsOf(rest).find(
+    (other) =>
+      other.name !== holder.name &&
+      !canStart(rest, other) &&
+      canStart(rest, { ...other, name: holder.name }, rest.scene, ({ name }) =>
+        nodes.includes(name),
+      ),
+  );
+
+const startsSince = ({ facts }: Rest, sinceMs: number): readonly PodRecord[] =>
+  facts.pods.filter(({ placed }) => placed && placed.atMs >= sinceMs);
+
+function excuseFor(rest: Rest, holder: Demand, { sinceMs }: Spell): string | undefined {
+  const [{ scene, facts }, { job }] = [rest, holder];
+  const names = new Set(startsSince(rest, sinceMs).map(({ pod }) => jobNameOf(pod)));
+  const started = scene.jobs.filter(({ name }) => names.has(name));
+  const victims = openRecords(job).flatMap((record) => record.victims);
+  const excuses = {
+    'more important work has started': started.some((other) => outranks(other, job)),
+    'work with a guarantee has started': started.some(({ role, amounts }) =>
+      guaranteesIn(scene).some(
+        (quota) =>
+          branch(role, job.role).includes(quota.role) && copies(amounts, quota.guarantees) > 0,
+      ),
+    ),
+    'a service is too young to be reclaimed': scene.pods.some((pod) => {
+      const { role = job.role, isAdhoc } = ownerOf(scene, pod) ?? {};
+      const { reclaim, minRunSeconds } = policyBetween(scene, job.role, role);
+      const isOld = facts.hasHad(
+        1000 * minRunSeconds + OVERTIME_MS,
+        recordOf(facts, pod).placed?.atMs ?? 0,
+      );
+      return role !== job.role && !isAdhoc && reclaim !== 'Never' && !isOld;
+    }),
+    "a framework's task has notice": scene.pods.some(
+      (pod) => ownerOf(scene, pod)?.framework && victims.some(({ uid }) => uid === pod.uid),
+    ),
+    'a Pod is slow to stop': scene.pods.some(
+      ({ state, node }) => state === 'terminating' && heldNodes(rest, holder).includes(node),
+    ),
+  };
+  return Object.entries(excuses).find(([, applies]) => applies)?.[0];
+}
+
+const beginSpell = (nowMs: number): Spell => ({
+  sinceMs: nowMs,
+  idleMs: 0,
+  overtimeMs: 0,
+  heldMs: nowMs,
+});
+
+const awaitsBatch = ({ facts, scene }: Rest, { name }: Demand, { sinceMs }: Spell): boolean =>
+  scene.pods.some(
+    (pod) =>
+      ownerOf(scene, pod)?.isAdhoc &&
+      !pod.task?.job.startsWith(name) &&
+      (recordOf(facts, pod).placed?.atMs ?? 0) <= sinceMs + DECIDED_MS,
+  );
+
+function faultOf({ overtimeMs, idleMs, heldMs }: Spell, nowMs: number): string | false {
+  if (overtimeMs > OVERTIME_MS) return 'room idles for work that does not start';
+  return idleMs >= LONG_MS && nowMs - heldMs > OVERTIME_MS && 'room has idled in vain';
+}
+
+/** Returns the judge of room that is held in vain. It is called every `stepMs`. */
+export function judgeIdleRoom(run: Run, stepMs: number): Sampler {
+  const { facts } = run.stage;
+  const spells = new Map<string, Spell>();
+  return (read, calmSinceMs) => {
+    if (spells.size === 0 && !workloads(facts).some(({ status }) => status?.gathering)) return;
+    const rest = read();
+    const demands = demandsOf(rest);
+    for (const [subject, { sinceMs }] of spells) {
+      const holder = demands.find(({ name }) => name === subject);
+      const hasStarted = startsSince(rest, sinceMs).some(({ pod }) =>
+        jobNameOf(pod)?.startsWith(subject),
+      );
+      if (hasStarted) pronounce(run, 'idle room', 'holds', { subject });
+      if (hasStarted || !holder || calmSinceMs >= sinceMs) spells.delete(subject);
+    }
+    for (const holder of demands) {
+      const nodes = heldNodes(rest, holder);
+      const waiter = nodes.length > 0 ? keptOutBy(rest, holder, nodes) : undefined;
+      const spell = spells.get(holder.name) ?? (waiter && beginSpell(facts.nowMs));
+      if (!spell) continue;
+      spells.set(holder.name, spell);
+      if (nodes.length > 0) spell.heldMs = facts.nowMs;
+      if (waiter) spell.idleMs += stepMs;
+      if (waiter && !awaitsBatch(rest, holder, spell)) spell.overtimeMs += stepMs;
+      const fault = faultOf(spell, facts.nowMs);
+      if (!fault) continue;
+      spells.delete(holder.name);
+      const subject = `${holder.name} has kept other work out for ${spell.idleMs / 1000} s`;
+      pronounce(run, 'idle room', 'holds', {
+        subject,
+        fault,
+        excuse: excuseFor(rest, holder, spell),
+      });
+    }
+  };
+}
