@@ -163,8 +163,6 @@ function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
 /** The waiting work that could reclaim a task for which room is gathered. */
 export interface Reclaimers {
   readonly groups: () => readonly TaskGroup[];
-  /** Returns the longest time for which a task of the group would use its room. */
-  readonly runMsOf: (group: TaskGroup) => number;
   /** Set if the gatherer is about to get a burst. */
   readonly hasBurst?: true;
 }
@@ -177,7 +175,7 @@ export interface Reclaimers {
 export function wouldBeReclaimed(
   state: PreemptionState,
   instance: Placed,
-  { groups, runMsOf, hasBurst }: Reclaimers,
+  { groups, hasBurst }: Reclaimers,
 ): boolean {
   const { forecast } = state;
   const { group, agent } = instance;
@@ -195,7 +193,6 @@ export function wouldBeReclaimed(
     return (
       rights.taker !== undefined &&
       rights.mayDisplace(instance, hasBurst) &&
-      runMsOf(group) > rights.taker.sharingWith(role).minRunMs &&
       forecast.agentsFor(rival).some(({ id }) => id === agent.id)
     );
   });

@@ -1,6 +1,5 @@
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
-import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy } from '../../../../../common/model/memo.ts';
 import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
@@ -11,7 +10,7 @@ import { needsReclaim } from '../../../placement/preemption/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
-import { goneByMs, START_MARGIN_MS } from '../../goneByMs.ts';
+import { START_MARGIN_MS } from '../../goneByMs.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
@@ -182,8 +181,7 @@ export class GatheringPasses {
         ofRole.slice(0, RECLAIMERS_PER_ROLE),
       );
     });
-    const runMsOf = ({ jobKey }: TaskGroup) => goneByMs(workloads.get(jobKey), nowMs) - nowMs;
-    return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups, runMsOf } };
+    return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups } };
   }
 
   /** Begins to gather room for at most one group, and updates `NextInLine`. */
