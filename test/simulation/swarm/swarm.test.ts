@@ -66,7 +66,7 @@ test('a story shrinks to what its failure needs, and keeps the Role of its job',
 
 test('features meet only within one run', () => {
   const pairs = countPairs([['pools', 'cron'], ['pools'], ['moves']]);
-  expect(pairs).toHaveLength(105);
+  expect(pairs).toHaveLength(120);
   expect(pairs.filter(({ count }) => count > 0)).toEqual([{ pair: 'pools and cron', count: 1 }]);
 });
 
