@@ -57,7 +57,7 @@ export const SCHEDULING_REASONS = [
       BurstStarted:
         "Work that is larger than its role's share has started, and is safe from fair shares until the time in the message.",
       BurstEnded:
-        'That time is over, or the room for such work was lost or did not come free in time.',
+        'That time is over, the work has stopped, or the room for such work was lost or did not come free in time.',
       NodesRequested: 'Placeholder Pods ask the node autoscaler for room.',
       NodesOverdue:
         "No task has started since then, so other work may ask first. The command in the message shows the autoscaler's answer.",

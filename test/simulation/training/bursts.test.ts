@@ -168,6 +168,14 @@ test('a service that finds no other room takes that of a gathering burst', async
   expect(await trial.timeToRun(job('c', 1, { gpus: 1 }))).toBeLessThan(340);
 });
 
+test('a gang that has lost its room early in a burst gathers again, although its role is no longer behind', async () => {
+  await fill([], backlog(3, 40));
+  await trial.play([wideGang('wide', 3, LONG)], 900);
+  await trial.play([job('a', 2, { gpus: 8, tier: 'production', runSeconds: 60 })], 50);
+  expect(wide()).toBe(0);
+  expect(await trial.until(() => wide() === 24)).toBeLessThan(240);
+});
+
 test('a burst covers only the minimum of a gang', async () => {
   await fill([], [job('small', 20, { role: 'a', gpus: 4, runSeconds: 200 })]);
   await trial.play([wideGang('wide', 4, { ...LONG, spec: { gang: { minCount: 3 } } })], 1200);

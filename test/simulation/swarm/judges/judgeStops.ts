@@ -1,6 +1,11 @@
 import { type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  CRON_JOBS,
+  type CronJobObject,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit, habitsOf } from '../../frameworkJobs.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';

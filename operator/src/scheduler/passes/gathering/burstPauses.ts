@@ -17,6 +17,12 @@ export class BurstPauses {
   readonly #pauses = new BoundedMap<string, Pause>(MAX_PAUSES);
   /** The bursts that gather room, by workload uid. */
   readonly #gathering = new Map<string, { readonly path: string; readonly record: StoredBurst }>();
+  readonly #ends = new BoundedMap<string, number>(MAX_PAUSES);
+
+  /** Returns the end of a role's latest burst. If its work has stopped early, the role may use the rest. */
+  runsUntilMs(role: string, pool: string | undefined): number {
+    return this.#ends.get(`${pool} ${role}`) ?? 0;
+  }
 
   of(path: string, pool: string | undefined): Pause {
     return this.#pauses.get(`${pool} ${path}`) ?? { untilMs: 0, missedAtMs: 0 };
@@ -28,6 +34,9 @@ export class BurstPauses {
     nowMs: number,
     branchOf: (record: StoredBurst) => string | undefined,
   ): void {
+    for (const { record } of all)
+      if (record.phase === 'Running')
+        this.#ends.set(`${record.pool} ${record.role}`, parseTime(record.until));
     const now = all.filter(({ record }) => record.phase === 'Gathering' && !record.follows);
     for (const [uid, { path, record }] of this.#gathering) {
       if (now.some(({ workload }) => workload.uid === uid)) continue;

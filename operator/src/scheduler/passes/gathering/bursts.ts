@@ -90,11 +90,14 @@ export class Bursts {
     const pending = workloads.get(group.jobKey)?.pending ?? [];
     const { sinceMs = nowMs } =
       (pending.find(({ task }) => task.group === group) ?? pending[0])?.task ?? {};
-    const refusal = decideBurst(facts, excesses, {
-      waitedMs: nowMs - Math.max(sinceMs, untilMs),
-      isOversized: (sibling) =>
-        hasOnlyOversized(facts.book, sibling) || this.#within(sibling.path, pool).length > 0,
-    });
+    const refusal =
+      nowMs < this.#pauses.runsUntilMs(role, pool)
+        ? decideNextBurst(facts, excesses)
+        : decideBurst(facts, excesses, {
+            waitedMs: nowMs - Math.max(sinceMs, untilMs),
+            isOversized: (sibling) =>
+              hasOnlyOversized(facts.book, sibling) || this.#within(sibling.path, pool).length > 0,
+          });
     if (refusal !== undefined) return refusal;
     if (nowMs < untilMs) return { kind: 'paused', path, untilMs };
     return { kind: 'due', patienceMs: patienceMs(nowMs - Math.max(sinceMs, missedAtMs)) };
@@ -151,7 +154,6 @@ export class Bursts {
     return decideBurstStep(record, {
       nowMs: clock.nowMs(),
       runs: cover.tasksOf(workload.uid).length > 0,
-      waits: workload.pending.length > 0,
       gathering: workload.records.gathering,
       mayHoldRoom: () =>
         workload.isPendingKnown === false ||

@@ -6,7 +6,6 @@ interface StepFacts {
   readonly nowMs: number;
   /** True if a task of the burst runs. */
   readonly runs: boolean;
-  readonly waits: boolean;
   readonly gathering: Gathering | undefined;
   /** Whether the workload may have held room other than `gathering`. */
   readonly mayHoldRoom: () => boolean;
@@ -22,7 +21,7 @@ export interface BurstStep {
 
 const ROOM_LOST = {
   reason: 'BurstEnded',
-  note: 'the burst has lost its room, and the work waits for another',
+  note: 'the burst is over, because the work neither runs nor holds room any more',
 } as const;
 
 export type BurstWork = Pick<StoredBurst, 'role' | 'pool' | 'resources' | 'tasks'>;
@@ -46,7 +45,7 @@ export function decideBurstStep(
   if (record.phase === 'Gathering' && runs)
     return startBurst(record, nowMs, facts.lengthMs(follows ? 0 : nowMs - parseTime(record.since)));
   if (!runs && !gathering && !facts.mayHoldRoom())
-    return { records: { burst: undefined }, ...(facts.waits && !follows && { event: ROOM_LOST }) };
+    return { records: { burst: undefined }, ...(!follows && { event: ROOM_LOST }) };
   if (record.phase === 'Gathering' && gathering?.phase === 'Starting') return undefined;
   const isOver = nowMs >= parseTime(record.until);
   const releasesRoom = !runs && gathering?.phase === 'Gathering';

@@ -254,7 +254,8 @@ export class GatheringPasses {
     );
     const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
     return queues.scopesOf(group).flatMap((pool) => {
-      const isStarving = isOvertaken(state, group, { sinceMs, pool });
+      const isStarving =
+        state.forecast.bursts.awaits(group) || isOvertaken(state, group, { sinceMs, pool });
       const search = {
         tasks: tasks.length,
         waiting: tasks,
