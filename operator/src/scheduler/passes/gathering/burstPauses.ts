@@ -24,6 +24,14 @@ export class BurstPauses {
     return this.#ends.get(`${pool} ${role}`) ?? 0;
   }
 
+  /** A role that has caught up has no rest to use. */
+  noteRunning(
+    { role, pool, until }: StoredBurst,
+    { isAhead }: { readonly isAhead: boolean },
+  ): void {
+    this.#ends.set(`${pool} ${role}`, isAhead ? 0 : parseTime(until));
+  }
+
   of(path: string, pool: string | undefined): Pause {
     return this.#pauses.get(`${pool} ${path}`) ?? { untilMs: 0, missedAtMs: 0 };
   }
@@ -34,9 +42,6 @@ export class BurstPauses {
     nowMs: number,
     branchOf: (record: StoredBurst) => string | undefined,
   ): void {
-    for (const { record } of all)
-      if (record.phase === 'Running')
-        this.#ends.set(`${record.pool} ${record.role}`, parseTime(record.until));
     const now = all.filter(({ record }) => record.phase === 'Gathering' && !record.follows);
     for (const [uid, { path, record }] of this.#gathering) {
       if (now.some(({ workload }) => workload.uid === uid)) continue;

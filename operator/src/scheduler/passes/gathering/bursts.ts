@@ -1,6 +1,5 @@
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
-import { lazy } from '../../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../../common/model/resources.ts';
 import { isWithin } from '../../../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
@@ -145,12 +144,14 @@ export class Bursts {
       clock.nowMs(),
       (record) => excessesOf(this.#factsOf(record)).at(-1)?.path,
     );
+    for (const { record } of this.all())
+      if (record.phase === 'Running')
+        this.#pauses.noteRunning(record, { isAhead: this.#refusesNext(record) });
     if (this.#options.pastUse().hasHalfLives) await this.#coverRunningWork();
   }
 
   #stepOf({ workload, record }: Burster, cover: BurstCover): BurstStep | undefined {
     const { clock, holds, workloads } = this.#options;
-    const facts = lazy(() => this.#factsOf(record));
     return decideBurstStep(record, {
       nowMs: clock.nowMs(),
       runs: cover.tasksOf(workload.uid).length > 0,
@@ -160,9 +161,14 @@ export class Bursts {
         holds.requests().some(({ jobKey }) => jobKey === workload.key),
       mayNotFollow: () =>
         workloads.get(record.follows ?? '')?.records.burst !== undefined &&
-        decideNextBurst(facts(), excessesOf(facts())) !== undefined,
-      lengthMs: (gatheredMs) => this.#lengthMs(facts(), gatheredMs),
+        this.#refusesNext(record),
+      lengthMs: (gatheredMs) => this.#lengthMs(this.#factsOf(record), gatheredMs),
     });
+  }
+
+  #refusesNext(work: BurstWork): boolean {
+    const facts = this.#factsOf(work);
+    return decideNextBurst(facts, excessesOf(facts)) !== undefined;
   }
 
   /** When weights change, gives a burst to the running work that `outgrowsShare`. */
