@@ -29,13 +29,13 @@
 - name: poolLimitsIgnored
   bug: the limits of a Quota for a pool have no effect
   file: allocator/poolRoles.ts
-  text: return { ...role, guarantees, limits };
-  replacement: 'return { ...role, guarantees, limits: {} };'
+  text: return { ...role, guarantees, limits,
+  replacement: 'return { ...role, guarantees, limits: {},'
   scenario: pools
 
 - name: poolGuaranteesIgnored
   bug: the guarantees of a Quota for a pool have no effect
   file: allocator/poolRoles.ts
-  text: return { ...role, guarantees, limits };
-  replacement: 'return { ...role, guarantees: {}, limits };'
+  text: return { ...role, guarantees, limits,
+  replacement: 'return { ...role, guarantees: {}, limits,'
   scenario: pools

@@ -104,8 +104,8 @@
 - name: alwaysReclaims
   bug: every role reclaims fair shares, whatever its policy
   file: capacity/roleTable.ts
-  text: '{ sharing: { reclaim, '
-  replacement: '{ sharing: { reclaim: ''FairShare'', '
+  text: 'afterMs: afterSeconds * 1000,'
+  replacement: 'reclaim: ''FairShare'', afterMs: afterSeconds * 1000,'
   scenario: sharing
   caughtBy: reclaim
 - name: poolLimitOfZeroIgnored
