@@ -57,6 +57,8 @@ spec:
     matchExpressions:
       - { key: .metadata.deletionTimestamp, operator: DoesNotExist }
       - { key: .status.phase, operator: In, values: [Pending] }
+      # A test plays the kubelet of a broken node for such a Pod.
+      - { key: '.metadata.annotations["sim.mezzo.dev/never-starts-on"] == .spec.nodeName', operator: NotIn, values: ['true'] }
   next:
     patches:
       - subresource: status

@@ -24,7 +24,7 @@ interface Controller {
   readonly args?: readonly string[];
 }
 
-export const CONTROLLERS: readonly Controller[] = [
+export const CONTROLLERS: readonly [jobSet: Controller, ...others: Controller[]] = [
   {
     name: 'jobset',
     module: 'sigs.k8s.io/jobset',

@@ -15,8 +15,7 @@ const gpusOf = ({ spec }: Pod): number => Number(spec.containers[0]?.resources?.
 export class Run {
   readonly work: Work;
   readonly key: { readonly name: string; readonly namespace: string };
-  /** Each set of nodes on which all its workers have run. */
-  readonly places = new Set<string>();
+  hasLostNode = false;
   gpus = 0;
   workedSeconds = 0;
   /** The longest time for which it held GPUs while a member did not run. */
@@ -24,6 +23,8 @@ export class Run {
   hasCrashed = false;
   hasEnded = false;
   #partialSeconds = 0;
+  /** The nodes that it must keep. The retry of a crashed worker prefers another node. */
+  #nodes: readonly (string | undefined)[] = [];
   readonly #kube: KubeApi;
 
   constructor(kube: KubeApi, work: Work, namespace: string) {
@@ -63,14 +64,12 @@ export class Run {
   async #work(running: readonly Pod[], seconds: number): Promise<void> {
     const { recovers, success, manifest } = this.work;
     const workers = running.filter((pod) => gpusOf(pod) > 0);
-    this.places.add(
-      workers
-        .map(({ spec }) => spec.nodeName ?? '')
-        .sort()
-        .join(),
-    );
+    const nodes = workers.map(({ spec }) => spec.nodeName);
+    this.hasLostNode ||= this.#nodes.some((node) => !nodes.includes(node));
+    this.#nodes = nodes;
     if (recovers && !this.hasCrashed && this.workedSeconds >= CRASH_SECONDS) {
       this.hasCrashed = true;
+      this.#nodes = nodes.slice(0, -1);
       return await this.#end(workers.at(-1) as Pod, 'Failed');
     }
     this.workedSeconds += seconds;

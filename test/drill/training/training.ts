@@ -14,6 +14,7 @@ import { objectOf } from '../../support/trainingManifests.ts';
 import { atMost, between, type Drill, equal, type Finding, none } from '../drill.ts';
 import { isEvicted, isGated, podNames } from '../guests/podHistory.ts';
 import { CONTROLLERS, startController } from './controllers.ts';
+import { playHardCases } from './hardCases.ts';
 import { Run } from './run.ts';
 import { GPU, WORKS } from './works.ts';
 
@@ -29,45 +30,61 @@ type Say = (line: string) => void;
 
 export const training: Drill = {
   judges:
-    'unchanged JobSets, LeaderWorkerSets, RayJobs and MPIJobs of two teams start whole, share GPUs and end',
-  async run(say) {
-    await ensureAssets(
-      CONTROLLERS.map(({ name }) => name),
-      { log: say },
-    );
+    'unchanged JobSets, LeaderWorkerSets, RayJobs and MPIJobs of two teams start whole, share GPUs and end; a wide gang, a stuck member and broken nodes block no work',
+  async run(say, [part] = []) {
+    const parts = Object.entries(PARTS).filter(([name]) => name === (part ?? name));
+    if (parts.length === 0) throw new Error(`the parts are ${Object.keys(PARTS).join(' and ')}`);
+    if (part !== 'hard-cases')
+      await ensureAssets(
+        CONTROLLERS.map(({ name }) => name),
+        { log: say },
+      );
     const allocatable = { cpu: '64', memory: '256Gi', pods: '110', [GPU]: '8' };
-    const all = await OperatorCluster.start({
-      chart: true,
-      scheduler: true,
-      fakeNodes: NODES,
-      allocatable,
-    });
-    const runs = TEAMS.flatMap((team) => WORKS.map((work) => new Run(all.kube, work, team)));
-    const dashboard = rayDashboard(runs);
-    const children: ManagedProcess[] = [];
-    try {
-      await once(dashboard.listen(0, '127.0.0.1'), 'listening');
-      const proxy = `http://127.0.0.1:${(dashboard.address() as AddressInfo).port}`;
-      await setUp(all);
-      for (const each of CONTROLLERS)
-        children.push(await startController(all.cluster, each, proxy));
-      const operator = await all.startOperator('operator', FLAGS);
-      await submit(all, runs);
-      return await play(all, runs, {
-        say,
-        async restart() {
-          await all.kill(operator);
-          await all.startOperator('operator-2', FLAGS);
-        },
+    const findings: Finding[] = [];
+    for (const [, playPart] of parts) {
+      const all = await OperatorCluster.start({
+        chart: true,
+        scheduler: true,
+        fakeNodes: NODES,
+        allocatable,
       });
-    } finally {
-      for (const child of children) if (child.ended()) say(await describeEnd(child));
-      await Promise.all(children.map((child) => child.stop()));
-      dashboard.close();
-      await all.stop();
+      try {
+        await setUp(all);
+        findings.push(...(await playPart(all, say)));
+      } finally {
+        await all.stop();
+      }
     }
+    return findings;
   },
 };
+
+/** Each part gets a new cluster, in which no role has past use. */
+const PARTS = { controllers: playControllers, 'hard-cases': playHardCases };
+
+async function playControllers(all: OperatorCluster, say: Say): Promise<readonly Finding[]> {
+  const runs = TEAMS.flatMap((team) => WORKS.map((work) => new Run(all.kube, work, team)));
+  const dashboard = rayDashboard(runs);
+  const children: ManagedProcess[] = [];
+  try {
+    await once(dashboard.listen(0, '127.0.0.1'), 'listening');
+    const proxy = `http://127.0.0.1:${(dashboard.address() as AddressInfo).port}`;
+    for (const each of CONTROLLERS) children.push(await startController(all.cluster, each, proxy));
+    const operator = await all.startOperator('operator', FLAGS);
+    await submit(all, runs);
+    return await play(all, runs, {
+      say,
+      async restart() {
+        await all.kill(operator);
+        await all.startOperator('operator-2', FLAGS);
+      },
+    });
+  } finally {
+    for (const child of children) if (child.ended()) say(await describeEnd(child));
+    await Promise.all(children.map((child) => child.stop()));
+    dashboard.close();
+  }
+}
 
 /** No Ray runs on simulated nodes, so this server tells KubeRay the state of each team's job. */
 const rayDashboard = (runs: readonly Run[]): Server =>
@@ -160,8 +177,8 @@ function judge(runs: readonly Run[]): readonly Finding[] {
       titles((run) => run.work.recovers).length,
     ),
     none(
-      'gangs that lost their nodes',
-      titles(({ places }) => places.size > 1),
+      'gangs that lost a node on which nothing crashed',
+      titles(({ hasLostNode }) => hasLostNode),
     ),
     none(
       'work that failed or did not end',

@@ -25,7 +25,7 @@ export interface Work {
   readonly recovers?: true;
 }
 
-const template = (limits: Record<string, string>, more = {}): PodTemplateSpec => ({
+export const template = (limits: Record<string, string>, more = {}): PodTemplateSpec => ({
   spec: {
     containers: [{ name: 'main', image: 'registry.example/train:1', resources: { limits } }],
     terminationGracePeriodSeconds: 1,
@@ -35,7 +35,7 @@ const template = (limits: Record<string, string>, more = {}): PodTemplateSpec =>
 
 const SMALL = { cpu: '1', memory: '1Gi' };
 const LARGE = { cpu: '8', memory: '16Gi', [GPU]: '8' };
-const ONCE = { restartPolicy: 'Never' };
+export const ONCE = { restartPolicy: 'Never' };
 const WORKERS = { replicas: 2, template: template(LARGE) };
 const COMPLETED = /"terminalState":"Completed"/;
 
