@@ -30,6 +30,8 @@ const DECISION_MS = 3000;
 /** A branch gathers for bursts at most a quarter of the time. */
 const PAUSE_FACTOR = 3;
 
+const AHEAD = 'a role that has had more than its siblings gets a burst';
+
 /** Assumes: the reference can compute the entitlements. */
 function faultByShares(rest: Rest, { job, tasks }: Demand): Verdict['fault'] {
   const { scene, facts } = rest;
@@ -55,7 +57,7 @@ function faultByShares(rest: Rest, { job, tasks }: Demand): Verdict['fault'] {
         ),
       ),
     );
-  return isAhead && 'a role that has had more than its siblings gets a burst';
+  return isAhead && AHEAD;
 }
 
 function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'] {
@@ -74,7 +76,7 @@ function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'
   return isKnown && faultByShares(rest, demand);
 }
 
-function judgeGrant(rest: Rest, workload: ServiceJobObject, burst: Burst): void {
+function judgeGrant(rest: Rest, workload: ServiceJobObject, burst: Burst, hasRest: boolean): void {
   const { run, facts, scene } = rest;
   const demand = demandsOf(rest).find((each) => isFor(workload, each));
   const ageMs = Math.max(0, facts.api.clock.nowMs() - Date.parse(burst.since));
@@ -87,10 +89,13 @@ function judgeGrant(rest: Rest, workload: ServiceJobObject, burst: Burst): void 
       ({ pod, endedMs = -Infinity }) =>
         endedMs >= sinceMs && backlogs.every(({ name }) => name !== jobNameOf(pod)),
     );
+  const fault = demand && faultOfGrant(rest, demand, burst);
   pronounce(run, 'grants of bursts', 'bursts', {
     subject: workload.metadata.name,
-    fault: demand && faultOfGrant(rest, demand, burst),
-    excuse: hasChanged && 'the demand has just changed',
+    fault,
+    excuse:
+      (hasChanged && 'the demand has just changed') ||
+      (hasRest && fault === AHEAD && 'the role uses the rest of an earlier burst'),
   });
 }
 
@@ -144,6 +149,8 @@ export class BurstWatch {
   /** The present claims, and the bursts that have started, by job. */
   readonly #claims = new Map<string, Burst>();
   readonly #started = new Map<string, Started>();
+  /** The end of each role's latest running burst, on the wall clock. */
+  readonly #endsMs = new Map<string, number>();
   /** When each top-level role may gather for a burst again, at the latest. */
   readonly #pausedUntilMs = new Map<string | undefined, number>();
 
@@ -178,9 +185,12 @@ export class BurstWatch {
       this.#pausedUntilMs.set(lineage(before.role)[0], facts.nowMs + pauseMs);
     }
     if (!workload || !burst) return;
-    if (burst.phase === 'Running') return judgeStart(this.#run, job, burst);
+    if (burst.phase === 'Running') {
+      this.#endsMs.set(burst.role, Date.parse(burst.until));
+      return judgeStart(this.#run, job, burst);
+    }
     this.#started.delete(job);
-    judgeGrant(this.#read(), workload, burst);
+    judgeGrant(this.#read(), workload, burst, clock.nowMs() < (this.#endsMs.get(burst.role) ?? 0));
   }
 
   #noteStarts(): void {
