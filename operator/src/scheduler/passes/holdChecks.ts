@@ -71,7 +71,9 @@ export class HoldChecks {
       return undefined;
     };
     for (;;) {
-      const { verdicts } = pass.state();
+      const { verdicts, gathered } = pass.state();
+      const offers = gathered.offersInTheWay();
+      if (offers.length > 0) this.#tools.rescind(offers);
       for (const role of holds.judge(verdicts)) scheduler.nudge(role);
       for (const { target, isFree } of verdicts) if (isFree) holds.comingRoom.noteFree(target);
       const broken = verdicts.filter(

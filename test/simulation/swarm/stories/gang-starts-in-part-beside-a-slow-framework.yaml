@@ -1,6 +1,5 @@
 name: a gang starts whole, although one of its nodes came free for a slow framework just before it gathered
 seed: '303'
-failsWith: 'gangs: a gang starts only in part'
 policy: {reclaim: FairShare, afterSeconds: 2, minRunSeconds: 10}
 moves: true
 lagMs: 800

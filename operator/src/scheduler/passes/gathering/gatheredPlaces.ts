@@ -1,4 +1,4 @@
-import type { AgentId } from '../../../../../common/model/ids.ts';
+import type { AgentId, OfferId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import { fits, min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
@@ -28,6 +28,8 @@ export interface JudgedPlace {
   readonly isIdle?: boolean;
   /** The instance in the forecast, unless the place is in `JudgedGatherer.open`. */
   readonly placed?: Placed;
+  /** The offers that still have a part of the room. */
+  readonly rescind?: readonly OfferId[];
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
@@ -92,6 +94,16 @@ export class GatheredPlaces {
     return decision;
   }
 
+  /** Returns the offers that would keep some members of a gang from starting with the others. */
+  offersInTheWay(): readonly OfferId[] {
+    const starting = this.gatherers.filter(
+      ({ group, open, places }) => group.gang && open.length < places.length,
+    );
+    return [
+      ...new Set(starting.flatMap(({ places }) => places.flatMap(({ rescind = [] }) => rescind))),
+    ];
+  }
+
   /** Returns the holds of the `isIdle` places on these agents whose room this pass has given away. */
   takenOn(agents: ReadonlySet<AgentId>): readonly HoldRequest[] {
     const forecast = this.#forecast;
@@ -136,14 +148,21 @@ export class GatheredPlaces {
         if (!group || !agent) return false;
         const code = obstacleOn(forecast, group, agent)?.veto.code;
         if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
-        const { awaitsTasks } = delayOn(forecast, group, agent, () =>
+        const { awaitsTasks, rescind } = delayOn(forecast, group, agent, () =>
           handovers.allows(group, agent, hold.purpose),
         );
         const isIdle = hasStarted && expected.has(hold.instance);
         const task = forecast.place(group, agent);
         handovers.add(task, []);
         (isIdle ? idle : placed).push(task);
-        places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle, placed: task };
+        places[at] = {
+          hold,
+          group,
+          state: awaitsTasks ? 'coming' : 'free',
+          isIdle,
+          placed: task,
+          rescind,
+        };
         return true;
       },
     );
