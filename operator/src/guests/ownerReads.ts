@@ -6,6 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { tryEach } from '../runtime/tryEach.ts';
+import type { WorkQueueStats } from '../runtime/workQueue.ts';
 import { WorkQueue, type WorkQueueOptions, type WorkResult } from '../runtime/workQueue.ts';
 import { gatherReadings, type ReadingSources } from './gatherReadings.ts';
 import { withGuest } from './guestBook.ts';
@@ -93,6 +94,10 @@ export class OwnerReads {
     );
     queue.start();
     return this.#queue === queue;
+  }
+
+  stats(): readonly WorkQueueStats[] {
+    return this.#queue ? [this.#queue.stats()] : [];
   }
 
   stop(): void {

@@ -46,6 +46,8 @@ import type { OperatorConfig } from './operatorConfig.ts';
 import { createViews } from './views.ts';
 import { Watches } from './watches.ts';
 
+const FIRST_CYCLE = { checkMs: 10, maxWaitMs: 2_000 } as const;
+
 export interface OperatorOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
@@ -346,12 +348,24 @@ class OperatorProcess implements Operator {
       repeatPasses(preemption, clock, log),
     ];
     this.#queues.start();
-    loop.start();
+    this.#allocateOnceIdle(clock.monotonicMs() + FIRST_CYCLE.maxWaitMs, 0);
     audit.start();
     this.#mesos.start(this.#election.epoch() ?? 0);
     log.info('caches refreshed, controllers started', {
       identity: config.identity,
       epoch: this.#election.epoch(),
+    });
+  }
+
+  /** The first cycle awaits the first reconciles, or the role that is read first would get all free room. */
+  #allocateOnceIdle(deadlineMs: number, delayMs: number): void {
+    const { clock } = this.#options;
+    clock.setTimer(delayMs, () => {
+      if (this.#stopping.signal.aborted) return;
+      const queues = [...this.#queues.stats(), ...this.#watches.ownerReads.stats()];
+      const isIdle = queues.every(({ ready, running }) => ready + running === 0);
+      if (isIdle || clock.monotonicMs() >= deadlineMs) this.#controllers.loop.start();
+      else this.#allocateOnceIdle(deadlineMs, FIRST_CYCLE.checkMs);
     });
   }
 

@@ -80,7 +80,7 @@ export class Watches {
     { readonly ref: ResourceRef; readonly cache: Cache<KubeObject> }
   >();
   #reflectors: { readonly kind: string; readonly reflector: Reflector<KubeObject> }[] = [];
-  readonly #ownerReads: OwnerReads;
+  readonly ownerReads: OwnerReads;
   readonly #pauses: PauseBook;
   readonly world: World;
   /** Changes a derived field of a cached Pod. */
@@ -115,7 +115,7 @@ export class Watches {
     };
     this.revisePod = (key, revised) => nodesAndPods.pods.revise(key, revised);
     followGuests(this.world, nodesAndPods.pods);
-    this.#ownerReads = new OwnerReads({ ...options, world: this.world, pods: nodesAndPods.pods });
+    this.ownerReads = new OwnerReads({ ...options, world: this.world, pods: nodesAndPods.pods });
     this.causes = new ChangeCauses(mezzoCaches(this.world));
   }
 
@@ -132,7 +132,7 @@ export class Watches {
     const synced = await Promise.all(this.#reflectors.map((entry) => entry.reflector.whenSynced()));
     if (!synced.every(Boolean)) return false;
     this.#pauses.start(this.world.agents.list());
-    return await this.#ownerReads.start();
+    return await this.ownerReads.start();
   }
 
   /**
@@ -160,7 +160,7 @@ export class Watches {
   }
 
   async stop(): Promise<void> {
-    this.#ownerReads.stop();
+    this.ownerReads.stop();
     this.#pauses.stop();
     await Promise.all(this.#reflectors.map((entry) => entry.reflector.stop()));
   }

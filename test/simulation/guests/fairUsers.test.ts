@@ -126,3 +126,18 @@ test('a gang that has waited longer gathers no room ahead of the user who is nex
   const { usersOfFirst } = await withTwoUsers({ by: 'namespace', nodes: [1, 1], pods: 2, pod });
   expect(await usersOfFirst(2)).toBe('ab');
 });
+
+test('a new leader divides free room, although the owners of one role take longer to read', async () => {
+  const world = new GuestWorld({ nodes: [4, 4], roles: { team: FAIR, other: {} } });
+  world.api.create(BATCH_JOBS, {
+    metadata: { namespace: 'team', name: 'slow' },
+    spec: { parallelism: 8 },
+  });
+  const slow = world.run(BatchJob, 'team/slow', 8);
+  world.service('quick', 'other', 8);
+  await world.pass(1);
+  world.network.webhook = { calls: /^get jobs/, delayMs: 200, fails: false };
+  world.startOperator();
+  await world.pass(10);
+  expect([slow.running.length, world.runningTasks('quick').length]).toEqual([4, 4]);
+});
