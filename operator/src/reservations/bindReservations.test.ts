@@ -313,3 +313,11 @@ describe('a bound reservation', () => {
     expect(bind([bound], agents).get('r')).toMatchObject({ agents: ['a'], reason });
   });
 });
+
+test.each([
+  ['ops', 'Bound'],
+  ['web', 'NotEnoughFree'],
+])('where tasks of ops use a deleted reservation, a new one of %s is %s', (role, reason) => {
+  const busy = { ...agent('a', 4000), reservedUse: [{ role: 'ops', resources: { cpus: 4000 } }] };
+  expect(bind([reservation('new', { agent: 'a', role })], [busy]).get('new')?.reason).toBe(reason);
+});

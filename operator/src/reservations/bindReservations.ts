@@ -16,6 +16,7 @@ import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
+import type { AgentReservation } from '../allocator/types.ts';
 import type { QuotaUse } from '../placement/quotaUse.ts';
 import {
   type BindAgent,
@@ -252,16 +253,20 @@ function matchingAgents(
  */
 function availableOn(
   board: Board,
-  { spec, status }: ReservationObject,
+  reservation: ReservationObject,
   agent: BindAgent,
   wasHere: boolean,
 ): Resources {
+  const { spec, status } = reservation;
   if (spec.volume !== undefined) return volumeRoom(board, { spec }, agent.name);
   const open =
     spec.parent === undefined
       ? board.open.get(agent.name)
       : board.unrefined.get(spec.parent)?.get(agent.name);
-  const taken = spec.parent === undefined ? agent.taken : usedOfParent(board, spec.parent, agent);
+  const taken =
+    spec.parent === undefined
+      ? add(agent.taken, usedOfFormer(board, reservation, agent))
+      : usedOfParent(board, spec.parent, agent);
   const unused = subtract(open ?? {}, add(taken, board.claimed.on(agent.name, spec.parent)));
   if (!wasHere) return unused;
   const held = parseResources(status?.resources ?? spec.resources);
@@ -305,14 +310,6 @@ function usedOfParent(
   agent: BindAgent,
 ): Resources {
   const owner = byName.get(parent)?.spec.role ?? '';
-  const tasks = (agent.reservedUse ?? [])
-    .filter(({ role }) => isAllocatableTo(owner, role))
-    .map(({ role, resources }) => ({
-      agent: agentId(agent.name),
-      role: rolePath(role),
-      reserved: resources,
-      volumes: [],
-    }));
   const others = (reservedIn(input.reservations).get(agent.name) ?? [])
     .filter(({ reservationId, role }) => reservationId !== parent && isAllocatableTo(owner, role))
     .map((other) => {
@@ -321,7 +318,35 @@ function usedOfParent(
         ? { ...other, resources: min(other.resources, decided.get(agent.name) ?? {}) }
         : other;
     });
-  const covered = usedByReservation(new Map([[agent.name, others]]), tasks);
+  return usedBeyond(others, agent, (role) => isAllocatableTo(owner, role));
+}
+
+/** Returns what the tasks of other roles still use of reservations that have shrunk or are gone. */
+function usedOfFormer(
+  { input }: Board,
+  reservation: ReservationObject,
+  agent: BindAgent,
+): Resources {
+  if (isPromised(reservation)) return {};
+  const present = reservedIn(input.reservations).get(agent.name) ?? [];
+  return usedBeyond(present, agent, (role) => !isAllocatableTo(reservation.spec.role, role));
+}
+
+/** Returns the reserved resources of some roles' tasks, less what `reservations` cover. */
+function usedBeyond(
+  reservations: readonly AgentReservation[],
+  agent: BindAgent,
+  isCounted: (role: string) => boolean,
+): Resources {
+  const tasks = (agent.reservedUse ?? [])
+    .filter(({ role, resources }) => !isEmpty(resources) && isCounted(role))
+    .map(({ role, resources }) => ({
+      agent: agentId(agent.name),
+      role: rolePath(role),
+      reserved: resources,
+      volumes: [],
+    }));
+  const covered = usedByReservation(new Map([[agent.name, reservations]]), tasks);
   return subtract(sumOf(tasks.map(({ reserved }) => reserved)), sumOf([...covered.values()]));
 }
 
