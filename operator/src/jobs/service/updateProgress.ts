@@ -1,7 +1,9 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../common/model/job.ts';
+import { fits } from '../../../../common/model/resources.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import { isOpen, isReplacedBy } from '../../scheduler/records/preemptionRecords.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -75,6 +77,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     ),
     behind,
     isTargetBlocked: facts.isTargetBlocked,
+    preemptingForLess: preemptingForLess(facts),
     probation: probationOf(facts),
     tolerated,
     mayRecover: (instance) =>
@@ -117,6 +120,15 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
 }
+
+const preemptingForLess = ({ status, group }: ServiceJobFacts): ReadonlySet<number> =>
+  new Set(
+    status.preemptions
+      ?.filter(
+        (record) => isOpen(record) && !fits(group.resources, parseResources(record.resources)),
+      )
+      .map(({ instance }) => instance),
+  );
 
 const instanceOf = (facts: ServiceJobFacts, task: TaskView) => ({
   instance: task.instance,

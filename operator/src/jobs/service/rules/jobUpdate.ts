@@ -69,6 +69,8 @@ export interface UpdateInput {
   readonly probation?: Probation | undefined;
   /** True while no Pod of the target template can be created. */
   readonly isTargetBlocked?: boolean | undefined;
+  /** Instances that preempt for less room than the target template needs. They stay behind. */
+  readonly preemptingForLess?: ReadonlySet<number>;
   /**
    * Selects the instances that can be stopped because there is capacity for their
    * successors.
@@ -221,7 +223,7 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     having('Replaced'),
   );
   const catchUp = having('Behind')
-    .filter(mayMove)
+    .filter((instance) => mayMove(instance) && !input.preemptingForLess?.has(instance))
     .slice(0, open - free.length);
   const isMidBatch = input.waitForBatch === true && inProgress.length > 0;
   const inTurn = [...(isUnproven ? having('Broken') : []), ...having('Outdated')].filter(
