@@ -96,6 +96,7 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
     !yieldsToBurst(rivalry) &&
     isOwedShare(rivalry) &&
     !isOwedShare(reversed(rivalry)) &&
+    !completesEntitledGang(rivalry) &&
     guaranteeRank(reversed(rivalry)) === 0,
 };
 
@@ -153,6 +154,18 @@ const yieldsToBurst = ({
 }: Rivalry): boolean =>
   forecast.bursts.keepsRoomFor(gatherer) &&
   (awaitsOtherRoom || forecast.essentials.lackedBy(group) <= 0);
+
+/** A gang that has started cannot change its pool, so what its role holds in other pools does not count. */
+function completesEntitledGang({ state: { forecast }, gatherer, pool }: Rivals): boolean {
+  const { shares } = forecast;
+  if (!shares?.hasPools || gatherer.gang === undefined) return false;
+  const members = forecast.stayingOf(gatherer.jobUid).length;
+  return (
+    members > 0 &&
+    members < gatherer.gang.minCount &&
+    shares.in(pool).wouldCover(shares.classOfWaiting(gatherer), 'entitled')
+  );
+}
 
 function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
   if (group.role === other.role) return false;
