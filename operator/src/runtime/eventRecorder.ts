@@ -196,7 +196,9 @@ export class EventRecorder {
           'unknownOutcome',
           'tooManyRequests',
         );
-        const attempts = isKubeError(error, 'unavailable') ? OUTAGE_ATTEMPTS : ATTEMPTS;
+        const attempts = isKubeError(error, 'unavailable', 'unknownOutcome')
+          ? OUTAGE_ATTEMPTS
+          : ATTEMPTS;
         if (!passing || attempt >= attempts || this.#stopping.signal.aborted) {
           this.#dropped += 1;
           this.#options.log.debug('event dropped', {
