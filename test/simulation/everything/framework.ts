@@ -43,7 +43,7 @@ export class StoryFramework extends PretendFramework {
   /** The tasks whose state the current leader has reported. */
   readonly #reported = new Set<string>();
   readonly #killed = new Set<string>();
-  readonly #offers = new Set<string>();
+  readonly #offers = new Map<string, Offer>();
   #finished = 0;
   #generation = 0;
   #requestedMs = -Infinity;
@@ -120,7 +120,7 @@ export class StoryFramework extends PretendFramework {
     if (event.type === 'SUBSCRIBED') this.#offers.clear();
     if (event.type === 'RESCIND') this.#offers.delete(event.rescind.offer_id.value);
     if (event.type === 'OFFERS')
-      for (const { id } of event.offers.offers ?? []) this.#offers.add(id.value);
+      for (const offer of event.offers.offers ?? []) this.#offers.set(offer.id.value, offer);
     if (event.type !== 'UPDATE') return;
     const { task_id, state } = event.update.status;
     this.#reported.add(task_id.value);
@@ -130,6 +130,10 @@ export class StoryFramework extends PretendFramework {
     this.#ended.add(task_id.value);
     if (state === 'TASK_FINISHED' && this.plan.isAdhoc) this.#finished += 1;
     this.#recount();
+  }
+
+  hasOfferOn(node: string): boolean {
+    return [...this.#offers.values()].some(({ hostname }) => hostname === node);
   }
 
   protected override answer(offer: Offer): void {

@@ -14,9 +14,11 @@ export const capacity = ({ facts, reservations }: Books): Check => ({
     const pods = facts.knownTo(by).filter((record) => record.node === launched.node);
     const subject = `${by} put ${podKey(launched.pod)} on ${launched.node}`;
     const seenMs = facts.seenUntilMs(by) - REACTION_MS;
-    const aheadMs = (facts.operatorClocks.get(by)?.nowMs() ?? 0) - facts.api.clock.nowMs();
+    const aheadMs =
+      (facts.operatorClocks.get(by) ?? facts.api.clock).nowMs() - facts.api.clock.nowMs();
     const soonMs = facts.nowMs + Math.max(0, aheadMs) + REACTION_MS;
-    if (facts.windows.on(node).some(({ fromMs, untilMs }) => fromMs < seenMs && soonMs < untilMs))
+    const begunMs = seenMs + Math.min(0, aheadMs);
+    if (facts.windows.on(node).some(({ fromMs, untilMs }) => fromMs < begunMs && soonMs < untilMs))
       yield { kind: 'a task starts on a node in maintenance', message: subject };
     const [borrowed, lent] = [
       sum(pods, borrowedBy),

@@ -1,10 +1,13 @@
+import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
 import { copiesIn, perResource, readAmounts, sum } from './facts/amounts.ts';
 import { ranksOf } from './facts/demand.ts';
-import { REACTION_MS } from './facts/facts.ts';
+import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { type Gang, isPartial, readGang } from './facts/gang.ts';
 import { isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { makesWayForRollout } from './victims.ts';
 
 /** The operator launches or evicts all members of a gang within this time. */
 const TOGETHER_MS = 4000;
@@ -21,8 +24,25 @@ const KINDS = {
 interface Shortage {
   readonly cause: keyof typeof KINDS;
   readonly sinceMs: number;
+  /** The guest whose room is held for its successor. The time-out counts from its end. */
+  readonly replaced?: PodRecord;
   /** Why a launch or preemption is judged like a loss. */
   excuse?: string | undefined;
+}
+
+function vacatedMs(facts: Facts, { replaced, sinceMs }: Shortage): number {
+  const old = replaced && facts.recordOf(replaced.pod);
+  return old?.kind === 'guest' ? Math.min(old.endedMs ?? facts.nowMs, facts.stuckMs(old)) : sinceMs;
+}
+
+/** A guest that is evicted for its own rollout is not preempted, unless its PodSet says so. */
+function intentOf(facts: Facts, record: PodRecord): string | undefined {
+  const intent = stopIntent(record);
+  if (intent !== 'preempt' || !makesWayForRollout(facts, record)) return intent;
+  const isVictim = ([...facts.api.all(POD_SETS)] as PodSetObject[]).some(({ status }) =>
+    status?.preempted?.some(({ pod }) => pod === podKey(record.pod)),
+  );
+  return isVictim ? intent : 'restart';
 }
 
 /**
@@ -103,7 +123,7 @@ export function gangs(books: Books): Check {
           kind: 'a gang starts before there is room for all members',
           message: `${gang.name} starts at ${facts.nowMs / 1000} s, when fewer than ${gang.quorum} members fit`,
         };
-      const intent = isStop(change) ? stopIntent(change.after) : undefined;
+      const intent = isStop(change) ? intentOf(facts, change.after) : undefined;
       const loses =
         change.before !== undefined && isActive(change.before) && !isActive(change.after);
       const old = shortages.get(owner);
@@ -112,7 +132,11 @@ export function gangs(books: Books): Check {
         shortages.set(owner, { ...old, cause: 'loss' });
       else if (old === undefined) {
         const other = intent === 'preempt' ? 'preemption' : 'loss';
-        shortages.set(owner, { cause: isLaunch(change) ? 'launch' : other, sinceMs: facts.nowMs });
+        shortages.set(owner, {
+          cause: isLaunch(change) ? 'launch' : other,
+          sinceMs: facts.nowMs,
+          ...(intent === 'restart' && { replaced: change.after }),
+        });
       }
     },
 
@@ -127,7 +151,7 @@ export function gangs(books: Books): Check {
         }
         if (shortage.cause !== 'loss') shortage.excuse ??= findExcuse(shortage, member);
         const cause = shortage.excuse ? 'loss' : shortage.cause;
-        const timedFromMs = Math.max(shortage.sinceMs, gang.coveredUntilMs);
+        const timedFromMs = Math.max(vacatedMs(facts, shortage), gang.coveredUntilMs);
         const isDue = facts.hasHad(gang.timeoutMs + SLACK_MS, timedFromMs);
         if (cause === 'loss' && !gang.isProtected && !isDue) continue;
         close(owner);

@@ -252,7 +252,7 @@ function followsItsGang(facts: Facts, victim: PodRecord): boolean {
  * not run, or another replica runs and each of the rest runs or waits for Mezzo. A Pod that is
  * lost with its node is no replica.
  */
-function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
+export function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
   const { api } = facts;
   const { namespace = '' } = victim.pod.metadata;
   const name = deploymentOf(victim);

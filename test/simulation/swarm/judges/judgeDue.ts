@@ -4,6 +4,7 @@ import { namesIn } from '../../safety/facts/amounts.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
 import { isOperator, isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
+import { burstOf, passesBursts } from '../../sharing/bursts.ts';
 import { mayBorrow, placing } from '../../sharing/room.ts';
 import {
   activeTasks,
@@ -228,10 +229,11 @@ export function delayedUntilMs(rest: Rest): number {
       const isOn = policy.reclaim === 'FairShare' || (policy.reclaim === 'Guarantee' && hasQuota);
       const mayReclaim =
         isOn && tier === 'preemptible' && record.tier === tier && record.role !== role;
+      // A service looks for room beside a burst, as if its task were new.
+      const isNew = burstOf(ownerOf(scene, pod)) && passesBursts(scene, demand.job);
+      const startMs = isNew ? afterMs(policy) : (record.placed?.atMs ?? 0);
       return Math.max(
-        mayReclaim
-          ? Math.max(afterMs(policy), (record.placed?.atMs ?? 0) + 1000 * policy.minRunSeconds)
-          : 0,
+        mayReclaim ? Math.max(afterMs(policy), startMs + 1000 * policy.minRunSeconds) : 0,
         // A task that may not move counts too, so that a wrong move has time to happen.
         mayMoveFor(rest, demand) ? afterMs(run.story.policy) : 0,
       );

@@ -1,7 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { copiesIn } from '../../safety/facts/amounts.ts';
-import { type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { entitlements } from '../../sharing/entitlements.ts';
 import { owedRoom } from '../../sharing/owedRoom.ts';
 import {
@@ -225,6 +225,20 @@ function hasOvertaken({ run, scene }: Rest, taker: Job, podName: string): boolea
     .some((name) => peers.some((job) => name.startsWith(`${job.name}-`)));
 }
 
+/** Whether each waiting instance of Mezzo's job pauses after a failure. Source: docs/guide/pending.md. */
+function pausesAfterFailures({ facts, scene }: Rest, job: Job): boolean {
+  if (job.isGuest || job.framework) return false;
+  const pausing = [...Map.groupBy(historyOf(facts, job), instanceOf).values()].filter((runs) => {
+    const failures =
+      runs.length -
+      1 -
+      runs.findLastIndex(({ pod, stopped }) => stopped || pod.status?.phase !== 'Failed');
+    const pauseMs = Math.min(300_000, 30_000 * 2 ** (failures - 1));
+    return failures > 0 && !facts.hasHad(pauseMs + DECISION_MS, runs.at(-1)?.endedMs ?? 0);
+  });
+  return pausing.length >= waitingCount(scene, job);
+}
+
 /** A spare task without held room does not start in the last place for an essential peer that has been waiting. */
 function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
   const { run, facts, scene } = rest;
@@ -244,8 +258,12 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
       .map(({ createdMs, endedMs = createdMs }) => endedMs);
     const excuses = {
       'it has just begun to wait': !facts.hasHad(DECISION_MS, Math.max(0, ...times)),
+      'it pauses after a failure': pausesAfterFailures(rest, job),
       'an essential Pod was sent first': hasOvertaken(rest, taker, pod.metadata.name),
       'a framework has turns of its own': taker.framework,
+      'it needs more than the spare task, and the rest is offered':
+        copiesIn(taker.amounts, job.amounts) === 0 &&
+        [...run.frameworks.values()].some((each) => each.hasOfferOn(node)),
       'room is held': [job, taker].some(
         (each) => each.status.gathering ?? heldPlaces(each).length > 0,
       ),
