@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
 import { DEFAULT_SHARING } from '../../../common/model/sharing.ts';
-import { burstLengthMs, decideBurst, excessesOf, hasOnlyOversized } from './decideBurst.ts';
+import { burstLengthMs, decideBurst, excessesOf } from './decideBurst.ts';
 import { decideEntitlements } from './decideEntitlements.ts';
 import { ShareBook } from './shareBook.ts';
 import type { CountedClass } from './taskClasses.ts';
@@ -44,6 +44,7 @@ function factsOf({ size = 48, held = 0, used = { a: 60 }, more = [] }: Scene) {
     role: 'org/b',
     size: { gpus: size },
     beside: { gpus: held },
+    hasBurst: () => false,
     pastUseOf: (path: string) => ({ gpus: used[path.slice('org/'.length)] ?? 0 }),
   };
 }
@@ -70,10 +71,7 @@ test.each<[string, Scene, string]>([
 ])('the burst of a gang that %s', (_name, scene, expected) => {
   const facts = factsOf(scene);
   const excesses = excessesOf(facts);
-  const refusal = decideBurst(facts, excesses, {
-    waitedMs: scene.waitedMs ?? 0,
-    isOversized: (sibling) => hasOnlyOversized(facts.book, sibling),
-  });
+  const refusal = decideBurst(facts, excesses, scene.waitedMs ?? 0);
   expect(excesses.length === 0 ? 'needless' : (refusal?.kind ?? 'due')).toBe(expected);
 });
 
@@ -86,4 +84,12 @@ test.each([
 ])('a burst lasts $name', ({ scene, halfLife = 1, gathered = 0, hours }) => {
   const times = { gatheredMs: gathered * HOUR_MS, halfLifeMsOf: () => halfLife * HOUR_MS };
   expect(burstLengthMs(excessesOf(factsOf(scene)), times)).toBe(hours * HOUR_MS);
+});
+
+test('the past use of the siblings is read once for all waiting work', () => {
+  const scene = factsOf({ more: ['c', 'd', 'e'].map((role) => tasks(role, 1)) });
+  const reads: string[] = [];
+  const facts = { ...scene, pastUseOf: (path: string) => ({ gpus: reads.push(path) }) };
+  for (let asked = 0; asked < 3; asked++) decideBurst(facts, excessesOf(facts), 0);
+  expect(reads.filter((path) => path !== 'org/b')).toHaveLength(4);
 });

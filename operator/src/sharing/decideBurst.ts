@@ -6,12 +6,12 @@
  * gang gets a burst, which lasts until b's average has risen to 6/5 of its 32 GPUs.
  */
 
-import { amountOf, isDevice, type Resources } from '../../../common/model/resources.ts';
+import { memoize } from '../../../common/model/memo.ts';
+import { amountOf, isDevice, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { type Branch, ownPath } from './decideEntitlements.ts';
-import type { ShareBook } from './shareBook.ts';
-import { countCovered } from './taskClasses.ts';
+import { levelOf, siblingUseOf, type UseSources } from './siblingUse.ts';
 
 /** A role is behind if it gets at most this part of its share, compared with its siblings. */
 const BEHIND = 4 / 5;
@@ -20,15 +20,12 @@ const AHEAD = 6 / 5;
 /** The bounds of each phase of a burst. */
 const PHASE = { shortestMs: 3_600_000, longestMs: 86_400_000 } as const;
 
-export interface BurstFacts {
-  readonly book: ShareBook;
+export interface BurstFacts extends UseSources {
   readonly role: string;
   /** The resources of the task, or of the minimum of the gang. */
   readonly size: Resources;
   /** What the role's other work holds. */
   readonly beside: Resources;
-  /** Returns the average use of a role with its sub-roles, or of an `ownPath`. */
-  readonly pastUseOf: (path: string) => Resources;
 }
 
 /** A level under `FairShare` at which the work does not fit the entitlement of its branch. */
@@ -39,27 +36,13 @@ export interface Excess {
   readonly entitled: number;
   readonly wanted: number;
   readonly average: number;
-  readonly siblings: readonly Branch[];
   /** True if the level has a half-life, so that the entitlement shrinks as the work runs. */
   readonly isShrinking: boolean;
-}
-
-interface Wait {
-  /** How long the work has waited since the last burst of its branch. */
-  readonly waitedMs: number;
-  /** True for a sibling that has a burst, or only work that needs one. */
-  readonly isOversized: (sibling: Branch) => boolean;
 }
 
 export type BurstRefusal =
   | { readonly kind: 'keptForOthers'; readonly roles: readonly string[] }
   | { readonly kind: 'holdsShare' | 'hadShare'; readonly path: string };
-
-function siblingsOf({ entitlements: { tree } }: ShareBook, path: string): readonly Branch[] {
-  const parent = parentPath(path);
-  const all = parent === undefined ? tree.tops : (tree.branches.get(parent)?.children ?? []);
-  return all.filter((branch) => branch.path !== path);
-}
 
 function dominantResourceOf({ book, size }: BurstFacts): string {
   const partOf = (name: string): number =>
@@ -85,16 +68,17 @@ export function excessesOf(facts: BurstFacts): readonly Excess[] {
     if (reclaim !== 'FairShare') return [];
     const entitled = amountOf(book.entitlementOf(path), resource);
     if (entitled === 0 || wanted <= entitled) return [];
-    const siblings = siblingsOf(book, path).filter(({ demand }) => resource in demand);
+    const isShared = levelOf(book, path).some(
+      (other) => other.path !== path && resource in other.demand,
+    );
+    if (!isShared) return [];
     const average = amountOf(pastUseOf(path), resource);
-    if (siblings.length === 0) return [];
     return {
       path,
       resource,
       entitled,
       wanted,
       average,
-      siblings,
       isShrinking: halfLifeMs !== undefined,
     };
   });
@@ -102,20 +86,20 @@ export function excessesOf(facts: BurstFacts): readonly Excess[] {
 
 /**
  * Returns why work with these excesses gets no burst, or undefined if it gets one.
- * Work that has waited a day needs only that its role is not ahead. Otherwise the small tasks of its
+ * Work that has waited a day since its branch's last burst needs only that its role is not ahead. Otherwise the small tasks of its
  * own role would keep it waiting for ever.
  */
 export function decideBurst(
   facts: BurstFacts,
   excesses: readonly Excess[],
-  { isOversized, waitedMs }: Wait,
+  waitedMs: number,
 ): BurstRefusal | undefined {
   if (waitedMs >= PHASE.longestMs) return decideNextBurst(facts, excesses);
   const holding = excesses.find(
     ({ path, resource, entitled }) =>
       amountOf(facts.book.heldBy(path), resource) > BEHIND * entitled,
   );
-  const ahead = excesses.find((excess) => !isBehind(facts, excess, isOversized));
+  const ahead = excesses.find((excess) => !isBehind(facts, excess));
   return (
     keptForOthers(facts) ??
     (holding && { kind: 'holdsShare', path: holding.path }) ??
@@ -138,8 +122,12 @@ export function decideNextBurst(
  */
 export const outgrowsShare = (facts: BurstFacts, excesses: readonly Excess[]): boolean =>
   excesses.some(({ isShrinking }) => isShrinking) &&
-  excesses.every((excess) => isBehind(facts, excess, () => false)) &&
+  excesses.every((excess) => isBehind(facts, excess)) &&
   keptForOthers(facts) === undefined;
+
+const withGuarantees = memoize((level: readonly Branch[]) =>
+  level.filter(({ guarantees }) => !isEmpty(guarantees)),
+);
 
 /** No burst holds against the guarantees that other roles want to use. */
 function keptForOthers(facts: BurstFacts): BurstRefusal | undefined {
@@ -148,36 +136,17 @@ function keptForOthers(facts: BurstFacts): BurstRefusal | undefined {
   const keptBy = ({ guarantees, demand }: Branch): number =>
     Math.min(amountOf(guarantees, resource), amountOf(demand, resource));
   const others = pathAndAncestors(ownPath(role))
-    .flatMap((path) => siblingsOf(book, path))
+    .flatMap((path) => withGuarantees(levelOf(book, path)).filter((other) => other.path !== path))
     .filter((branch) => keptBy(branch) > 0);
   const left = amountOf(book.entitlements.input.capacity, resource) - sum(others, keptBy);
   if (others.length === 0 || amountOf(size, resource) <= left) return undefined;
   return { kind: 'keptForOthers', roles: others.map(({ path }) => path) };
 }
 
-/**
- * The siblings count together, so that one whose work cannot start blocks no burst. Those that live
- * on bursts do not count, so that small work gets its share between the bursts of many roles.
- */
-function isBehind(
-  { book, pastUseOf }: BurstFacts,
-  { resource, entitled, average, siblings }: Excess,
-  isOversized: (sibling: Branch) => boolean,
-): boolean {
-  const ordinary = siblings.filter((sibling) => !isOversized(sibling));
-  const others = ordinary.length > 0 ? ordinary : siblings;
-  const used = sum(others, ({ path }) => amountOf(pastUseOf(path), resource));
-  const due = sum(others, ({ path }) => amountOf(book.entitlementOf(path), resource));
+/** The siblings count together, so that one whose work cannot start blocks no burst. */
+function isBehind(facts: BurstFacts, { path, resource, entitled, average }: Excess): boolean {
+  const { used, due } = siblingUseOf(facts, path, resource);
   return average <= entitled && average * due <= BEHIND * used * entitled;
-}
-
-/** Whether each of a branch's tasks and gangs is larger than the branch's entitlement. */
-export function hasOnlyOversized(book: ShareBook, top: Branch): boolean {
-  const share = book.entitlementOf(top.path);
-  const isOversized = ({ classes = [], children }: Branch): boolean =>
-    classes.every(({ resources, minCount }) => countCovered(resources, share) < minCount) &&
-    children.every(isOversized);
-  return isOversized(top);
 }
 
 const sum = <T>(items: readonly T[], of: (item: T) => number): number =>

@@ -129,10 +129,8 @@ test('a gang that has waited longer gathers no room ahead of the user who is nex
 
 test('a new leader divides free room, although the owners of one role take longer to read', async () => {
   const world = new GuestWorld({ nodes: [4, 4], roles: { team: FAIR, other: {} } });
-  world.api.create(BATCH_JOBS, {
-    metadata: { namespace: 'team', name: 'slow' },
-    spec: { parallelism: 8 },
-  });
+  const job = { metadata: { namespace: 'team', name: 'slow' }, spec: { parallelism: 8 } };
+  world.api.create(BATCH_JOBS, job);
   const slow = world.run(BatchJob, 'team/slow', 8);
   world.service('quick', 'other', 8);
   await world.pass(1);

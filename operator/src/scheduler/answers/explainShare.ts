@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { poolOf, suggestPool } from '../../../../common/model/pools.ts';
 import { amountOf, subtract } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
@@ -10,7 +11,7 @@ import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { describePastUse, describeShare } from '../../sharing/describeShare.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import type { ShareBooks } from '../../sharing/shareBooks.ts';
+import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll } from '../obstacles/simulate.ts';
 import type { Bursts } from '../passes/gathering/bursts.ts';
@@ -82,11 +83,15 @@ function describeUsedShare(books: ShareBooks, group: TaskGroup, figures: Figures
   return `role ${role} ${has} its share of ${what} (see mezzo role tree)`;
 }
 
+const rolesOf = memoize(
+  (waiting: readonly WaitingClass[]) => new Set(waiting.map(({ role }) => role)),
+);
+
 /** Returns the scarce resources of a pool of which a larger share would give the group more. */
 function usedUpIn(books: ShareBooks, pool: string, group: TaskGroup, { heldBack }: Figures) {
   const { role, resources } = group;
   // An entitlement ends at the demand that is counted, so it says nothing about other tasks.
-  if (!books.waitingIn(pool).some((tasks) => tasks.role === role)) return [];
+  if (!rolesOf(books.waitingIn(pool)).has(role)) return [];
   const [book, waiting] = [books.in(pool), books.classOfWaiting(group)];
   const count = Math.max(1, book.minCountOf(waiting) - book.countOf(waiting));
   const free = subtract(book.entitlements.input.capacity, book.heldByAll());

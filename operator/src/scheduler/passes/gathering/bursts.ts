@@ -1,7 +1,8 @@
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { lazy } from '../../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../../common/model/resources.ts';
-import { isWithin } from '../../../../../common/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
 import { hasFairShare } from '../../../allocator/sharingAt.ts';
@@ -17,7 +18,6 @@ import {
   decideBurst,
   decideNextBurst,
   excessesOf,
-  hasOnlyOversized,
   outgrowsShare,
   patienceMs,
 } from '../../../sharing/decideBurst.ts';
@@ -71,6 +71,7 @@ export class Bursts {
     const { index, clock, workloads } = this.#options;
     const { role, jobUid } = group;
     if (group.tier !== 'preemptible' || group.offer?.isAssumed) return undefined;
+    if (!hasFairShare(this.#options.shares.now().roles)) return undefined;
     if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
     if (this.all().some(({ workload }) => workload.uid === jobUid)) return undefined;
     const facts = this.#factsOf(workOf(group, pool));
@@ -92,11 +93,7 @@ export class Bursts {
     const refusal =
       nowMs < this.#pauses.runsUntilMs(role, pool)
         ? decideNextBurst(facts, excesses)
-        : decideBurst(facts, excesses, {
-            waitedMs: nowMs - Math.max(sinceMs, untilMs),
-            isOversized: (sibling) =>
-              hasOnlyOversized(facts.book, sibling) || this.#within(sibling.path, pool).length > 0,
-          });
+        : decideBurst(facts, excesses, nowMs - Math.max(sinceMs, untilMs));
     if (refusal !== undefined) return refusal;
     if (nowMs < untilMs) return { kind: 'paused', path, untilMs };
     return { kind: 'due', patienceMs: patienceMs(nowMs - Math.max(sinceMs, missedAtMs)) };
@@ -231,11 +228,20 @@ export class Bursts {
     const isInPool = pool !== undefined && books.in(pool).entitlements.tree.branches.has(role);
     const pools = isInPool ? [pool] : [...books.pools.keys()];
     const book = pools.length === 1 ? books.in(pools[0]) : books.asOneCluster();
+    const bursting = lazy(
+      () =>
+        new Set(
+          this.all().flatMap(({ record }) =>
+            sharesPool(record, pool) ? pathAndAncestors(ownPath(record.role)) : [],
+          ),
+        ),
+    );
     return {
       book,
       role,
       size: parseResources(resources),
       beside: subtract(book.heldBy(ownPath(role)), parseResources(running?.resources)),
+      hasBurst: (path) => bursting().has(path),
       pastUseOf: (path) =>
         sumOf(pools.map((name) => this.#options.pastUse().averageOf(path, name))),
     };

@@ -266,7 +266,9 @@ export class GatheringPasses {
         isStarving,
       };
       const isDue = isStarving || queues.isFirst(group, pool);
-      const offer = state.forecast.shares && this.#tools.bursts.offer(group, pool);
+      const { bursts } = this.#tools;
+      const mayFollow = () => bursts.all().some(({ record }) => record.role === group.role);
+      const offer = (isDue || mayFollow()) && state.forecast.shares && bursts.offer(group, pool);
       if (!offer || !(isDue || offer.record.follows)) return isDue ? [search] : [];
       const bursting = { ...search, ...withBurst(outlook, offer), burst: offer.record };
       return isDue ? [bursting, search] : [bursting];
