@@ -132,6 +132,10 @@ export class StoryFramework extends PretendFramework {
     this.#recount();
   }
 
+  hasKilled(taskId = ''): boolean {
+    return this.#killed.has(taskId);
+  }
+
   hasOfferOn(node: string): boolean {
     return [...this.#offers.values()].some(({ hostname }) => hostname === node);
   }

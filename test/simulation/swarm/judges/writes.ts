@@ -10,6 +10,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { timestamp } from '../../../../sandbox/fakeApi/objectRules.ts';
 import { isRunning } from '../../guests/guestFacts.ts';
+import { jobNameOf } from '../../guests/guestJobs.ts';
 import { cronTargetOf, type Oracle } from '../../oracles.ts';
 import { slotOf } from '../../podFacts.ts';
 import { type Amounts, isWithin, namesIn, readRequests } from '../../safety/facts/amounts.ts';
@@ -76,6 +77,10 @@ function hasCause(facts: Facts, record: PodRecord): boolean {
   );
 }
 
+const isKilledByFramework = ({ frameworks }: Run, { pod }: PodRecord): boolean =>
+  frameworks.get(jobNameOf(pod) ?? '')?.hasKilled(pod.metadata.annotations?.[ANNOTATION.taskId]) ===
+  true;
+
 /** Returns what may justify any other stop that no preemption names. */
 function excuseOf(facts: Facts, record: PodRecord): string | undefined {
   const { owner = '', node, createdMs } = record;
@@ -117,7 +122,10 @@ const judgeOtherStops: JudgeOf = (run) => {
     if (!isStop || !isWanted(record)) return;
     pronounce(run, 'other stops', 'needless', {
       subject: object.metadata.name,
-      fault: !hasCause(facts, record) && 'a running and wanted Pod is stopped',
+      fault:
+        !hasCause(facts, record) &&
+        !isKilledByFramework(run, record) &&
+        'a running and wanted Pod is stopped',
       excuse: excuseOf(facts, record),
     });
   });
