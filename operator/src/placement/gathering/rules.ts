@@ -7,9 +7,10 @@ import type { RoleConsumption } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import { boundAfter, countCovered } from '../../sharing/taskClasses.ts';
 import type { Placed } from '../preemption/forecast.ts';
-import { Rights } from '../preemption/rights.ts';
+import { booksFor, Rights } from '../preemption/rights.ts';
 import { ruleFor } from '../preemption/rules.ts';
 import type { PreemptionState } from '../preemption/state.ts';
+import type { Terms } from '../preemption/terms.ts';
 import { useIn } from '../quotaUse.ts';
 
 /**
@@ -173,6 +174,25 @@ function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
   return level?.sharing.reclaim === 'FairShare' && level.isEntitled;
 }
 
+/** An unstarted gang is owed room only as a whole, so its other parts count in the role's share. */
+export function rightsAsWhole(state: PreemptionState, group: TaskGroup, terms: Terms): Rights {
+  const { gang, jobUid } = group;
+  const books = booksFor(state, group);
+  if (!books || !gang?.parts || state.forecast.stayingOf(jobUid).length > 0)
+    return new Rights(state, group, terms);
+  const others = gang.parts.filter(({ name }) => name !== gang.part);
+  const charge = (by: 1 | -1): void => {
+    for (const { name: part, resources, minCount } of others) {
+      const taskClass = books.classOfWaiting({ ...group, resources, gang: { ...gang, part } });
+      books.in(terms.pool).change(taskClass, by * minCount);
+    }
+  };
+  charge(1);
+  const rights = new Rights(state, group, terms);
+  charge(-1);
+  return rights;
+}
+
 /** The waiting work that could reclaim a task for which room is gathered. */
 export interface Reclaimers {
   readonly groups: () => readonly TaskGroup[];
@@ -202,7 +222,7 @@ export function wouldBeReclaimed(
   return groups().some((rival) => {
     if (rival.role === role) return false;
     forecast.visits += 1;
-    const rights = new Rights(state, rival, { pool });
+    const rights = rightsAsWhole(state, rival, { pool });
     return (
       rights.taker !== undefined &&
       rights.mayDisplace(instance, hasBurst) &&

@@ -2,8 +2,7 @@ import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
 import type { Reclaimers } from '../../../placement/gathering/rules.ts';
-import { wouldBeReclaimed } from '../../../placement/gathering/rules.ts';
-import { booksFor, Rights } from '../../../placement/preemption/rights.ts';
+import { rightsAsWhole, wouldBeReclaimed } from '../../../placement/gathering/rules.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import type { Terms } from '../../../placement/preemption/terms.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
@@ -59,25 +58,6 @@ export function withBurst(
 const endingBy = memoize((endOf: PlacesInput['endOf']) =>
   memoize((tasks: readonly TaskView[]) => tasks.filter((task) => endOf(task) !== undefined)),
 );
-
-/** An unstarted gang is owed room only as a whole, so its other parts count in the role's share. */
-function rightsAsWhole(state: PreemptionState, group: TaskGroup, terms: Terms): Rights {
-  const { gang, jobUid } = group;
-  const books = booksFor(state, group);
-  if (!books || !gang?.parts || state.forecast.stayingOf(jobUid).length > 0)
-    return new Rights(state, group, terms);
-  const others = gang.parts.filter(({ name }) => name !== gang.part);
-  const charge = (by: 1 | -1): void => {
-    for (const { name: part, resources, minCount } of others) {
-      const taskClass = books.classOfWaiting({ ...group, resources, gang: { ...gang, part } });
-      books.in(terms.pool).change(taskClass, by * minCount);
-    }
-  };
-  charge(1);
-  const rights = new Rights(state, group, terms);
-  charge(-1);
-  return rights;
-}
 
 /**
  * Returns the input for `decidePlaces`. A service task never ends by itself. It still counts as
