@@ -71,7 +71,10 @@ test('requests what waits, also from a new leader, and suppresses when nothing w
   await until('the request', isRequested);
   mezzo.calls.length = 0;
   await mezzo.killLeader();
-  await until('the second request', isRequested);
+  await until('the second request', () => {
+    const at = mezzo.calls.findLastIndex((call) => call.includes('"SUBSCRIBE"'));
+    return at >= 0 && mezzo.calls.slice(at).some((call) => call.includes('"value":64'));
+  });
   // It would have to decline offers, also of held room, until it has reconciled.
   expect(mezzo.callsOf('SUBSCRIBE').at(-1)).toContain('"suppressed_roles":["*"]');
   mezzo.calls.length = 0;
