@@ -84,6 +84,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   'leaderworkerset.sigs.k8s.io/name': of('forged'),
   'ray.io/group': of('forged'),
   'ray.io/node-type': of('head'),
+  'ray.io/serve': of('true'),
   'training.kubeflow.org/job-name': of('forged'),
   'training.kubeflow.org/operator-name': of('mpi-operator'),
   'pod-template-hash': of('forged'),
