@@ -105,6 +105,10 @@ rules:
     resources: [configmaps]
     resourceNames: {{ include "mezzo.guests.sizingMaps" . }}
     verbs: [delete]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [mezzo-past-use]
+    verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

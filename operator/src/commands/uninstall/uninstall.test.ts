@@ -70,7 +70,7 @@ test("removes Mezzo's scheduling gate from task Pods and keeps other gates", asy
 test('deletes the stored measurements, and no other ConfigMap', async () => {
   const clock = new FakeClock();
   const { api, kube } = new OperatorWorld(clock);
-  for (const name of ['mezzo-sizing-15', 'other'])
+  for (const name of ['mezzo-sizing-15', 'mezzo-past-use', 'other'])
     api.create(CONFIG_MAPS, { metadata: { namespace: OPTIONS.namespace, name } });
   await uninstall({ api: kube, clock, log: silentLog }, OPTIONS);
   expect([...api.all(CONFIG_MAPS)]).toMatchObject([{ metadata: { name: 'other' } }]);

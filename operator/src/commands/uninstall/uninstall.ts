@@ -23,6 +23,7 @@ import {
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { SIZING_MAPS } from '../../jobs/sizing/guestRecords.ts';
+import { PAST_USE_MAP } from '../../platform/pastUse/levelRecords.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
 import { isMarkedAsTask } from '../../tasks/jobOfPod.ts';
@@ -112,7 +113,7 @@ export async function uninstall(
 
 /** Older charts permit neither storing nor deleting them. */
 async function deleteMeasurements({ api }: CommandTools, namespace: string): Promise<void> {
-  for (const name of SIZING_MAPS)
+  for (const name of [...SIZING_MAPS, PAST_USE_MAP])
     await api.delete(CONFIG_MAPS, { namespace, name }).catch((error: unknown) => {
       if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
     });

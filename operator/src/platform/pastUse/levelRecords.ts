@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { Resources } from '../../../../common/model/resources.ts';
 
-/** The chart creates this ConfigMap empty, so that an uninstall or a rollback removes it. */
 export const PAST_USE_MAP = 'mezzo-past-use';
 /** A ConfigMap holds 1 MiB. */
 const MAX_BYTES = 900_000;
