@@ -71,7 +71,6 @@ export class Bursts {
     const { index, clock, workloads } = this.#options;
     const { role, jobUid } = group;
     if (group.tier !== 'preemptible' || group.offer?.isAssumed) return undefined;
-    if (!hasFairShare(this.#options.shares.now().roles)) return undefined;
     if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
     if (this.all().some(({ workload }) => workload.uid === jobUid)) return undefined;
     const facts = this.#factsOf(workOf(group, pool));
