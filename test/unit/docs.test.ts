@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { codeBlocksIn } from '../support/codeBlocks.ts';
 import { deadLinksIn, linksIn } from '../support/markdownLinks.ts';
 
 const pagesIn = (folder: string): readonly string[] =>
@@ -56,4 +57,9 @@ test('guides and concepts have at most 35,000 words together', () => {
 test('no page that users read from top to bottom has more than 1,500 words', () => {
   const pages = [...GUIDES_AND_CONCEPTS, 'README.md', 'docs/promises.md', 'bench/README.md'];
   expect(pages.filter((page) => wordsIn(page) > 1_500)).toEqual([]);
+});
+
+test("the README's framework is the first one of the guide, which test/sandbox runs", () => {
+  const [first] = codeBlocksIn('docs/guide/frameworks.md', 'ts');
+  expect(codeBlocksIn('README.md', 'ts')).toEqual([first]);
 });

@@ -22,7 +22,7 @@ import { type Rest, workloads } from './restScene.ts';
 import { levelsOf, useSince } from './siblings.ts';
 
 // Judges the bursts that statuses claim, and that no fair share ends one.
-// Source: docs/reference/scheduling-rules.md.
+// Source: operator/src/scheduler/passes/gathering/README.md.
 
 const HOUR_MS = 3_600_000;
 /** A status may show a decision that is this old. */
