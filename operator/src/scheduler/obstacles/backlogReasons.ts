@@ -11,8 +11,8 @@ const AWAITED = {
   agents: 'an agent that suits them',
   limit: 'quota under a limit',
   room: 'free room',
-  rule: 'an agent that other Pods leave open to them',
-  guarantee: 'room that no quota keeps from them',
+  rule: 'an agent where they conflict with no other Pod',
+  guarantee: 'room that the quotas let them use',
 } as const satisfies Record<Obstacle, string>;
 
 /** A reason names an obstacle for this long after the head of the backlog last met it. */
