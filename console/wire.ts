@@ -1,3 +1,4 @@
+import type { Directory, FilePart } from '../common/model/inspect/openPath.ts';
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { FrameworkWaits } from '../common/schema/http/frameworkWaits.ts';
 import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
@@ -310,6 +311,17 @@ export interface RunEvents {
    * then gives the reason.
    */
   readonly end: { readonly code: number | null; readonly text?: string };
+}
+
+/**
+ * `GET api/files?pod=&container=&path=`. With the same parameters, `api/download` returns the whole
+ * file as an attachment, and `api/process-usage` returns `ProcessUsage`.
+ */
+export type TaskFiles = Directory | FileTail;
+export interface FileTail extends Pick<FilePart, 'kind' | 'path' | 'linkTarget' | 'sizeBytes'> {
+  /** The end of the file; null if it is binary. */
+  readonly text: string | null;
+  readonly isPartial: boolean;
 }
 
 /**

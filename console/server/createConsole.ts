@@ -11,6 +11,7 @@ import { answerFault, asPerson } from './api/asPerson.ts';
 import type { ApiContext } from './api/context.ts';
 import { execHandler } from './api/execRoute.ts';
 import { historyHandler } from './api/historyRoute.ts';
+import { inspectHandlers } from './api/inspectRoutes.ts';
 import { kubeHandler } from './api/kubeRoute.ts';
 import { logsHandler } from './api/logsRoute.ts';
 import { offerReasonsHandler } from './api/offerReasonsRoute.ts';
@@ -116,6 +117,7 @@ function apiOf(context: ApiContext): Router {
   router.use(sessionRoutes(context));
   const handlers = {
     ...tableHandlers(context),
+    ...inspectHandlers(context),
     '/about': aboutHandler(context),
     '/overview': overviewHandler(context),
     '/activity': activityHandler(context),

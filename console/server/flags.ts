@@ -65,7 +65,10 @@ const FLAGS = {
     fallback: 'its name in the kubeconfig',
     help: 'Cluster name shown in the console.',
   },
-  'read-only': { type: SWITCH, help: "Disable all changes, whatever a user's permissions are." },
+  'read-only': {
+    type: SWITCH,
+    help: "Disable all changes, and the commands and files of tasks, whatever a user's permissions are.",
+  },
   'login-code-file': {
     type: PATH,
     help: "Write a one-time login code to this file. The code logs in as the kubeconfig's user. Only for local clusters, on a loopback address.",

@@ -10,6 +10,7 @@ import {
 } from '../../common/model/processes/planner.ts';
 import { exitCodeOf } from '../../common/model/processes/report.ts';
 import { RUNNER_FILES } from '../../common/model/processes/runnerLayout.ts';
+import { runLister } from './runLister.ts';
 import { type RunHandle, type RunPlace, startRun } from './startRun.ts';
 
 /** A clock that does not jump when the node's time is set. */
@@ -20,6 +21,7 @@ const STARTED_MS = Date.now() - process.uptime() * 1000;
 export function runTask(plan: Plan, place: Omit<RunPlace, 'workingDir'>): Promise<number> {
   const { promise, resolve } = Promise.withResolvers<number>();
   const runs = new Map<string, RunHandle>();
+  const list = runLister(place.dir);
   let state = initialState(plan);
   let isReady = false;
   let timer: NodeJS.Timeout | undefined;
@@ -44,6 +46,7 @@ export function runTask(plan: Plan, place: Omit<RunPlace, 'workingDir'>): Promis
         const { name } = effect.spec;
         const run = startRun(effect, { ...place, workingDir: plan.workingDir ?? place.sandbox });
         runs.set(name, run);
+        list(`${name}/${effect.run}`, run);
         void run.ended.then((end) => handle({ kind: 'exit', name, ...end }));
         return;
       }

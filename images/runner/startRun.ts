@@ -24,6 +24,8 @@ interface RunEnd {
 export interface RunHandle {
   /** Never rejects: a program that cannot be started is a failed run. */
   readonly ended: Promise<RunEnd>;
+  /** Undefined if the program could not be started. */
+  readonly pid: number | undefined;
   signal(signal: NodeJS.Signals): void;
 }
 
@@ -59,6 +61,7 @@ export function startRun(
     ended: live()
       .catch((error: unknown) => startFailure(error as NodeJS.ErrnoException, program, workingDir))
       .then((end) => outputs.drain().then(() => end)),
+    pid: child?.pid,
     signal(signal) {
       isStopping = true;
       signalGroup(child, signal);

@@ -29,6 +29,25 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
+    name: 'the files of a task are text, and a followed one is read again',
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}${runningTask(cluster)}`);
+      await page.click('.tabs a:text("Files")');
+      await page.getByRole('link', { name: '<b>\\x0a.log' }).click();
+      await page.click('button:text-is("Follow")');
+      for (let reads = 0; reads < 2; reads += 1) {
+        const shown = (await page.innerText('.output')).trim();
+        assert.match(shown, /^<i>/);
+        await page.locator('.output', { hasNotText: shown }).waitFor();
+      }
+      await page.getByLabel('Go to a path').fill('control');
+      await page.keyboard.press('Enter');
+      await page.waitForSelector('.notice:has-text("/app/control is a pipe")');
+      await page.goBack();
+      await page.waitForSelector('td .file-name');
+    },
+  },
+  {
     name: 'logs of other tasks can be added to the log of a task',
     go: async (page, { url, cluster }) => {
       await page.goto(`${url}${runningTask(cluster)}`);

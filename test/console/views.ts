@@ -28,6 +28,7 @@ export const failedTask = (cluster: DemoCluster): string =>
   `tasks/${cluster.tasksOf('checkout', 'Failed')[0]}`;
 export const runningTask = (cluster: DemoCluster): string =>
   `tasks/${cluster.tasksOf('checkout', 'Running').at(-1)}`;
+const filesOfTask = (cluster: DemoCluster): string => `${runningTask(cluster)}?tab=files`;
 /**
  * Returns the path of a page that shows one task of the job, with the logs of four other tasks
  * added.
@@ -93,6 +94,28 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     { name: 'task', path: failedTask, shows: '.log .line' },
     { name: 'task-runs', path: runningTask },
     { name: 'task-command', path: (cluster) => `${runningTask(cluster)}?run=yes` },
+    { name: 'task-files', path: filesOfTask, shows: 'td .file-name' },
+    {
+      name: 'task-files-tail',
+      path: (cluster) => `${filesOfTask(cluster)}&path=a.log`,
+      shows: '.output',
+    },
+    {
+      name: 'task-files-forbidden',
+      path: filesOfTask,
+      user: GUEST,
+      shows: '.notice:has-text("create pods/exec")',
+    },
+    {
+      name: 'task-files-ended',
+      path: (cluster) => `${failedTask(cluster)}?tab=files`,
+      shows: '.empty:has-text("only while a task runs")',
+    },
+    {
+      name: 'task-processes',
+      path: (cluster) => `tasks/${cluster.tasksOf('metrics', 'Running')[0]}`,
+      shows: 'tr:has-text("0.35"):has-text("210 MiB")',
+    },
     { name: 'task-add', path: runningTask, press: 'button:text("Add tasks")' },
     { name: 'task-logs', path: (cluster) => fiveLogs(cluster, 'checkout') },
     { name: 'task-missing', path: 'tasks/shop/none' },

@@ -3,6 +3,7 @@ import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
+import { FETCHER_IMAGE } from '../../local-cluster/images/fetcherImage.ts';
 import { kubectlFor } from '../../local-cluster/kubectl.ts';
 import type { ManagedProcess } from '../../local-cluster/support/managedProcess.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
@@ -14,6 +15,7 @@ import { silentLog } from '../support/frameworkHarness.ts';
 import { Reader } from '../support/reader.ts';
 import { exampleJobsSuite } from './localCluster/exampleJobs.ts';
 import { ROUTED_BY_ENDPOINTS, startMetricsServer } from './localCluster/metricsServer.ts';
+import { taskFilesSuite } from './localCluster/taskFiles.ts';
 import { WebConsole } from './localCluster/webConsole.ts';
 import { WEB_CONSOLE, webConsoleSuite } from './localCluster/webConsoleWalks.ts';
 import { realNodesSuite } from './realNodes.ts';
@@ -41,7 +43,8 @@ const web = new WebConsole(() => ({ cluster, schedulerUrl: operator.schedulerUrl
 const nextOperator = (more: { readonly httpPort?: number } = {}): Promise<OperatorEndpoints> => {
   const { dir } = cluster;
   const { operator: kubeconfigPath } = accounts;
-  return startOperator({ dir, kubeconfigPath, lifetime: 'parent', ...more });
+  const operatorArgs = ['--fetcher-image', FETCHER_IMAGE];
+  return startOperator({ dir, kubeconfigPath, operatorArgs, lifetime: 'parent', ...more });
 };
 
 /**
@@ -159,6 +162,7 @@ realNodesSuite('a local cluster', () => {
   }, 2 * MINUTE);
 
   webConsoleSuite(web, { kubectl: () => cluster.kubectl, replaceOperator });
+  taskFilesSuite(() => cluster, web);
 
   test(
     "a Pod reaches a job's Service and a single instance by their DNS names",

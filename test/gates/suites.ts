@@ -13,6 +13,8 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [/^test\/integration\/chart\/(tenant|guests|jobPermissions)\./, 'short'],
   [/^test\/integration\/operator\/(jobs|allocation|kubeScheduler)\./, 'short'],
   [/^test\/integration\/(crds\/|api\/access\.)/, 'short'],
+  // These need a shell, but no cluster.
+  [/^test\/integration\/taskFiles\//, 'short'],
   // These show that the simulated API server behaves like the real one.
   [/^test\/contract\//, 'short'],
   [/^test\/(e2e|integration|compat\/integration)\//, 'long'],

@@ -28,7 +28,9 @@ export interface ServedConsole {
 }
 
 export interface ServeConsoleOptions
-  extends Partial<Pick<ConsoleOptions, 'assets' | 'clusterName' | 'publishCode'>> {
+  extends Partial<
+    Pick<ConsoleOptions, 'allowsActions' | 'assets' | 'clusterName' | 'publishCode'>
+  > {
   readonly operatorUrl: string;
   /** URL of the API server. The user `owner` must be allowed to see everything there. */
   readonly apiServerUrl: string;

@@ -1,4 +1,5 @@
 import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { measureProcesses, type RunUsage } from '../../../common/model/inspect/processUsage.ts';
 import { processNamesOf, RUNNER_ANNOTATION } from '../../../common/model/processes/runnerLayout.ts';
 import {
   finalTable,
@@ -11,17 +12,21 @@ import type { Cluster } from '../cluster.ts';
 import { kubectl } from '../kubectl.ts';
 import type { PodObject } from '../objects.ts';
 import { type Column, formatTable } from '../table.ts';
+import { kubectlExec } from './kubectlExec.ts';
 
-/** Each table costs a read of a log. */
+/** Each table costs a read of a log, and an exec. */
 const MAX_TABLES = 5;
+const MEASURE_TIMEOUT_SECONDS = 15;
 
-const COLUMNS: readonly Column<Row>[] = [
+const COLUMNS: readonly Column<Row & Partial<RunUsage>>[] = [
   ['PROCESS', ({ name }) => name],
   ['RUN', ({ run }) => run],
   ['STATE', ({ state }) => state],
   ['STARTED', ({ startedMs }) => startedMs && isoTime(startedMs)],
   ['ENDED', ({ endedMs }) => endedMs && isoTime(endedMs)],
   ['EXIT CODE', ({ exitCode }) => exitCode],
+  ['CPU', ({ cpuMillis }) => cpuMillis && `${cpuMillis}m`],
+  ['MEM', ({ memBytes }) => memBytes && `${(memBytes / 2 ** 20).toFixed(1)}Mi`],
   ['NOTE', ({ note }) => note],
 ];
 
@@ -69,5 +74,19 @@ async function tableOf(cluster: Cluster, pod: PodObject): Promise<string> {
   );
   const end = containerStateOf(pod)?.terminated;
   const rows = end === undefined ? logged : finalTable(logged, end.message);
-  return `${title}\n${rows.length === 0 ? whyEmpty : formatTable(COLUMNS, rows)}`;
+  return `${title}\n${rows.length === 0 ? whyEmpty : await withUsage(cluster, name, rows)}`;
+}
+
+async function withUsage(cluster: Cluster, pod: string, rows: readonly Row[]): Promise<string> {
+  if (rows.every(({ state }) => state !== 'Running')) return formatTable(COLUMNS, rows);
+  try {
+    const target = { pod, container: 'task', timeoutSeconds: MEASURE_TIMEOUT_SECONDS };
+    const usage = await measureProcesses(kubectlExec(cluster, target));
+    return formatTable(
+      COLUMNS,
+      rows.map((row) => ({ ...row, ...usage[`${row.name}/${row.run}`] })),
+    );
+  } catch (error) {
+    return `${formatTable(COLUMNS, rows)}\nCPU and memory are not measured: ${errorMessage(error)}`;
+  }
 }

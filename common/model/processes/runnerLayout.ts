@@ -22,6 +22,8 @@ export const RUNNER_FILES = {
   active: 'active',
   /** A link to the engine, which exists while a task with `judgesHealth` works. */
   ready: 'ready',
+  /** A line `PID process/run` for each running process. The PID is also its session's id. */
+  runs: 'runs',
 } as const;
 
 const loaderIn = (dir: string): readonly string[] => [

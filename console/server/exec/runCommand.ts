@@ -1,5 +1,6 @@
 import type { WebSocket } from 'ws';
 import { reasonOf } from '../../../common/http/reasons.ts';
+import { type ExecResult, MAX_OUTPUT_BYTES } from '../../../common/model/inspect/script.ts';
 import { parseKey } from '../../../common/model/keys.ts';
 import type { RunEvents } from '../../wire.ts';
 import type { Identity, Upgrades } from '../kube/cluster.ts';
@@ -16,10 +17,11 @@ interface RunContext {
   readonly identity: Identity;
   /** Aborting this signal disconnects from the command, which may keep running in its container. */
   readonly signal: AbortSignal;
-  readonly onOutput: (output: RunEvents['output']) => void;
 }
 
 type End = RunEvents['end'];
+/** Takes a piece of output. To disconnect, it returns the reason. */
+type OnBytes = (bytes: Buffer, of: RunEvents['output']['of']) => string | undefined;
 
 /** The Kubernetes exec protocols. Each message begins with its channel number. */
 const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
@@ -34,7 +36,43 @@ const MAX_CHARS = 1024 * 1024;
  * Runs a command in a container with the user's permissions. Resolves when the command ends or
  * fails to start.
  */
-export async function runCommand(asked: CommandRequest, running: RunContext): Promise<End> {
+export function runCommand(
+  asked: CommandRequest,
+  running: RunContext & { readonly onOutput: (output: RunEvents['output']) => void },
+): Promise<End> {
+  // One decoder per channel, because a character may be split between two messages.
+  const decoders = { output: new TextDecoder(), errors: new TextDecoder() };
+  let chars = 0;
+  return execute(asked, running, (bytes, of) => {
+    const text = decoders[of].decode(bytes, { stream: true });
+    chars += text.length;
+    running.onOutput({ text, of });
+    return chars > MAX_CHARS
+      ? `stopped after ${MAX_CHARS} characters; use kubectl exec`
+      : undefined;
+  });
+}
+
+/** Like `runCommand`, but returns the whole output as bytes. */
+export async function collectOutput(
+  asked: CommandRequest,
+  running: RunContext,
+): Promise<ExecResult> {
+  const output = Buffer.allocUnsafe(MAX_OUTPUT_BYTES);
+  let length = 0;
+  let errors = '';
+  const { code, text } = await execute(asked, running, (bytes, of) => {
+    if (length + bytes.length > MAX_OUTPUT_BYTES || errors.length > MAX_CHARS)
+      return "the container's answer is too long; use kubectl exec";
+    if (of === 'output') length += bytes.copy(output, length);
+    else errors += bytes.toString();
+    return undefined;
+  });
+  const failure = text ?? (errors || `the container's shell ended with exit code ${code}`);
+  return { output: output.subarray(0, length), failure: code === 0 ? undefined : failure };
+}
+
+async function execute(asked: CommandRequest, running: RunContext, onBytes: OnBytes): Promise<End> {
   const { cluster, identity, signal } = running;
   const reply = await cluster.upgrade(identity, {
     path: pathOf(asked),
@@ -42,7 +80,7 @@ export async function runCommand(asked: CommandRequest, running: RunContext): Pr
     protocols: PROTOCOLS,
   });
   if (reply.kind === 'refused') return { code: null, text: messageOf(reply.text) };
-  return await followOutput(reply.socket, running);
+  return await followOutput(reply.socket, signal, onBytes);
 }
 
 function pathOf({ pod, container, command }: CommandRequest): string {
@@ -56,11 +94,8 @@ function pathOf({ pod, container, command }: CommandRequest): string {
   return `/api/v1/namespaces/${namespace}/pods/${name}/exec?${query.toString()}`;
 }
 
-function followOutput(socket: WebSocket, { signal, onOutput }: RunContext): Promise<End> {
+function followOutput(socket: WebSocket, signal: AbortSignal, onBytes: OnBytes): Promise<End> {
   return new Promise((resolve) => {
-    // One decoder per channel, because a character may be split between two messages.
-    const decoders = { [OUTPUT]: new TextDecoder(), [ERRORS]: new TextDecoder() };
-    let chars = 0;
     const end = (how: End): void => {
       signal.removeEventListener('abort', stop);
       socket.removeAllListeners('message').terminate();
@@ -77,11 +112,8 @@ function followOutput(socket: WebSocket, { signal, onOutput }: RunContext): Prom
       const content = bytes.subarray(1);
       if (channel === RESULT) end(endOf(content.toString('utf8')));
       if ((channel !== OUTPUT && channel !== ERRORS) || content.length === 0) return;
-      const text = decoders[channel].decode(content, { stream: true });
-      chars += text.length;
-      onOutput({ text, of: channel === OUTPUT ? 'output' : 'errors' });
-      if (chars > MAX_CHARS)
-        end({ code: null, text: `stopped after ${MAX_CHARS} characters; use kubectl exec` });
+      const text = onBytes(content, channel === OUTPUT ? 'output' : 'errors');
+      if (text !== undefined) end({ code: null, text });
     };
     socket.on('message', (bytes: Buffer) => {
       try {

@@ -10,5 +10,6 @@ export { PoolsPage } from '../pages/pools/poolsPage.tsx';
 export { ShareTable } from '../pages/pools/shareTable.tsx';
 export { PastUse } from '../pages/roles/pastUse.tsx';
 export { StagesPage } from '../pages/stages/stagesPage.tsx';
+export { FilesTab } from '../pages/task/files/filesTab.tsx';
 export { WastePage } from '../pages/waste/wastePage.tsx';
 export { WhatIf } from '../parts/yaml/whatIf.tsx';

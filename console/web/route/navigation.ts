@@ -23,11 +23,11 @@ export function setQuery(changes: { readonly [name: string]: string | undefined 
 
 /**
  * Opens a link. A link to the same page, such as a tab, neither adds a history entry nor scrolls
- * the page.
+ * the page. A step within a page, such as into a directory, does add an entry.
  */
-export function openHref(href: string): void {
+export function openHref(href: string, isStep = false): void {
   const isSamePage = new URL(href, location.href).pathname === location.pathname;
-  if (isSamePage) history.replaceState(null, '', href);
+  if (isSamePage && !isStep) history.replaceState(null, '', href);
   else history.pushState(null, '', href);
   read();
   if (!isSamePage) document.querySelector('main')?.scrollTo(0, 0);
@@ -47,6 +47,6 @@ export function followLinks(): void {
     if (link.target !== '' || link.hasAttribute('download')) return;
     if (link.origin !== location.origin || !link.pathname.startsWith(BASE)) return;
     event.preventDefault();
-    openHref(link.href);
+    openHref(link.href, link.hasAttribute('data-step'));
   });
 }

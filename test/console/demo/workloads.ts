@@ -110,9 +110,21 @@ export async function* logOf({ metadata, status }: Pod): AsyncIterable<string> {
   }
 }
 
-/** A fake shell that echoes each command and reports that the program was not found. */
-export const exec: NonNullable<HttpFrontOptions['exec']> = (command) => ({
-  stdout: `${command.at(-1)}\n`,
-  stderr: '\u001b[31mnot found\u001b[0m\n',
-  exitCode: 127,
-});
+const programAt = (uptime: number, ticks: number): string =>
+  `${uptime}\n9 (serve) S 7 9 9 0 -1 0 0 0 0 0 ${ticks} 0 0 0 20\n`;
+const ENTRIES = '81a4 9 1700000000 ./<b>\n.log/\n11a4 0 1700000000 ./control/\n2';
+
+/** The output of Mezzo's own scripts, in the parts that zero bytes separate. */
+function inspection(path: string): readonly string[] {
+  if (path.endsWith('/runs'))
+    return ['9 serve/0', programAt(1, 0), programAt(2, 35), '/proc/9/status:VmRSS: 215040 kB'];
+  if (path.endsWith('control')) return ['special', '/app/control', '', '11a4', ''];
+  if (path.endsWith('.log')) return ['unsized', '/app/<b>\n.log', '', '', `<i>${Date.now()}</i>\n`];
+  return ['directory', '/app', '', '', ENTRIES];
+}
+
+/** A fake shell. It echoes the command of a user, and reports that the program was not found. */
+export const exec: NonNullable<HttpFrontOptions['exec']> = ([, , script, , path]) =>
+  path === undefined
+    ? { stdout: `${script}\n`, stderr: '\u001b[31mnot found\u001b[0m\n', exitCode: 127 }
+    : { stdout: `${inspection(path).join('\0')}/end of output/`, stderr: '', exitCode: 0 };

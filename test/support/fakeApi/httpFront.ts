@@ -23,11 +23,11 @@ export interface HttpFrontOptions {
     query: URLSearchParams,
   ) => string | AsyncIterable<string> | undefined;
   /** The result of a command in a Pod. If omitted, no command can be run. */
-  readonly exec?: (command: readonly string[]) => CommandResult;
+  readonly exec?: (command: readonly string[], user: string) => CommandResult;
 }
 
 interface CommandResult {
-  readonly stdout: string;
+  readonly stdout: string | Buffer;
   readonly stderr: string;
   readonly exitCode: number;
 }
@@ -83,9 +83,10 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<HttpFro
   });
   const { exec } = options;
   if (exec !== undefined)
-    new WebSocketServer({ server }).on('connection', (socket, { url = '' }) =>
-      sendResult(socket, exec(new URL(url, 'http://api').searchParams.getAll('command'))),
-    );
+    new WebSocketServer({ server }).on('connection', (socket, request) => {
+      const { searchParams } = new URL(request.url ?? '', 'http://api');
+      sendResult(socket, exec(searchParams.getAll('command'), userOf(request)));
+    });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
@@ -98,12 +99,15 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<HttpFro
   };
 }
 
+const userOf = ({ headers }: IncomingMessage): string =>
+  (headers.authorization ?? '').replace('Bearer ', '');
+
 async function read(request: IncomingMessage): Promise<ParsedRequest> {
   let text = '';
   for await (const chunk of request) text += String(chunk);
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://api');
   return {
-    user: (request.headers.authorization ?? '').replace('Bearer ', ''),
+    user: userOf(request),
     method: request.method ?? '',
     path: pathname,
     query: searchParams,
@@ -128,13 +132,16 @@ function answer(response: ServerResponse, asked: ParsedRequest, options: HttpFro
   response.end(JSON.stringify(body));
 }
 
+const MESSAGE_BYTES = 32 * 1024;
+
 /** In the exec protocol of Kubernetes, each message begins with the number of its channel. */
 function sendResult(socket: WebSocket, { stdout, stderr, exitCode }: CommandResult): void {
   const causes = [{ reason: 'ExitCode', message: String(exitCode) }];
   const status =
     exitCode === 0 ? { status: 'Success' } : { status: 'Failure', details: { causes } };
   for (const [index, text] of [stdout, stderr, JSON.stringify(status)].entries())
-    socket.send(Buffer.from([index + 1, ...Buffer.from(text)]));
+    for (let rest = Buffer.from(text); rest.length > 0; rest = rest.subarray(MESSAGE_BYTES))
+      socket.send(Buffer.concat([Buffer.of(index + 1), rest.subarray(0, MESSAGE_BYTES)]));
   socket.close();
 }
 

@@ -1,7 +1,6 @@
+import { DEFAULT_CONTAINER_ANNOTATION } from '../../../../common/model/inspect/defaultContainer.ts';
 import { RUNNER_NAME } from '../../../../common/model/processes/runnerLayout.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-
-const DEFAULT_CONTAINER_ANNOTATION = 'kubectl.kubernetes.io/default-container';
 
 /**
  * Returns the containers of a Pod whose logs can be read. kubectl's default container comes first,

@@ -1,3 +1,4 @@
+import type { ProcessUsage } from '../../../../common/model/inspect/processUsage.ts';
 import {
   processNamesOf,
   RUNNER_ANNOTATION,
@@ -10,7 +11,9 @@ import {
   withLines,
 } from '../../../../common/model/processes/runnerLog.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { amountText } from '../../../words/amounts.ts';
 import type { Shown } from '../../../words/states.ts';
+import { type Loaded, useLoaded } from '../../data/loaded.ts';
 import { Block } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
@@ -29,21 +32,39 @@ const MARKS = {
   Lost: 'lost',
 } as const satisfies Record<Row['state'], Shown['mark']>;
 
-const TITLES = ['Process', 'Run', 'State', 'Started', 'Ended', 'Exit code', 'Note'];
+const TITLES = [
+  'Process',
+  'Run',
+  'State',
+  'CPU',
+  'Memory',
+  'Started',
+  'Ended',
+  'Exit code',
+  'Note',
+];
 
 /** A link that narrows the page's log to a process or a run. */
 const LogLink = ({ source, text }: { readonly source: string; readonly text: string }) => (
   <a
     class="link"
     aria-label={`${text}: log of ${source}`}
-    href={location.pathname + withQuery(location.search, { process: source, since: 'all' })}
+    href={
+      location.pathname + withQuery(location.search, { process: source, since: 'all', tab: '' })
+    }
   >
     {text}
   </a>
 );
 
-function RunRow({ row, hasLog }: { readonly row: Row; readonly hasLog: boolean }) {
+interface Extras {
+  readonly hasLog: boolean;
+  readonly usage?: ProcessUsage | undefined;
+}
+
+function RunRow({ row, hasLog, usage }: Extras & { readonly row: Row }) {
   const { name, run, state, startedMs, endedMs, exitCode, note = '' } = row;
+  const used = state === 'Running' ? usage?.[`${name}/${run}`] : undefined;
   const isLinked = hasLog && run !== undefined;
   return (
     <tr aria-selected={[name, `${name}/${run}`].includes(inQuery('process'))}>
@@ -54,6 +75,8 @@ function RunRow({ row, hasLog }: { readonly row: Row; readonly hasLog: boolean }
       <td>
         <State mark={MARKS[state]} label={state} />
       </td>
+      <td class="mono">{used && amountText('cpus', used.cpuMillis)}</td>
+      <td class="mono">{used && amountText('mem', used.memBytes)}</td>
       <td class="mono at-600">{startedMs === undefined ? null : <Clock at={startedMs} />}</td>
       <td class="mono at-600">{endedMs === undefined ? null : <Clock at={endedMs} />}</td>
       <td class="mono">{exitCode}</td>
@@ -64,7 +87,7 @@ function RunRow({ row, hasLog }: { readonly row: Row; readonly hasLog: boolean }
   );
 }
 
-const Table = ({ rows, hasLog }: { readonly rows: readonly Row[]; readonly hasLog: boolean }) => (
+const Table = ({ rows, ...extras }: Extras & { readonly rows: readonly Row[] }) => (
   <table>
     <thead>
       <tr>
@@ -81,11 +104,30 @@ const Table = ({ rows, hasLog }: { readonly rows: readonly Row[]; readonly hasLo
     </thead>
     <tbody>
       {rows.map((row) => (
-        <RunRow key={`${row.name}/${row.run}`} row={row} hasLog={hasLog} />
+        <RunRow key={`${row.name}/${row.run}`} row={row} {...extras} />
       ))}
     </tbody>
   </table>
 );
+
+function UsageNote({ error, asOf, reload }: Loaded<ProcessUsage>) {
+  if (error === undefined && asOf === undefined)
+    return <p class="muted">Measuring CPU and memory …</p>;
+  return (
+    <p class="muted">
+      {error === undefined ? (
+        <>
+          CPU and memory include child processes, as of <Clock at={asOf ?? 0} />.
+        </>
+      ) : (
+        drawnText(`CPU and memory are not measured: ${error.message}.`)
+      )}{' '}
+      <button type="button" class="button plain" onClick={reload}>
+        Measure again
+      </button>
+    </p>
+  );
+}
 
 /** Follows the table in the task's log. */
 function LiveProcesses({ task, pod }: { readonly task: string; readonly pod: Pod }) {
@@ -99,6 +141,11 @@ function LiveProcesses({ task, pod }: { readonly task: string; readonly pod: Pod
     buffer.lines.slice(-TABLE_WITHIN_LINES).map(({ line }) => line),
   );
   const rows = terminated === undefined ? logged : finalTable(logged, terminated.message);
+  // Each measurement is an exec in the task, so it is repeated only when the user asks.
+  const isMeasured = running !== undefined && rows.length > 0;
+  const usage = useLoaded<ProcessUsage>(
+    isMeasured ? `api/process-usage?pod=${task}&container=task` : undefined,
+  );
   const adds = pod.metadata.annotations?.[RUNNER_ANNOTATION.adds];
   const whyEmpty =
     pods.get(source)?.state === 'refused'
@@ -111,8 +158,9 @@ function LiveProcesses({ task, pod }: { readonly task: string; readonly pod: Pod
           {processNamesOf(pod).join(', ')}. {whyEmpty}
         </p>
       ) : (
-        <Table rows={rows} hasLog />
+        <Table rows={rows} hasLog usage={usage.error ? undefined : usage.data} />
       )}
+      {isMeasured ? <UsageNote {...usage} /> : null}
       {adds ? <p class="muted">The task's resources include {adds} for the runner.</p> : null}
     </Block>
   );

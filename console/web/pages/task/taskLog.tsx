@@ -6,6 +6,7 @@ import { Block } from '../../parts/layout.tsx';
 import { Empty, Loading } from '../../parts/states.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
 import { inQuery } from '../../route/navigation.ts';
+import { ContainerChips } from './containerChips.tsx';
 import { containersOf } from './containersOf.ts';
 import { AddLogs } from './log/addLogs.tsx';
 import { LogView } from './log/logView.tsx';
@@ -30,16 +31,8 @@ export function Log(props: {
     .slice(0, MAX_LOGS)
     .map((task) => (containers.length < 2 ? task : `${task}/${container}`));
   return (
-    <Block title={others.length === 0 ? 'Log' : `Log, with ${others.length} more`}>
-      {containers.length < 2 ? null : (
-        <nav class="chips" aria-label="Container">
-          {containers.map((name) => (
-            <Chip key={name} name="container" value={name} usual={containers[0] ?? ''}>
-              {name}
-            </Chip>
-          ))}
-        </nav>
-      )}
+    <>
+      <ContainerChips of={containers} />
       {inQuery('process') === '' ? null : (
         <nav class="chips" aria-label="Process">
           <Chip name="process" value="">
@@ -69,7 +62,7 @@ export function Log(props: {
           <pre class="words">{drawnText(lastWords)}</pre>
         </details>
       )}
-    </Block>
+    </>
   );
 }
 

@@ -16,17 +16,20 @@ import { useLoaded } from '../../data/loaded.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { CopyButton } from '../../parts/copyButton.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
+import { lazy } from '../../parts/lazy.tsx';
 import { Mark } from '../../parts/mark.tsx';
 import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { ProgramFacts } from '../../parts/programFacts.tsx';
 import { programOfPod } from '../../parts/programOf.ts';
 import { Answer, Empty } from '../../parts/states.tsx';
+import { Tabs } from '../../parts/tabs.tsx';
 import { messageText } from '../../parts/text/messageText.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { AttemptLinks, Attempts } from './attempts.tsx';
 import { containersOf } from './containersOf.ts';
+import type { FilesProps } from './files/filesTab.tsx';
 import { missingWithout } from './missing.ts';
 import { Processes } from './processes.tsx';
 import { RunBlock } from './run/runBlock.tsx';
@@ -91,6 +94,21 @@ const TaskFacts = ({ row, uid }: Parameters<typeof UsedFacts>[0]) => (
   </Facts>
 );
 
+const Files = lazy<FilesProps>(async () => (await import('../../app/rarePages.ts')).FilesTab);
+
+function LogAndFiles({ isGone, ...log }: Parameters<typeof Log>[0] & { readonly isGone: boolean }) {
+  const { row, pod } = log;
+  const files = { task: row.task, pod, hasEnded: isGone || row.ended !== undefined };
+  return (
+    <Tabs
+      of={[
+        { name: 'log', title: 'Log', show: () => <Log {...log} /> },
+        { name: 'files', title: 'Files', show: () => <Files {...files} /> },
+      ]}
+    />
+  );
+}
+
 function TaskView({ task, details }: { readonly task: string; readonly details: TaskDetails }) {
   const { row, attempts, steps, lastWords } = details;
   const { namespace, name } = parseKey(task);
@@ -153,7 +171,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
       {last.current === null ? (
         <LastWords text={lastWords} />
       ) : (
-        <Log row={last.current} pod={pod} lastWords={lastWords} />
+        <LogAndFiles isGone={row === null} row={last.current} pod={pod} lastWords={lastWords} />
       )}
       {attempts.length < 2 ? null : (
         <Block title="All attempts of this instance">
