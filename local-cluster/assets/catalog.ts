@@ -378,6 +378,8 @@ export const ASSETS = {
   lua: ['lua', 'lua'],
   zsh: ['zsh', 'zsh'],
   fish: ['fish', 'fish'],
+  'qemu-aarch64': ['qemu', 'qemu-aarch64'],
+  'qemu-x86_64': ['qemu', 'qemu-x86_64'],
   nft: ['nft', 'nft'],
   pause: ['pause', 'pause'],
   initdb: ['postgresql', 'initdb'],

@@ -38,6 +38,20 @@ const fish: Unit = {
   },
 };
 
+/** Runs the runner's launcher for both processors in the tests. */
+const qemu: Unit = {
+  name: 'qemu',
+  version: '7.2',
+  files: ['qemu-aarch64', 'qemu-x86_64'],
+  debian: {
+    packages: ['qemu-user-static'],
+    files: {
+      'qemu-aarch64': 'usr/bin/qemu-aarch64-static',
+      'qemu-x86_64': 'usr/bin/qemu-x86_64-static',
+    },
+  },
+};
+
 const nft: Unit = {
   name: 'nft',
   version: '1.0.6',
@@ -84,4 +98,4 @@ const postgresql: Unit = {
 };
 
 /** The units that come only from Debian packages. */
-export const DEBIAN_UNITS: readonly Unit[] = [busybox, lua, zsh, fish, nft, postgresql];
+export const DEBIAN_UNITS: readonly Unit[] = [busybox, lua, zsh, fish, qemu, nft, postgresql];

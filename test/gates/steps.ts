@@ -262,7 +262,7 @@ export const STEPS: readonly Step[] = [
     usesKubernetes: true,
     isShown: true,
   },
-  long(binaries('integration', 'tools', 'postgres', 'actionlint', 'lua')),
+  long(binaries('integration', 'tools', 'postgres', 'actionlint', 'lua', 'qemu-aarch64')),
   long(binaries('integration', 'chart tools', ...CHART_TOOLS)),
   binaries('e2e', 'nodes', ...CONTROL_PLANE, ...KUBELET, ...CONTAINERS, 'etcd', 'helm'),
   long(
