@@ -1,6 +1,7 @@
-import { copyFile, mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { programVersion } from '../common/system/programVersion.ts';
 import { buildImage, type ImageSpec, writeRootfs } from '../local-cluster/images/buildImage.ts';
 import { writeNodeRootfs } from '../local-cluster/images/nodeRootfs.ts';
 import { REPOSITORY } from '../local-cluster/support/paths.ts';
@@ -25,6 +26,14 @@ export const LABELS = {
 
 type ProgramFile = Pick<Bundle, 'program' | 'path'> & Partial<Bundle>;
 
+/** The programs of an image, and the version that they report. */
+interface Product {
+  readonly version: string;
+  readonly writePrograms: (folder: string) => Promise<readonly ProgramFile[]>;
+}
+
+const THIS_CHECKOUT: Product = { version: programVersion(), writePrograms: bundle };
+
 export interface BuiltImage {
   readonly path: string;
   readonly reference: string;
@@ -40,14 +49,14 @@ export interface BuiltImage {
 export async function buildMezzoImage(
   target: string = join(REPOSITORY, 'dist', 'mezzo-image.tar'),
   reference = `${MEZZO_IMAGE.repository}:${MEZZO_IMAGE.tag}`,
-  writePrograms: (folder: string) => Promise<readonly ProgramFile[]> = bundle,
+  product: Product = THIS_CHECKOUT,
 ): Promise<BuiltImage> {
   await mkdir(dirname(target), { recursive: true });
   const scratch = await mkdtemp(`${target}.rootfs-`);
   try {
     const rootfs = join(scratch, 'rootfs');
     await writeNodeRootfs(rootfs);
-    await writeProduct(rootfs, join(scratch, 'programs'), writePrograms);
+    await writeProduct(rootfs, join(scratch, 'programs'), product);
     await buildImage({ ...RUN, rootfs, tags: [reference], labels: LABELS }, target);
   } finally {
     await rm(scratch, { recursive: true, force: true });
@@ -62,7 +71,7 @@ export async function buildMezzoImage(
 export async function writeProduct(
   rootfs: string,
   scratch: string,
-  writePrograms: (folder: string) => Promise<readonly ProgramFile[]> = bundle,
+  { version, writePrograms }: Product = THIS_CHECKOUT,
 ): Promise<readonly NpmPackage[]> {
   const [app, licences] = [join(rootfs, 'app'), join(rootfs, 'licenses')];
   await mkdir(app, { recursive: true });
@@ -70,15 +79,9 @@ export async function writeProduct(
   const programs = await writePrograms(scratch);
   for (const { program, path } of programs) await copyFile(path, join(app, `${program}.mjs`));
   await copyFile(join(REPOSITORY, 'LICENSE'), join(licences, 'LICENSE'));
-  await writeRootfs(rootfs, { 'app/package.json': await packageJson() });
+  const manifest = JSON.stringify({ name: 'mezzo', version, type: 'module' });
+  await writeRootfs(rootfs, { 'app/package.json': `${manifest}\n` });
   return await writePages(app, licences, programs);
-}
-
-async function packageJson(): Promise<string> {
-  const { name, version } = JSON.parse(
-    await readFile(join(REPOSITORY, 'package.json'), 'utf8'),
-  ) as { name: string; version: string };
-  return `${JSON.stringify({ name, version, type: 'module' })}\n`;
 }
 
 /** `node images/build.ts [target.tar] [reference]` */

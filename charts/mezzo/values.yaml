@@ -34,6 +34,8 @@ image:
   tag: ""
   # "sha256:…": pins the image; wins over the tag.
   digest: ""
+  # The chart checks that the image has the chart's version. Name that version here to skip the checks until the next version.
+  acceptFor: ""
   pullPolicy: IfNotPresent
 # Names of Secrets with registry credentials: [{name: my-registry}].
 imagePullSecrets: []

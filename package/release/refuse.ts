@@ -29,7 +29,6 @@ export function refuseRelease(version: string, checkout: Checkout): string | und
 
 const setVersion = (version: string): string => `set the version, commit, and try again:
   npm version ${version} --no-git-tag-version
-  sed -i -E 's/^(version|appVersion): .*/\\1: ${version}/' charts/mezzo/Chart.yaml
-  sed -i -E 's/^(ARG VERSION)=.*/\\1=${version}/' Dockerfile
+  npm run generate
   sed -i 's/^## Unreleased$/## ${version}/' CHANGELOG.md
   git commit -am 'build: version ${version}'`;

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { load } from 'js-yaml';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { newestChanges } from './changes.ts';
 import { type Checkout, refuseRelease } from './refuse.ts';
 import { billOfMaterials } from './sbom.ts';
@@ -88,8 +90,11 @@ test('the Dockerfile uses the Node version from package-lock.json', () => {
   expect(bases).toEqual([`node:${node}-bookworm-slim`, `node:${node}-bookworm-slim`]);
 });
 
-test('the Dockerfile labels the image with the version from package.json', () => {
+test('lock file, chart, image and programs have the version of package.json', () => {
   const { version } = JSON.parse(read('package.json')) as { version: string };
+  expect(JSON.parse(read('package-lock.json')).version).toBe(version);
+  expect(load(read('charts/mezzo/Chart.yaml'))).toMatchObject({ version, appVersion: version });
+  expect(programVersion()).toBe(version);
   expect(/^ARG VERSION=(.*)$/m.exec(read('Dockerfile'))?.[1]).toBe(version);
   expect(read('Dockerfile')).toContain('org.opencontainers.image.version="$VERSION"');
 });

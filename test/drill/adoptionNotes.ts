@@ -38,7 +38,7 @@ const podSecurity = (level: string): string =>
 const AGENT_ADDED_LATER = [
   BUILD.instead,
   PUSH.instead,
-  `echo 'image: {repository: ${IMAGE}, tag: 0.1.0}' > mezzo.yaml`,
+  `echo 'image: {repository: ${IMAGE}}' > mezzo.yaml`,
   "echo 'operator: {sharing: {reclaim: FairShare, minRunSeconds: 0}}' >> mezzo.yaml",
   INSTALL.first,
   CGROUP_ROOT,

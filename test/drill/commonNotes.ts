@@ -1,5 +1,6 @@
 // Notes that several pages of the manual need.
 
+import { programVersion } from '../../common/system/programVersion.ts';
 import { clusterDir } from '../../local-cluster/support/paths.ts';
 
 /** Name of the local cluster on which the guides are tested. */
@@ -19,8 +20,10 @@ export const onNodes = (command: string): string =>
   `ls "$(dirname "$KUBECONFIG")"/mezzo-node-*/containerd.sock | xargs -I{} ctr -a {} -n k8s.io images ${command}`;
 export const BUILD = {
   why: 'there may be no Docker',
-  instead: `test -e ${FILE} || npm run images -- ${FILE} ${IMAGE}:0.1.0`,
+  instead: `test -e ${FILE} || npm run images -- ${FILE} ${IMAGE}:${programVersion()}`,
 };
+/** Gives the image a second tag and names it in the values, so that an upgrade replaces Mezzo's Pods. */
+export const RETAG = `${onNodes(`tag ${IMAGE}:${programVersion()} ${IMAGE}:next`)} && sed -i 's/^image: {/&tag: next, /' mezzo.yaml`;
 export const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) };
 /**
  * The local cluster's storage class does not provision volumes, so request 1 GiB, the size of the

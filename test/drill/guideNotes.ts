@@ -3,12 +3,11 @@ import {
   BUILD,
   CLUSTER,
   DETACHED,
-  IMAGE,
   INSTALL,
   KUBECONFIG,
   OUR_KUBECONFIG,
-  onNodes,
   PUSH,
+  RETAG,
 } from './commonNotes.ts';
 import type { Course, Notes } from './guideSteps.ts';
 import { JOB_COURSES, JOB_NOTES } from './jobNotes.ts';
@@ -71,9 +70,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/upgrade.md': {
     values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {
-      'helm upgrade mezzo…': {
-        first: `${onNodes(`tag ${IMAGE}:0.1.0 ${IMAGE}:0.2.0`)} && sed -i s/0.1.0/0.2.0/ mezzo.yaml`,
-      },
+      'helm upgrade mezzo…': { first: RETAG },
       'kubectl apply --server-side --force-conflicts -f crds/': {
         why: 'here Helm manages the CRDs, and would name the conflict in "Install again"',
         instead: 'kubectl apply --server-side --force-conflicts -f crds/ --dry-run=server',

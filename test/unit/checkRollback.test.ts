@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { EARLIER_RELEASES, findRelease } from '../../cli/src/earlierReleases.ts';
 import { readRelease } from '../../cli/src/rollback/checkRollbackCommand.ts';
 import {
   type ClusterObject,
@@ -115,7 +116,26 @@ test("a release with today's chart leaves objects with later settings alone", ()
 });
 
 test('names the known releases for an unknown one', async () => {
-  await expect(readRelease('0.1.0')).rejects.toThrow(/use one of .*2b77a2c, .*d61e1363/);
+  await expect(readRelease('0.4.01')).rejects.toThrow('use one of 0.1.0, 0.2.0, 0.3.0, 0.4.0');
+});
+
+test('every recorded release has a version', () => {
+  expect(EARLIER_RELEASES.map(({ commit }) => commit)).toEqual(RELEASES);
+});
+
+test.each([
+  ['0.1.0', '2b77a2c3d99d82f50ee992abdedd7e8cd64b6181', [false, false, false]],
+  ['0.2.0', 'd61e1363', [true, false, false]],
+  ['0.3.0', '8c42a8d9', [true, true, false]],
+  ['v0.4.0', '12068233', [true, true, true]],
+])('%s is the release %s, and the manual says how to recognise it', async (name, hash, signs) => {
+  const { kinds } = await readRelease(name);
+  expect(kinds).toEqual((await readRelease(hash)).kinds);
+  const found = [kinds['ServiceJob']?.['spec.podTemplate'], kinds['PodSet'], kinds['Pool']];
+  expect(found.map(Boolean)).toEqual(signs);
+  const { version, commit, sign } = findRelease(name) ?? {};
+  const page = readFileSync(join(REPOSITORY, 'docs/reference/early-releases.md'), 'utf8');
+  expect(page.replaceAll('`', '')).toContain(`| ${version} | ${commit} | ${sign} |`);
 });
 
 test.each(RELEASES)(

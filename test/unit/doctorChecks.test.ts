@@ -121,7 +121,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['CrdMissing', { crds: [{ name: 'roles', isInstalled: false, lacks: [] }] }],
   ['CrdOutdated', OLD_CRDS],
   ['VersionsDiffer', { ...OLD_CRDS, ...health({ version: '0.9.0' }) }],
-  ['VersionsDiffer', health({ selfChecks: undefined })],
+  ['VersionsDiffer', health({ version: '0.1.0', selfChecks: undefined })],
   ['PartNotReady', { parts: [part('operator', { wanted: 2 })] }],
   ['GateMissing', { gates: [{ name: 'blue-gate', isComplete: false }] }],
   ['GateFails', health({ selfChecks: { gate: 'failed', certificates: {} } })],

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type GeneratedFile, generatedFiles } from './files.ts';
 import { leftovers } from './leftovers.ts';
+import { versionCopies } from './versionCopies.ts';
 
 /**
  * `npm run generate` writes the files generated from the schemas. `npm run generate -- --check`
@@ -38,7 +39,7 @@ function main(args: readonly string[]): number {
     console.error(`generate: unknown argument ${unknown}; only --check is known`);
     return 2;
   }
-  const files = generatedFiles();
+  const files = [...generatedFiles(), ...versionCopies(ROOT)];
   if (!args.includes('--check')) {
     const stale = staleFiles(files);
     write(files);

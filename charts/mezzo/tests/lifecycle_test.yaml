@@ -50,7 +50,7 @@ tests:
     asserts:
       - matchRegexRaw: {pattern: 'No public registry has the image mezzo:\d'}
       - matchRegexRaw:
-          pattern: '\n  image: \{repository: \S+/mezzo\}\n\n  helm upgrade mezzo charts/mezzo -n mezzo-system -f mezzo\.yaml\n\nMezzo \d'
+          pattern: '\n  image: \{repository: \S+/mezzo\}\n\n  helm upgrade mezzo charts/mezzo -n mezzo-system -f mezzo\.yaml\n\nThe chart of Mezzo \d'
   - it: says nothing about the image once its registry is named
     template: templates/NOTES.txt
     set: {image.registry: registry.example}

@@ -51,8 +51,9 @@ tests:
     asserts:
       - contains: {path: 'spec.template.spec.containers[0].args', content: 'production=high,revocable=low'}
   - it: takes the tag from the chart, a registry, and a digest before the tag
+    chart: {appVersion: 1.2.3}
     asserts:
-      - equal: {path: 'spec.template.spec.containers[0].image', value: 'mezzo:0.1.0'}
+      - equal: {path: 'spec.template.spec.containers[0].image', value: 'mezzo:1.2.3'}
   - it: puts the registry before the repository
     set: {image.registry: registry.example, image.repository: team/mezzo, image.tag: v2}
     asserts:

@@ -1,8 +1,15 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { load } from 'js-yaml';
 import { LABEL } from '../../../common/model/labels.ts';
 import { GROUP } from '../../../common/schema/apiGroup.ts';
 import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
+import {
+  EARLIER_RELEASES,
+  type EarlierRelease,
+  findRelease,
+  SHARED_VERSION,
+  SHARING_RELEASES,
+} from '../earlierReleases.ts';
 import { packageFile } from '../packageFile.ts';
 import { type Column, formatTable } from '../table.ts';
 import { wrap } from '../terminal.ts';
@@ -23,15 +30,27 @@ const COLUMNS: readonly Column<Harm>[] = [
   ['FIELDS', ({ fields }) => fields.join(', '), 'text'],
 ];
 
-/** Reads the fields of a release, which may also be named by a longer form of its commit. */
-export async function readRelease(name: string): Promise<ReleasedFields> {
-  const files = await readdir(packageFile('cli/releases'));
-  const known = files.map((file) => file.replace(/\.yaml$/, ''));
-  const found = known.find((release) => name.startsWith(release));
-  if (found === undefined)
-    throw new UsageError(`there is no earlier release ${name}; use one of ${known.join(', ')}`);
-  return load(await readFile(packageFile(`cli/releases/${found}.yaml`), 'utf8')) as ReleasedFields;
+function releaseNamed(name: string): EarlierRelease {
+  const found = findRelease(name);
+  if (found !== undefined) return found;
+  const known = EARLIER_RELEASES.map(({ version }) => version).join(', ');
+  throw new UsageError(`there is no earlier release ${name}; use one of ${known}`);
 }
+
+/** Reads the fields of a release, which is named by its version or its commit. */
+export async function readRelease(name: string): Promise<ReleasedFields> {
+  const file = packageFile(`cli/releases/${releaseNamed(name).commit}.yaml`);
+  return load(await readFile(file, 'utf8')) as ReleasedFields;
+}
+
+/** What the user must check for an early release, because the cluster's objects do not show it. */
+const cautionsFor = ({ version, commit, sign }: EarlierRelease): readonly string[] =>
+  sign === undefined
+    ? []
+    : [
+        `The releases ${SHARING_RELEASES} all call themselves ${SHARED_VERSION}, also in helm history. This answer is for ${version} (${commit}), whose CRDs have ${sign}; compare that with helm get manifest --revision N.`,
+        'On a full cluster, delete the Deployment of the operator just before this rollback, or tasks are evicted to make room; see docs/reference/early-releases.md.',
+      ];
 
 async function checkRollback({ cluster, args: [name = ''], style }: Call): Promise<Answer> {
   const release = await readRelease(name);
@@ -46,19 +65,24 @@ async function checkRollback({ cluster, args: [name = ''], style }: Call): Promi
     cluster.list<ClusterObject>('pods', '--all-namespaces', '--field-selector=spec.nodeName='),
   ]);
   const harms = decideHarms({ release, crds, revisions, objects: lists.flat() });
-  const data = { release: name, harms };
-  if (harms.length === 0)
-    return { text: `${name} knows every kind and setting that this cluster uses`, data };
+  const named = releaseNamed(name);
+  const cautions = cautionsFor(named);
+  const data = { release: name, version: named.version, harms, cautions };
+  const paragraph = (...lines: readonly string[]): string =>
+    lines.flatMap((line) => wrap(line, style?.width ?? Infinity)).join('\n');
+  const failed = harms.length > 0;
+  const verdict = failed
+    ? formatTable(COLUMNS, harms, style)
+    : `${named.version} knows every kind and setting that this cluster uses`;
   const advice = [...new Set(harms.map(({ reason }) => reason))].map((reason) =>
-    [`${reason}: ${REASONS[reason].effect}`, `Remedy: ${REASONS[reason].remedy}`]
-      .flatMap((line) => wrap(line, style?.width ?? Infinity))
-      .join('\n'),
+    paragraph(`${reason}: ${REASONS[reason].effect}`, `Remedy: ${REASONS[reason].remedy}`),
   );
-  return { text: [formatTable(COLUMNS, harms, style), ...advice].join('\n\n'), data, failed: true };
+  const text = [verdict, ...advice, ...cautions.map((line) => paragraph(line))].join('\n\n');
+  return { text, data, failed };
 }
 
 export const CHECK_ROLLBACK_COMMAND: CommandEntry = {
   usage: 'check-rollback <release>',
-  does: 'lists what a rollback of Mezzo to an earlier release would harm, with remedies; exits with 1 if there is anything',
+  does: 'lists what a rollback of Mezzo to an earlier release, such as 0.4.0, would harm, with remedies; exits with 1 if there is anything',
   run: checkRollback,
 };

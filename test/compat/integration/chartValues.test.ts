@@ -2,6 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
+import { SHARED_VERSION } from '../../../cli/src/earlierReleases.ts';
+import { programVersion } from '../../../common/system/programVersion.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
@@ -38,9 +40,11 @@ beforeAll(async () => {
   ({ helm } = await ensureAssets(['helm']));
 }, 20 * 60_000);
 
-function render(chart: string, ...flags: readonly string[]): Promise<string> {
+/** Today's version is replaced with that of the released charts, because no value causes that difference. */
+async function render(chart: string, ...flags: readonly string[]): Promise<string> {
   const where = ['--namespace', 'mezzo-system', '--kube-version=1.36.0'];
-  return exec(helm, ['template', 'mezzo', chart, ...where, ...flags]);
+  const manifests = await exec(helm, ['template', 'mezzo', chart, ...where, ...flags]);
+  return manifests.replaceAll(programVersion(), SHARED_VERSION);
 }
 
 /** Sentences for people, which may become clearer. */

@@ -1,4 +1,4 @@
-import { IMAGE, onNodes } from '../commonNotes.ts';
+import { RETAG } from '../commonNotes.ts';
 
 /** One thing that a user does. Its commands only begin it, and wait for its end. */
 export interface Scene {
@@ -85,8 +85,7 @@ export const SCENES: readonly Scene[] = [
   {
     name: 'upgrade of Mezzo',
     commands: [
-      onNodes(`tag ${IMAGE}:0.1.0 ${IMAGE}:0.2.0`),
-      "sed -i 's/tag: 0.1.0/tag: 0.2.0/' mezzo.yaml",
+      RETAG,
       'helm upgrade mezzo charts/mezzo -n mezzo-system -f mezzo.yaml --wait',
       within(RESTART_SECONDS, ALL_SERVE),
     ],

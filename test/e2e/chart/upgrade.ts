@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { findRelease, SHARED_VERSION } from '../../../cli/src/earlierReleases.ts';
 import { buildMezzoImage, MEZZO_IMAGE } from '../../../images/build.ts';
 import {
   isRelease,
@@ -12,14 +13,27 @@ import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { CHART, type ChartCluster, RELEASE as NAME, NAMESPACE } from './cluster.ts';
 import { LastingJobs } from './lastingJobs.ts';
 
-const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
+export const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
 const STEP_MS = 400_000;
 
 /** Returns the release named in MEZZO_UPGRADE_FROM, or the oldest release by default. */
 function chosenRelease(): Release {
   const name = process.env['MEZZO_UPGRADE_FROM'] ?? RELEASES[0];
-  if (isRelease(name)) return name;
+  const commit = findRelease(name)?.commit;
+  if (isRelease(commit)) return commit;
   throw new Error(`MEZZO_UPGRADE_FROM is "${name}"; use one of ${RELEASES.join(', ')}`);
+}
+
+/** Installs the chart and the image of an earlier release. The image's tag is the release's commit. */
+export async function installRelease(cluster: ChartCluster, release: Release): Promise<void> {
+  const reference = `${MEZZO_IMAGE.repository}:${release}`;
+  const image = await buildMezzoImage(join(cluster.scratch, 'release.tar'), reference, {
+    version: SHARED_VERSION,
+    writePrograms: (folder) => writeReleasedPrograms(release, folder),
+  });
+  await cluster.realNodes?.importImage(image.path);
+  const install = ['install', NAME, releasedChart(release), '--create-namespace', ...WAITING];
+  await cluster.helm('helm', ...install, ...cluster.values, `--set-string=image.tag=${release}`);
 }
 
 /**
@@ -36,15 +50,7 @@ export function upgradeSuite(cluster: () => ChartCluster): void {
 
   suite(canInstall ? name : `${name} (its CRDs do not install before Kubernetes 1.34)`, () => {
     beforeAll(async () => {
-      const { scratch, realNodes, values } = cluster();
-      const reference = `${MEZZO_IMAGE.repository}:${release}`;
-      const target = join(scratch, 'release.tar');
-      const image = await buildMezzoImage(target, reference, (folder) =>
-        writeReleasedPrograms(release, folder),
-      );
-      await realNodes?.importImage(image.path);
-      const install = ['install', NAME, releasedChart(release), '--create-namespace', ...WAITING];
-      await cluster().helm('helm', ...install, ...values, `--set-string=image.tag=${release}`);
+      await installRelease(cluster(), release);
       await jobs.start();
     }, STEP_MS);
 

@@ -144,7 +144,7 @@ function testTodaysChart(
     expect(wrong).toEqual([]);
   }, 120_000);
 
-  test('mezzo check-rollback names what a rollback to d61e1363 would harm, and exits with 1', async () => {
+  test('mezzo check-rollback names what a rollback to 0.2.0 would harm, and exits with 1', async () => {
     const template = { ...TEMPLATE, processes: [{ name: 'main', shell: 'true' }] };
     expect(await refusalOf(jobOf('site', { template }))).toBe('');
     const spec = {
@@ -157,7 +157,7 @@ function testTodaysChart(
     const PATH = `${dirname(kubectl)}${delimiter}${process.env['PATH']}`;
     const { code, stdout } = await tryExec(
       process.execPath,
-      [join(REPOSITORY, 'cli', 'mezzo.mjs'), 'check-rollback', 'd61e1363', '-o', 'json'],
+      [join(REPOSITORY, 'cli', 'mezzo.mjs'), 'check-rollback', '0.2.0', '-o', 'json'],
       { env: { ...process.env, PATH, KUBECONFIG: cluster().kubeconfigPath } },
     );
     expect(JSON.parse(stdout).harms).toEqual(
@@ -166,6 +166,7 @@ function testTodaysChart(
         expect.objectContaining({ name: 'waits', reason: 'StaysGated' }),
       ]),
     );
+    expect(stdout).toMatch(/all call themselves 0\.1\.0.* for 0\.2\.0 \(d61e1363\)/);
     expect(code).toBe(1);
     await cluster().kubectl(['delete', 'sj/site', 'pod/waits']);
   }, 120_000);

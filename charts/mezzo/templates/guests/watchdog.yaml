@@ -52,11 +52,32 @@ spec:
                   matchLabels:
                     {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 20 }}
         {{- end }}
+      {{- if include "mezzo.image.isChecked" . }}
+      # An image of another version fails this rollout, which Helm, Flux and Argo CD report. The former watchdog and the operators go on.
+      initContainers:
+        - name: check-image
+          image: {{ include "mezzo.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            - node
+            - --eval
+            - |
+              const [file, wanted] = ['/app/package.json', {{ .Chart.AppVersion | toJson }}];
+              if (!fs.existsSync(file) || require(file).version !== wanted) {
+                console.error(`this image is not Mezzo ${wanted}, the chart's version; correct image.tag or image.digest, or set image.acceptFor=${wanted}`);
+                process.exitCode = 1;
+              }
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            {{- ((.Values.guests).watchdog).resources | default $resources | toYaml | nindent 12 }}
+          securityContext:
+            {{- include "mezzo.containerSecurityContext" . | nindent 12 }}
+      {{- end }}
       containers:
         - name: watchdog
           image: {{ include "mezzo.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Images of older releases lack the program. An upgrade of the chart alone must still become ready.
+          # Images of older releases lack the program. With image.acceptFor, the Pod must still become ready.
           command:
             - node
             - --eval

@@ -1,4 +1,5 @@
 import { STALE_WATCH_SECONDS } from '../../../../common/model/staleWatch.ts';
+import { SHARED_VERSION, SHARING_RELEASES } from '../../earlierReleases.ts';
 import { groupBy } from '../../inventory/groupBy.ts';
 import { fewOf } from '../../inventory/unread.ts';
 import { spanText } from '../../table.ts';
@@ -13,9 +14,8 @@ const JOURNAL_BEHIND_SECONDS = 300;
 const logsCommand = ({ namespace }: Release, words: string): string =>
   `kubectl logs -n ${namespace} -l app.kubernetes.io/component=operator --tail=-1 | grep -E '${words}'`;
 
-/** Several builds share a version, and the earlier ones report no self-checks. */
 const isSameVersion = ({ health, commandVersion }: Basics & Pick<Facts, 'health'>): boolean =>
-  health.version === commandVersion && health.selfChecks !== undefined;
+  health.version === commandVersion;
 
 function certificatesEnding(
   { gates, health }: Pick<Facts, 'gates' | 'health'>,
@@ -140,7 +140,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
         commandVersion,
         release,
       } = facts;
-      const operator = version === commandVersion ? 'an earlier build of it' : version;
+      const operator = version === SHARED_VERSION ? `one of ${SHARING_RELEASES}` : version;
       const detail = `the command is ${commandVersion}, and the operator is ${operator}`;
       return isSameVersion(facts) ? [] : [{ where: release.namespace, detail }];
     },

@@ -8,7 +8,7 @@ import { RESOURCE_QUOTA_CHECKS } from './resourceQuotas.ts';
 const WRITE = ['create', 'update', 'patch'];
 /** The policies on which the guarantees of SECURITY.md rest, without the release's prefix. */
 const ESSENTIAL_POLICIES = ['bindings', 'evictions', 'jobs'];
-/** The release 12068233 has these instead of `pod-rules`. */
+/** The release 0.4.0 has these instead of `pod-rules`. */
 const SEPARATE_POD_POLICIES = ['admission', 'exemptions', 'guests', 'task-metadata', 'task-pods'];
 
 function missingPolicies(policies: Facts['policies']): readonly string[] {

@@ -1,0 +1,129 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { programVersion } from '../../common/system/programVersion.ts';
+import { MEZZO_IMAGE } from '../../images/build.ts';
+import { releasedChart } from '../compat/release.ts';
+import {
+  CHART,
+  type ChartCluster,
+  eventually,
+  NAMESPACE,
+  RELEASE,
+  startChartCluster,
+} from './chart/cluster.ts';
+import { LastingJobs } from './chart/lastingJobs.ts';
+import { listOf, sleepers } from './chart/manifests.ts';
+import { installRelease, WAITING } from './chart/upgrade.ts';
+import { realNodesSuite } from './realNodes.ts';
+
+// No node has room for another operator, and smaller tasks wait for any room that an old one leaves.
+
+const FROM = '12068233';
+const STEP_MS = 10 * 60_000;
+const BACKLOG = { name: 'backlog', role: 'lasting', tier: 'preemptible', cpus: '170m' };
+/** Takes most of both nodes, so that few Pods are needed. */
+const LARGE = { ...BACKLOG, name: 'large', instances: 2, cpus: '1200m' };
+const UPGRADE = ['upgrade', RELEASE, CHART, '--reuse-values'];
+
+let cluster: ChartCluster;
+const jobs = new LastingJobs(() => cluster);
+const kubectl = (...args: readonly string[]) => cluster.kubectl(['-n', NAMESPACE, ...args]);
+
+async function podsOf(component: string): Promise<readonly Pod[]> {
+  const selector = `--selector=app.kubernetes.io/component=${component}`;
+  return (await cluster.get<{ items: Pod[] }>('pods', '-n', NAMESPACE, selector)).items;
+}
+
+let instances = 10;
+
+/** Enlarges the backlog, and waits until a leader reports that no node has room for it. */
+async function fill(): Promise<void> {
+  instances += 1;
+  await cluster.apply(listOf(sleepers('ServiceJob', { ...BACKLOG, instances })));
+  await eventually('the cluster to be full', 240_000, async () => {
+    const { metadata, status } = await cluster.reader.get<{
+      metadata: { generation: number };
+      status?: { observedGeneration?: number };
+    }>(SERVICE_JOBS, BACKLOG.name);
+    const report = JSON.stringify(status ?? {});
+    const isFull =
+      status?.observedGeneration === metadata.generation &&
+      report.includes('too little cpus') &&
+      Object.values(await jobs.runs()).every((run) => run.includes(' Running '));
+    return isFull || report;
+  });
+}
+
+/** Checks that operators with this tag schedule after `change`, and that the same tasks still run. */
+async function expectNoRestart(tag: string, change: () => Promise<unknown>): Promise<void> {
+  const before = await jobs.runs();
+  await change();
+  await eventually(`all operators to have the tag ${tag}`, 60_000, async () => {
+    const images = (await podsOf('operator')).map(({ spec }) => spec.containers[0]?.image);
+    return images.every((image) => image?.endsWith(`:${tag}`)) || images.join(', ');
+  });
+  await fill();
+  expect(await jobs.runs()).toMatchObject(before);
+}
+
+realNodesSuite('on a full cluster with a backlog', () => {
+  beforeAll(async () => {
+    cluster = await startChartCluster();
+    await installRelease(cluster, FROM);
+    await jobs.start();
+    await cluster.apply(listOf(sleepers('ServiceJob', LARGE)));
+    await jobs.expectRunning(4);
+    await fill();
+  }, 2 * STEP_MS);
+  afterAll(() => cluster?.stop(), STEP_MS);
+
+  const upgrade = () =>
+    cluster.helm('helm', ...UPGRADE, ...WAITING, `--set=image.tag=${MEZZO_IMAGE.tag}`);
+
+  test(
+    'the upgrade from 0.4.0 restarts no task',
+    () => expectNoRestart(MEZZO_IMAGE.tag, upgrade),
+    STEP_MS,
+  );
+
+  test(
+    'the rollback to 0.4.0, as the manual describes it, restarts no task',
+    () =>
+      expectNoRestart(FROM, async () => {
+        await kubectl('delete', 'deployment', 'mezzo-operator', '--cascade=foreground');
+        await cluster.helm('helm', 'rollback', RELEASE, '1', ...WAITING);
+      }),
+    STEP_MS,
+  );
+
+  test(
+    'the upgrade of an only replica restarts no task',
+    async () => {
+      const single = ['--reuse-values', '--set=operator.replicas=1', ...WAITING];
+      await cluster.helm('helm', 'upgrade', RELEASE, releasedChart(FROM), ...single);
+      await eventually(
+        'one operator to be left',
+        60_000,
+        async () => (await podsOf('operator')).length === 1 || 'two',
+      );
+      await fill();
+      await expectNoRestart(MEZZO_IMAGE.tag, upgrade);
+    },
+    STEP_MS,
+  );
+
+  test(
+    'an old image whose name does not show it fails the rollout, and says why',
+    async () => {
+      await cluster.helm('helm', ...UPGRADE, '-n', NAMESPACE, `--set-string=image.tag=${FROM}`);
+      await eventually('the check of the image to fail', 120_000, async () => {
+        const seen = JSON.stringify((await podsOf('watchdog')).map(({ status }) => status));
+        return seen.includes(`this image is not Mezzo ${programVersion()}`) || seen;
+      });
+      const rollout = kubectl('rollout', 'status', 'deployment/mezzo-watchdog', '--timeout=5s');
+      await expect(rollout).rejects.toThrow('timed out');
+    },
+    STEP_MS,
+  );
+});
