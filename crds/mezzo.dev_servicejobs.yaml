@@ -2305,6 +2305,27 @@ spec:
                   description: Hash of the template from which instances are started.
                   type: string
                   maxLength: 63
+                formerProcesses:
+                  description: >-
+                    The processes of the old tasks when the present update began. Set only for a template with
+                    processes and no health check.
+                  type: array
+                  maxItems: 32
+                  items:
+                    description: One process of the old tasks.
+                    type: object
+                    required:
+                      - name
+                      - worked
+                    properties:
+                      name:
+                        description: Name of the process.
+                        type: string
+                        maxLength: 63
+                      worked:
+                        description: If true, the update fails unless the process works again.
+                        type: boolean
+                  x-kubernetes-list-type: atomic
                 seen:
                   description: The spec at the last status write, from which Mezzo tells what has changed.
                   type: object

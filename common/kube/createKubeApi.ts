@@ -16,12 +16,14 @@ import {
   type WriteOptions,
 } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';
+import type { PodLogs } from '../ports/podLogs.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import { type Call, Caller, type KubeApiMetrics } from './caller.ts';
 import { Connections } from './connections.ts';
 import { Credentials, type KubeConfigSource, loadKubeConfig } from './credentials.ts';
 import { apiVersionOf, deleteBody, namespaceOf, pageOf, prepare } from './objects.ts';
 import { collectionPath, objectPath, type Query, withQuery } from './paths.ts';
+import { createPodLogs } from './podLogs.ts';
 import { WatchStream } from './watchStream.ts';
 
 export interface KubeApiOptions {
@@ -44,6 +46,7 @@ export interface KubeApiOptions {
 export interface KubeApiClient extends KubeApi {
   /** Address of the API server, for logs. */
   readonly server: string;
+  readonly podLogs: PodLogs;
   /** Closes all connections; calls in progress fail. */
   close(): Promise<void>;
 }
@@ -107,6 +110,7 @@ export function createKubeApi(options: KubeApiOptions): KubeApiClient {
   log.debug('kubernetes API client created', { server: credentials.server });
   return {
     server: credentials.server,
+    podLogs: createPodLogs(caller, clock),
     close: () => connections.destroy(),
     ...reads(caller),
     watch: (ref, watchOptions, onEvent, signal) =>

@@ -108,6 +108,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     metrics,
     authorizer,
     webhook: createHttpWebhook(),
+    podLogs: kube.podLogs,
     ...(kept === undefined ? {} : { journal: kept.buffer, history: kept.journal }),
     config,
   });

@@ -1,12 +1,13 @@
 import type { Plan } from '../../common/model/processes/plan.ts';
 import { type Playback, play } from '../../common/model/processes/play.ts';
-import { exitCodeOf, terminationMessage } from '../../common/model/processes/report.ts';
+import { exitCodeOf, rowsOf, terminationMessage } from '../../common/model/processes/report.ts';
 import { PLAN_VARIABLE } from '../../common/model/processes/runnerLayout.ts';
+import { formatRows } from '../../common/model/processes/runnerLog.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { PodStep } from '../support/kubelets/kubelets.ts';
 
 /** Plays a Pod's plan with the real planner. Each command is `[seconds, exit code]`. */
-function played(pod: Pod, stopAtMs?: number): Playback | undefined {
+function played(pod: Pod, stopAtMs?: number, untilMs = 3_600_000): Playback | undefined {
   const plan = pod.spec.containers[0]?.env?.find(({ name }) => name === PLAN_VARIABLE)?.value;
   if (plan === undefined) return undefined;
   return play(JSON.parse(plan) as Plan, {
@@ -15,7 +16,7 @@ function played(pod: Pod, stopAtMs?: number): Playback | undefined {
       exitCode: Number(exitCode),
     }),
     stopAtMs,
-    untilMs: 3_600_000,
+    untilMs,
   });
 }
 
@@ -46,4 +47,19 @@ export function runnerStopMs(pod: Pod, nowMs: number): number | undefined {
   const playback = played(pod, ageMs);
   const graceMs = (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
   return playback && Math.min(Math.max(0, playback.atMs - ageMs), graceMs);
+}
+
+/** Returns the runner's lines in the log of a Pod. */
+export function runnerLog(pod: Pod, nowMs: number): readonly string[] {
+  const bornMs = Date.parse(pod.metadata.creationTimestamp ?? '');
+  const playback = played(pod, undefined, nowMs - bornMs);
+  return (playback ? rowsOf(playback.state) : []).map((row) =>
+    formatRows([
+      {
+        ...row,
+        ...(row.startedMs !== undefined && { startedMs: bornMs + row.startedMs }),
+        ...(row.endedMs !== undefined && { endedMs: bornMs + row.endedMs }),
+      },
+    ]),
+  );
 }

@@ -141,3 +141,53 @@ test('a batch task retries a process without a limit', async () => {
   await shop.clock.advance(150_000);
   expect(status()).toMatchObject({ counts: { running: 1 } });
 });
+
+const SIDE = { ...RETRIED, name: 'side', command: ['Infinity'] };
+const BROKEN_SIDE = { ...SIDE, command: ['1', '1'] };
+const prepared = (...command: string[]) => [
+  { name: 'download', maxFailures: 0, command },
+  { ...SERVE, after: ['download'] },
+];
+
+type Processes = (typeof SERVE)[];
+
+/** Updates the only instance. The leader changes after the old task has begun to stop. */
+async function replace(before: Processes, after: Processes, canReadLogs = true): Promise<Shop> {
+  const update = { maxSurge: 0, progressDeadlineSeconds: 150 };
+  const tidy = { ...TIDY, command: ['2'] };
+  const template = { ...BASE, processes: [...before, tidy] };
+  const shop = await Shop.running({ instances: 1, update, template });
+  shop.refusal = (what) => (!canReadLogs && what.includes('pods/log') ? 'no' : undefined);
+  await shop.clock.advance(75_000);
+  expect([shop.ready().length, shop.job.status?.recentFailures]).toEqual([1, undefined]);
+  shop.change({ template: { ...BASE, image: 'good:2', processes: [...after, tidy] } });
+  await shop.until('the old task stops', () => shop.ready().length === 0);
+  expect(shop.images).toEqual(['good:1']);
+  shop.replaceOperator('two');
+  await shop.until('the end', () => shop.job.status?.update?.finishedAt !== undefined, 400_000);
+  return shop;
+}
+
+test.each<[string, Processes, Processes]>([
+  ['failed before too', [SERVE, BROKEN_SIDE], [SERVE, BROKEN_SIDE]],
+  ['always timed out', [SERVE, { ...SIDE, command: ['30', '1'] }], [SERVE, BROKEN_SIDE]],
+  ['is new', [SERVE], [SERVE, BROKEN_SIDE]],
+])('an update tolerates a failing daemon that %s', async (_name, before, after) => {
+  const shop = await replace(before, after);
+  await shop.clock.advance(90_000);
+  expect([shop.images, shop.ready().length]).toEqual([['good:2'], 1]);
+  expect(shop.job.status).not.toHaveProperty('formerProcesses');
+});
+
+test.each<[string, string, Processes, Processes, boolean]>([
+  ['a daemon that worked fails', 'side failed', [SERVE, SIDE], [SERVE, BROKEN_SIDE], true],
+  ['that happens without logs', 'side failed', [SERVE, SIDE], [SERVE, BROKEN_SIDE], false],
+  ['a renamed program fails', 'side failed', [SERVE], [BROKEN_SIDE], true],
+  ['a step fails', 'download failed', prepared('1'), prepared('1', '8'), true],
+  ['a new step times out', 'download failed', [SERVE], prepared('20', '8'), true],
+  ['a step hangs', 'download or serve', prepared('1'), prepared('Infinity'), true],
+])('an update is rolled back if %s', async (_name, cause, before, after, canReadLogs) => {
+  const shop = await replace(before, after, canReadLogs);
+  expect(shop.job.status?.update?.state).toBe('ROLLED_BACK');
+  expect(shop.job.status?.update?.message).toContain(`process ${cause}`);
+});

@@ -1,5 +1,6 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
+import type { PodLogs } from '../../common/ports/podLogs.ts';
 import type { Webhook } from '../../common/ports/webhook.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import type { FakeClock, ProcessClock } from '../support/fakeClock.ts';
@@ -16,7 +17,7 @@ export const NETWORK_CONFIG: ConfigChanges = {
 /** Starts an operator for an example test. The clock that it returns can pause and kill it. */
 export function startRealOperator(
   world: FakeClock,
-  { identity, ...ports }: { identity: string; kube: KubeApi; webhook?: Webhook },
+  { identity, ...ports }: { identity: string; kube: KubeApi; webhook?: Webhook; podLogs?: PodLogs },
 ): ProcessClock {
   const [clock, rng] = [world.forProcess(), createSeededRng(identity)];
   const config: ConfigChanges = {

@@ -1,4 +1,5 @@
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import type { PodLogs } from '../../common/ports/podLogs.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -11,7 +12,7 @@ import type { PodStep } from '../support/kubelets/kubelets.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { ExampleWorld } from './exampleWorld.ts';
-import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
+import { runnerLog, runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { startRealOperator } from './realOperator.ts';
 import { watchSafety } from './safety/safety.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';
@@ -168,7 +169,14 @@ export class Shop extends ExampleWorld {
         return this.gate(question, url);
       },
     };
-    return startRealOperator(this.clock, { identity, kube, webhook });
+    const podLogs: PodLogs = {
+      tail: async (pod) => {
+        const refused = refusal(`get pods/log ${pod.name}`);
+        if (refused !== undefined) throw kubeError('forbidden', refused);
+        return runnerLog(await kube.get<Pod>(PODS, pod), this.clock.nowMs());
+      },
+    };
+    return startRealOperator(this.clock, { identity, kube, webhook, podLogs });
   }
 
   /**

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from '../../../test/support/fastCheck.ts';
-import { planOf } from './plan.ts';
+import { type ProcessProbation, planOf } from './plan.ts';
 import { play } from './play.ts';
 import { outcomeOf } from './report.ts';
 
@@ -13,17 +13,21 @@ const SIDE = { name: 'side', daemon: true };
 const MAIN = { name: 'main' };
 const FETCH = { name: 'fetch' };
 
+const UNLIMITED = { maxFailures: 0 };
+const PROBATION = { processes: ['serve'], watchMs: 20_000, deadlineMs: 600_000 };
+
 const crashes = (length: number): ScriptedRun[] => Array.from({ length }, () => CRASH);
 
-/** Plays a daemon without a failure limit, whose runs repeat. Of the `others`, only `FETCH` ends. */
+/** Plays a daemon with a high failure limit, whose runs repeat. Of the `others`, only `FETCH` ends. */
 function serve(
   runs: readonly ScriptedRun[],
   fields = {},
   others: readonly { name: string }[] = [],
+  probation?: ProcessProbation,
 ) {
-  const processes = [{ name: 'serve', daemon: true, maxFailures: 0, ...fields }, ...others];
+  const processes = [{ name: 'serve', daemon: true, maxFailures: 500, ...fields }, ...others];
   const { state, readiness } = play(
-    { ...planOf({ processes }), judgesHealth: true },
+    { ...planOf({ processes }), judgesHealth: true, probation },
     {
       untilMs: 1_000_000,
       run({ name }, run) {
@@ -51,6 +55,19 @@ test.each<[string, Parameters<typeof serve>, string]>([
   ['has worked before', [[[400, 1], ...crashes(200)]], '10 up, 412 down'],
   ['has worked beside another', [[[400, 1], ...crashes(200)], {}, [SIDE]], '10 up, 412 down'],
   ['is a chore beside a daemon', [[CRASH], { minDurationSeconds: 60 }, [SIDE]], '0 up'],
+  ['has no limit', [[CRASH], UNLIMITED], '0 up'],
+  ['has no limit, beside another', [[CRASH], UNLIMITED, [SIDE]], '0 up'],
+  [
+    'never works on probation',
+    [[CRASH], UNLIMITED, [SIDE], PROBATION],
+    'process serve failed at each of its 11 starts (exit code 1)',
+  ],
+  [
+    'crashes within its watch',
+    [[[15, 1], ENDLESS], UNLIMITED, [], PROBATION],
+    '10 up, 15 down, 30 up',
+  ],
+  ['fails after its probation', [[[40, 1], ...crashes(200)], UNLIMITED, [], PROBATION], '10 up'],
   ['is ephemeral', [[CRASH], { ephemeral: true }, [MAIN]], '0 up'],
   ['is a periodic chore', [[CRASH], { minDurationSeconds: 600 }, [MAIN]], '0 up'],
 ])('readiness with a daemon that %s', (_name, script, expected) => {
@@ -69,7 +86,6 @@ test('a daemon that fails at every start is never ready, and fails its task by n
 });
 
 test.each([
-  [0, [SIDE]],
   [500, [SIDE]],
   [500, []],
 ])(

@@ -1,27 +1,43 @@
 import { isOrdinary, type Plan } from './plan.ts';
-import { isRunning, nextRunOf, type Progress, type Run, remainingIn } from './progress.ts';
+import {
+  hasFailed,
+  isRunning,
+  nextRunOf,
+  type Progress,
+  type Run,
+  remainingIn,
+} from './progress.ts';
 
 /**
  * The health of a service that has no health check. Its container outlives the failed runs of its
  * processes, so without these rules its job would count a crash loop as a working instance.
+ * The failures of a process with `maxFailures: 0` count only while it is on probation.
  */
 
 /** A run that has lasted this long has started successfully. */
-const STARTED_AFTER_MS = 10_000;
+export const STARTED_AFTER_MS = 10_000;
 /** A run that fails within this time is a crash. Updates judge containers by the same time. */
-const CRASH_WITHIN_MS = 300_000;
+export const CRASH_WITHIN_MS = 300_000;
 /** A daemon with such a pause is a periodic chore, and its service works without it. */
 const CHORE_PAUSE_MS = 60_000;
 const GIVE_UP = { runs: 3, afterMs: 60_000 };
+/** A task gives up this long before its update's deadline, because only the task knows the cause. */
+const BEFORE_DEADLINE_MS = 30_000;
+/** The kubelet asks for the task's readiness at this interval. */
+export const PROBE_PERIOD_MS = 5_000;
 
-const hasFollower = ({ processes }: Plan, name: string): boolean =>
+const hasFollower = (processes: Plan['processes'], name: string): boolean =>
   processes.some((spec) => isOrdinary(spec) && spec.after.includes(name));
 
 /** Returns the names of the processes that can keep a living task from being ready. */
-export const judgedNames = (plan: Plan): readonly string[] =>
-  plan.processes
-    .filter((spec) => isOrdinary(spec) && (spec.daemon || spec.maxFailures !== 1))
-    .filter(({ name }) => !hasFollower(plan, name))
+export const judgedNames = ({ processes, probation }: Plan): readonly string[] =>
+  processes
+    .filter(isOrdinary)
+    .filter(
+      ({ name, daemon, maxFailures }) =>
+        probation?.processes.includes(name) === true ||
+        ((daemon || maxFailures > 1) && !hasFollower(processes, name)),
+    )
     .map(({ name }) => name);
 
 /** The program of a service is its daemons, or the only process that remains. */
@@ -36,32 +52,54 @@ const failedWithin = ({ state, startedMs, endedMs = startedMs }: Run, timeMs: nu
 /** One crash after a good run is tolerated. Otherwise a run must last before it counts. */
 function worksFromMs(progress: Progress): number {
   const { spec, runs } = progress;
+  if (spec.maxFailures === 0 && runs.length > 0) return Number.NEGATIVE_INFINITY;
   const ended = runs.filter(({ state }) => state !== 'Running').slice(-2);
   const isTrusted =
     ended.length === 0 ? !spec.daemon : ended.some((run) => !failedWithin(run, CRASH_WITHIN_MS));
-  if (isTrusted) return Number.NEGATIVE_INFINITY;
+  return isTrusted ? Number.NEGATIVE_INFINITY : startedFromMs(progress);
+}
+
+function startedFromMs(progress: Progress): number {
+  const { spec, runs } = progress;
   if (!isRunning(progress)) return Number.POSITIVE_INFINITY;
   return (runs.at(-1)?.startedMs ?? 0) + (spec.maxFailures === 1 ? 0 : STARTED_AFTER_MS);
 }
 
-/** Returns from when the task is ready, if no run starts or ends. Input: no final processes. */
-export const readyFromMs = (group: readonly Progress[]): number =>
-  Math.max(...programIn(remainingIn(group)).map(worksFromMs));
-
-function failsAtEveryStart(progress: Progress, preparedMs: number): boolean {
-  const { runs, failures, firstStartedMs = 0, longestRunMs = 0 } = progress;
-  return (
-    failures === nextRunOf(progress) &&
-    failures >= GIVE_UP.runs &&
-    longestRunMs < STARTED_AFTER_MS &&
-    (runs.at(-1)?.endedMs ?? 0) - Math.max(firstStartedMs, preparedMs) >= GIVE_UP.afterMs
+/** True if a process on probation follows this one, so that only a success proves it. */
+const isStep = ({ spec }: Progress, { processes, probation }: Plan): boolean =>
+  hasFollower(
+    processes.filter(({ name }) => probation?.processes.includes(name)),
+    spec.name,
   );
+
+/** Probation ends with a success, or with a run that is long enough to pass the update's watch. */
+function isOnProbation(progress: Progress, plan: Plan): boolean {
+  const { spec, failures, longestRunMs = 0 } = progress;
+  if (plan.probation?.processes.includes(spec.name) !== true) return false;
+  const successes = nextRunOf(progress) - failures - Number(isRunning(progress));
+  const enoughMs = STARTED_AFTER_MS + Math.max(plan.probation.watchMs - PROBE_PERIOD_MS, 0);
+  return successes === 0 && (isStep(progress, plan) || longestRunMs < enoughMs);
+}
+
+/** Returns from when the task is ready, if no run starts or ends. Input: no final processes. */
+export const readyFromMs = (group: readonly Progress[], plan: Plan): number =>
+  Math.max(
+    ...programIn(remainingIn(group)).map(worksFromMs),
+    ...group.filter((progress) => isOnProbation(progress, plan)).map(startedFromMs),
+  );
+
+/** Returns for how long every run has failed, counted from `sinceMs` at the earliest. */
+function failingForMs(progress: Progress, sinceMs = 0): number {
+  const { runs, failures, firstStartedMs = 0 } = progress;
+  return failures === nextRunOf(progress) && failures >= GIVE_UP.runs
+    ? (runs.at(-1)?.endedMs ?? 0) - Math.max(firstStartedMs, sinceMs)
+    : Number.NEGATIVE_INFINITY;
 }
 
 /**
  * Returns the processes to give up, so that the job sees the failure and retries the whole task.
  * The program may be waiting for a process that is no daemon, so its time counts from the end of
- * the last one. Processes outside the program are given up only if all would fail forever.
+ * the last one. Other processes may be polling, so they get almost the whole deadline of an update.
  *
  * A process without followers may be a slow step, or may never end. On probation it is not waited
  * for, because a wrong guess costs only the update. Otherwise it would keep the service down.
@@ -75,12 +113,17 @@ export function decideGivenUp(group: readonly Progress[], plan: Plan): readonly 
       .filter((progress) => !remaining.includes(progress))
       .flatMap(({ runs }) => runs.at(-1)?.endedMs ?? []),
   );
-  const failing = remaining
-    .filter((progress) => program.includes(progress) || progress.spec.maxFailures === 0)
-    .filter((progress) => failsAtEveryStart(progress, preparedMs));
-  if (failing.length === remaining.length) return failing;
-  const isPreparing = remaining.some(
-    ({ spec }) => !spec.daemon && (!plan.isOnProbation || hasFollower(plan, spec.name)),
-  );
-  return isPreparing ? [] : failing.filter((progress) => program.includes(progress));
+  const preparing = remaining.filter((other) => !other.spec.daemon && !program.includes(other));
+  const { deadlineMs = 0 } = plan.probation ?? {};
+  const patienceMs = Math.max(deadlineMs - BEFORE_DEADLINE_MS, deadlineMs / 2);
+  return group.filter((progress) => {
+    const isCrashLoop =
+      program.includes(progress) &&
+      (progress.longestRunMs ?? 0) < STARTED_AFTER_MS &&
+      failingForMs(progress, preparedMs) >= GIVE_UP.afterMs;
+    if (!isOnProbation(progress, plan))
+      return isCrashLoop && progress.spec.maxFailures > 0 && preparing.length === 0;
+    if (hasFailed(progress) || failingForMs(progress) >= patienceMs) return true;
+    return isCrashLoop && !preparing.some((other) => isStep(other, plan));
+  });
 }

@@ -30,8 +30,18 @@ export interface Plan {
   readonly workingDir?: string | undefined;
   /** Set for a service without a health check; see `health.ts`. */
   readonly judgesHealth?: boolean;
-  /** Set with `judgesHealth` while an update tries the template in place of one that has worked. */
-  readonly isOnProbation?: boolean;
+  /** Set with `judgesHealth` if an update starts the task. */
+  readonly probation?: ProcessProbation | undefined;
+}
+
+/** What an update demands of a new task, whatever failures its template tolerates. */
+export interface ProcessProbation {
+  /** The processes that must work once. Those that they follow are included. */
+  readonly processes: readonly string[];
+  /** How long the update watches a ready task. */
+  readonly watchMs: number;
+  /** How long the update waits for the task to become ready. */
+  readonly deadlineMs: number;
 }
 
 /** True for a process that decides the task's result. */

@@ -136,7 +136,7 @@ function advanceActive(state: RunnerState, nowMs: number): Step {
     return beginCleaning({ ...state, processes, result: 'Failed' }, nowMs);
   }
   const next = startDue(state, group, nowMs);
-  const readyAtMs = readyFromMs(withoutFinals(next.state));
+  const readyAtMs = readyFromMs(withoutFinals(next.state), state.plan);
   return readyAtMs <= nowMs
     ? { ...next, isReady: true }
     : { ...next, wakeAtMs: Math.min(next.wakeAtMs, readyAtMs) };

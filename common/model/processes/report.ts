@@ -46,7 +46,7 @@ const failedProcesses = ({ processes }: RunnerState): readonly Progress[] =>
 function describeFailure({ spec, runs, failures, isGivenUp }: Progress): string {
   const { exitCode, note = `exit code ${exitCode}` } = runs.at(-1) ?? {};
   const count = failures > 1 ? ` ${failures} times` : '';
-  const times = isGivenUp ? ` at each of its ${failures} starts` : count;
+  const times = isGivenUp && failures > 1 ? ` at each of its ${failures} starts` : count;
   return `${spec.final ? 'final ' : ''}process ${spec.name} failed${times} (${note})`;
 }
 

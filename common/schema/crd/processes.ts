@@ -128,6 +128,25 @@ export const Processes = z
     }),
   );
 
+export const FormerProcesses = z
+  .array(
+    z
+      .object({
+        name: text(63, 'Name of the process.'),
+        worked: z.boolean().describe('If true, the update fails unless the process works again.'),
+      })
+      .describe('One process of the old tasks.'),
+  )
+  .max(MAX_PROCESSES)
+  .optional()
+  .meta(
+    kube({
+      description:
+        'The processes of the old tasks when the present update began. Set only for a template with processes and no health check.',
+      list: 'atomic',
+    }),
+  );
+
 const httpPath = (usual: string, description: string) =>
   patterned(
     { maxLength: 1024, pattern: /^\/[!-~]*$/, must: 'must start with / and be URL-encoded' },

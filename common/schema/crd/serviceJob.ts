@@ -25,6 +25,7 @@ import { kube } from './kubeMeta.ts';
 import { Movable, RecentMoves } from './moves.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
 import { JobPools } from './pool.ts';
+import { FormerProcesses } from './processes.ts';
 import { Update } from './serviceJobUpdate.ts';
 import { Sizing } from './sizing.ts';
 import { LocalVolumes, stateFields, stateRules } from './stateFields.ts';
@@ -128,6 +129,7 @@ export const ServiceJobStatus = StatusBase.extend({
   selector: text(1024, 'Label selector of the Pods of the job; autoscalers read it.').optional(),
   replicas: count('Live instances; autoscalers read it.').optional(),
   templateHash: text(63, 'Hash of the template from which instances are started.').optional(),
+  formerProcesses: FormerProcesses,
   seen: z
     .object({
       template: text(63, 'Hash of the template in the spec.'),

@@ -40,7 +40,7 @@ export function createJobControllers(options: Options): readonly Controller[] {
     trials,
     probes: new ProbeResults(kube, clock),
   };
-  const preparation = { log, causes, sizing, webhook, updateWebhooks };
+  const preparation = { log, causes, sizing, webhook, updateWebhooks, podLogs: options.podLogs };
   return [
     ...joinKinds({
       ServiceJob: createServiceJobController(context, preparation),

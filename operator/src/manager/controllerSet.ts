@@ -3,6 +3,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { PodLogs } from '../../../common/ports/podLogs.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { auditTaskTable } from '../capacity/auditTaskTable.ts';
@@ -79,6 +80,8 @@ export interface ControllerSetOptions {
   readonly recorder: Recorder;
   readonly causes: ChangeCauses;
   readonly usage: UsageBoard;
+  /** If omitted, an update assumes that all processes of the old tasks work. */
+  readonly podLogs?: PodLogs | undefined;
   /** If omitted, no webhook is called. */
   readonly webhook?: Webhook | undefined;
   readonly config: OperatorConfig;
@@ -191,6 +194,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
         pace,
         jobChanges,
         retentionMs: config.retentionMs,
+        podLogs: options.podLogs,
         updateWebhooks: config.updateWebhooks,
       }),
       ...guestControllers(options, { ...parts, ...allocating, standIns }, podSets, workloads),

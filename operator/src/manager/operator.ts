@@ -6,6 +6,7 @@ import type { Journal } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { PodLogs } from '../../../common/ports/podLogs.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
 import type {
@@ -56,6 +57,8 @@ export interface OperatorOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly authorizer: FrameworkAuthorizer;
+  /** If omitted, an update assumes that all processes of the old tasks work. */
+  readonly podLogs?: PodLogs | undefined;
   /** If omitted, no webhook is called. */
   readonly webhook?: Webhook;
   /** If omitted, nothing is recorded. */
@@ -391,7 +394,7 @@ class OperatorProcess implements Operator {
   }
 
   #createControllers(): ControllerSet {
-    const { clock, log, metrics, config, webhook } = this.#options;
+    const { clock, log, metrics, config, webhook, podLogs } = this.#options;
     return createControllerSet({
       world: this.#watches.world,
       kube: this.#kube,
@@ -401,6 +404,7 @@ class OperatorProcess implements Operator {
       config,
       causes: this.#watches.causes,
       webhook,
+      podLogs,
       usage: this.usage,
       recorder: { event: (...about) => this.#recorder.record(objectEvent(...about)) },
       epoch: () => this.#election.epoch() ?? 0,

@@ -1,5 +1,5 @@
 import { LABEL } from '../../../common/model/labels.ts';
-import { judgedNames } from '../../../common/model/processes/health.ts';
+import { judgedNames, PROBE_PERIOD_MS } from '../../../common/model/processes/health.ts';
 import {
   longestStopMs,
   type Plan,
@@ -45,7 +45,7 @@ const IMAGE_VOLUME = { name: `${RUNNER_NAME}-image`, mountPath: `${RUNNER_DIR}-i
  */
 const WHILE_ACTIVE = {
   exec: { command: probeCommand(RUNNER_DIR, 'active') },
-  periodSeconds: 5,
+  periodSeconds: PROBE_PERIOD_MS / 1000,
   timeoutSeconds: 60,
   failureThreshold: 1,
 };
@@ -113,7 +113,7 @@ function installerOf(task: Container): Container {
 }
 
 /** Lets the runner judge the health of a service that has no health check. */
-function withJudgedHealth(pod: Pod, isOnProbation: boolean): Pod {
+function withJudgedHealth(pod: Pod, probation: Plan['probation']): Pod {
   const { metadata, spec } = pod;
   const [task] = spec.containers;
   if (task === undefined || metadata.labels?.[LABEL.jobKind] !== 'ServiceJob') return pod;
@@ -125,7 +125,7 @@ function withJudgedHealth(pod: Pod, isOnProbation: boolean): Pod {
   const plan: Plan = {
     ...(JSON.parse(written.value) as Plan),
     judgesHealth: true,
-    ...(isOnProbation && { isOnProbation }),
+    probation,
   };
   const names = judgedNames(plan);
   if (names.length === 0) return pod;
@@ -149,7 +149,7 @@ export const lacksRunnerImage = ({ spec }: Pod): boolean =>
 export function withRunnerImage(
   pod: Pod,
   source: RunnerSource | undefined,
-  { isOnProbation = false } = {},
+  probation?: Plan['probation'],
 ): Pod {
   if (source === undefined || !lacksRunnerImage(pod)) return pod;
   const { image, pullSecrets, volume } = source;
@@ -162,7 +162,7 @@ export function withRunnerImage(
     ...(secrets.size === 0 ? {} : { imagePullSecrets: [...secrets].map((name) => ({ name })) }),
   };
   const completed = { ...pod, spec: volume === 'image' ? withImageVolume(spec, image) : spec };
-  return withJudgedHealth(completed, isOnProbation);
+  return withJudgedHealth(completed, probation);
 }
 
 function withImageVolume(spec: Pod['spec'], reference: string): Pod['spec'] {

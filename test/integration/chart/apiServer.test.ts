@@ -223,6 +223,7 @@ describe('RBAC', () => {
     [OPERATOR, may, 'create', 'pods', 'web'],
     [OPERATOR, may, 'deletecollection', 'pods', 'web'],
     [OPERATOR, may, 'create', 'pods/eviction', 'web'],
+    [OPERATOR, may, 'get', 'pods/log', 'web'],
     [OPERATOR, may, 'create', 'poddisruptionbudgets.policy', 'web'],
     [OPERATOR, may, 'patch', 'pods/status', 'web'],
     [OPERATOR, may, 'get', 'jobs.batch', 'web'],

@@ -167,6 +167,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/binding]
     verbs: [create]
+  # An update reads from the runner's lines which processes of the old tasks work.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
   # For the kubelet's last result of a probe that keeps a task unready.
   - apiGroups: [events.k8s.io]
     resources: [events]

@@ -1,6 +1,7 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import type { KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
+import type { PodLogs } from '../../../../common/ports/podLogs.ts';
 import type { Webhook } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ChangeCauses } from '../../runtime/changeCauses.ts';
@@ -12,6 +13,7 @@ import type { JobContext, JobControllerOptions } from '../shared/jobContext.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { ConfigReader } from './configReader.ts';
 import { hasWorked } from './currentUpdate.ts';
+import { readFormerProcesses } from './readFormerProcesses.ts';
 import { readTemplates } from './readTemplates.ts';
 import { RevisionBook } from './revisionBook.ts';
 import { seenRequests } from './rules/requests.ts';
@@ -22,6 +24,8 @@ export interface PreparationOptions {
   readonly log: Logger;
   readonly causes: ChangeCauses;
   readonly sizing: SizingBook;
+  /** If omitted, an update assumes that all processes of the old tasks work. */
+  readonly podLogs?: PodLogs | undefined;
   /** If undefined, no webhook is called. */
   readonly webhook: Webhook | undefined;
   /** URLs of the webhooks that are allowed to gate updates. */
@@ -38,7 +42,7 @@ type Preparation = Required<
  */
 export function prepareServiceJobs(
   { kube, clock, world }: JobContext,
-  { log, causes, sizing, webhook, updateWebhooks }: PreparationOptions,
+  { log, causes, sizing, webhook, updateWebhooks, podLogs }: PreparationOptions,
   onAnswer: (key: string) => void,
 ): Preparation {
   const revisions = new RevisionBook(kube, log, causes);
@@ -64,6 +68,10 @@ export function prepareServiceJobs(
       return {
         templates,
         samePodHashes,
+        formerProcesses: await readFormerProcesses(
+          { podLogs, clock, log },
+          { job, templates, live },
+        ),
         isUntriedGang:
           job.spec.gang !== undefined &&
           live.length === 0 &&

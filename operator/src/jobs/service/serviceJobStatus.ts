@@ -43,12 +43,14 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     revisions: _revisions,
     recentFailures: _failures,
     rollback,
+    formerProcesses: stored,
     ...kept
   } = facts.status;
   const { restedAt, update, waiting } = decided;
   const pending = pendingOf(facts, decided);
   const failures = recentFailures(facts);
   const revisions = revisionsStatus(facts, decided.isProven);
+  const former = facts.templates === undefined ? stored : facts.formerProcesses;
   const status: Status = {
     ...kept,
     ...(facts.requests ?? (rollback && { rollback })),
@@ -58,6 +60,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     templateHash: facts.templateHash,
     ...(revisions === undefined ? {} : { revisions }),
     ...(facts.config === undefined ? {} : { config: facts.config.followed }),
+    ...(former === undefined ? {} : { formerProcesses: [...former] }),
     counts: decided.counts,
     numbers: facts.part ? kept.numbers : encodeIndexRanges(decided.instances),
     ...(restedAt === undefined ? {} : { restedAt }),

@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
+import type { FormerProcess } from '../../../../common/model/processes/probation.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type {
   Replaceable,
@@ -33,6 +34,8 @@ export interface ServiceJobReads {
   readonly templates?: ChosenTemplates;
   /** The hashes of live tasks whose templates differ from the target only in their constraints. */
   readonly samePodHashes?: ReadonlySet<string>;
+  /** Which processes worked before the present update. */
+  readonly formerProcesses?: readonly FormerProcess[] | undefined;
   /** The owner's requests, as the next status records them. */
   readonly requests?: SeenRequests;
   /**

@@ -1,14 +1,23 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
+import { planOf } from '../../../../common/model/processes/plan.ts';
+import { decideMustWork } from '../../../../common/model/processes/probation.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { newestTasks } from '../shared/decideSlotPlan.ts';
 import type { DemandSlot } from '../shared/types.ts';
-import { hasWorked, isIdleGang, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
+import {
+  hasWorked,
+  isIdleGang,
+  isRollback,
+  isStopped,
+  ownUpdate,
+  watchMsOf,
+} from './currentUpdate.ts';
 import type { Probation } from './rules/jobUpdate.ts';
 import { hasLostAgent } from './rules/lostAgents.ts';
 import { hasExited, hasFailedBefore } from './rules/readiness.ts';
 import type { ServiceJobFacts } from './types.ts';
-import { startedBy } from './updateAttempts.ts';
+import { deadlineMsOf, startedBy } from './updateAttempts.ts';
 import { agentsStatus } from './updateStatus.ts';
 
 /** Returns the probation of the target template; undefined unless the former one is the safer one. */
@@ -50,12 +59,17 @@ export function instancesOnProbation(facts: ServiceJobFacts): readonly number[] 
     );
 }
 
-/** Marks the instances that start on probation, so that their runner reports a crash loop early. */
+/** Tells the runners of an update's new tasks which processes must work. */
 export function withProbation(
   facts: ServiceJobFacts,
   demand: readonly DemandSlot[],
 ): readonly DemandSlot[] {
-  const { failedAt, finishedAt } = ownUpdate(facts) ?? {};
-  if ((failedAt ?? finishedAt) !== undefined || probationOf(facts) === undefined) return demand;
-  return demand.map((slot) => (slot.former ? slot : { ...slot, isOnProbation: true }));
+  const { formerProcesses, refusal, spec } = facts;
+  if (formerProcesses === undefined || refusal !== undefined || isRollback(facts)) return demand;
+  const probation = {
+    processes: decideMustWork(planOf(spec.template ?? {}), formerProcesses),
+    watchMs: watchMsOf(facts),
+    deadlineMs: deadlineMsOf(facts),
+  };
+  return demand.map((slot) => (slot.former ? slot : { ...slot, probation }));
 }

@@ -51,7 +51,7 @@ export function demandOf<T extends JobObject>(
     task: slot.task,
     notBeforeMs: slot.notBeforeMs,
     templateHash,
-    isOnProbation: slot.isOnProbation,
+    probation: slot.probation,
     podInput: () => ({
       task: slot.task,
       namespace: facts.namespace,

@@ -4,6 +4,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
+import type { ProcessProbation } from '../../../../common/model/processes/plan.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -33,7 +34,7 @@ import type { JobMemory } from './jobMemory.ts';
 
 /** A pending instance of a job. */
 export interface JobDemand extends Demand {
-  readonly isOnProbation?: boolean | undefined;
+  readonly probation?: ProcessProbation | undefined;
   /** Evaluated only for an instance that was placed. */
   readonly podInput: () => Parameters<typeof buildTaskPod>[0];
 }
@@ -174,9 +175,9 @@ export class JobWorkloads implements WorkloadSource {
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
       successors: this.#successors.get(key)?.filter(({ old }) => old.jobUid === metadata.uid) ?? [],
-      buildPod: ({ podInput, task, isOnProbation = false }) =>
+      buildPod: ({ podInput, task, probation }) =>
         withScaleDownHints(
-          withRunnerImage(buildTaskPod(podInput()), runner, { isOnProbation }),
+          withRunnerImage(buildTaskPod(podInput()), runner, probation),
           task.group,
         ),
       requestReport: () => enqueue(key),

@@ -1,5 +1,6 @@
 import type { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { ProcessProbation } from '../../../../common/model/processes/plan.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Closure } from '../../capacity/allowance.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
@@ -94,8 +95,8 @@ export interface DemandSlot {
   readonly former?: JobTemplate;
   /** True if kube-scheduler must bind a claim of this instance together with the Pod. */
   readonly isBoundLater?: boolean;
-  /** True if an update tries the task's template in place of one that has worked. */
-  readonly isOnProbation?: boolean;
+  /** What an update demands of the task's processes. */
+  readonly probation?: ProcessProbation;
   readonly flaps: number;
   readonly failures: number;
   /** The task is THROTTLED until this time. */
