@@ -35,7 +35,7 @@ spec:
         - name: Desired
           type: integer
           description: Instances that must finish.
-          jsonPath: .spec.instances
+          jsonPath: .status.counts.desired
         - name: Running
           type: integer
           description: Instances running.
@@ -156,6 +156,13 @@ spec:
                   default: 1
                   minimum: 1
                   maximum: 100000
+                perAgent:
+                  description: >-
+                    If true, one instance runs to completion on each agent that matches the constraints and
+                    the node selector, required node affinity and tolerations of the template when the job
+                    starts. Agents that are closed or gone are skipped. The job waits for room for
+                    maxRunSeconds, or else for an hour.
+                  type: boolean
                 parallelism:
                   description: Maximum number of instances that run at the same time. Defaults to all instances.
                   type: integer
@@ -1810,11 +1817,21 @@ spec:
                     cannot be combined with tier revocable, as agents revoke tasks one by one; use tier
                     preemptible
                   fieldPath: .gang
+                - rule: '!has(self.gang) || !has(self.perAgent) || !self.perAgent'
+                  message: >-
+                    cannot be combined with perAgent, whose instances come and go with the agents; remove one
+                    of them
+                  fieldPath: .gang
                 - rule: '!has(self.gang) || !has(self.parallelism) || self.gang.minCount <= self.parallelism'
                   message: >-
                     must not be above parallelism, as the gang could never start; lower minCount or raise
                     parallelism
                   fieldPath: .gang.minCount
+                - rule: '!has(self.perAgent) || !self.perAgent || self.instances == 1'
+                  message: >-
+                    cannot be combined with perAgent, which runs one instance on each matching agent; remove
+                    instances, or set parallelism to limit how many run at the same time
+                  fieldPath: .instances
                 - rule: >-
                     !has(self.template) || !has(self.template.volumes) || self.template.volumes.all(v,
                     has(v.secret) || has(v.configMap) || has(v.emptyDir) || has(v.persistentVolumeClaim) ||
@@ -1834,6 +1851,9 @@ spec:
                 - rule: self.instances == oldSelf.instances
                   message: spec.instances may not be changed; delete the job and create another
                   fieldPath: .instances
+                - rule: (has(self.perAgent) && self.perAgent) == (has(oldSelf.perAgent) && oldSelf.perAgent)
+                  message: spec.perAgent may not be changed; delete the job and create another
+                  fieldPath: .perAgent
                 - rule: >-
                     has(self.template) == has(oldSelf.template) && (!has(self.template) || self.template ==
                     oldSelf.template)
@@ -1956,6 +1976,84 @@ spec:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
+                agents:
+                  description: The agents of a job with perAgent.
+                  type: object
+                  required:
+                    - list
+                    - since
+                  properties:
+                    list:
+                      description: Name of the ControllerRevision that lists the agent of each instance, in order.
+                      type: string
+                      maxLength: 253
+                    since:
+                      description: When the agents were chosen.
+                      type: string
+                      maxLength: 64
+                    failed:
+                      description: Agents on which the task failed permanently.
+                      type: object
+                      required:
+                        - count
+                        - names
+                      properties:
+                        count:
+                          description: Number of these agents.
+                          type: integer
+                          minimum: 0
+                          maximum: 2147483647
+                        names:
+                          description: The first 50 of them.
+                          type: array
+                          maxItems: 50
+                          items:
+                            description: Name of an agent.
+                            type: string
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                    waiting:
+                      description: Agents on which the task waits to start, or still waited when the job ended.
+                      type: object
+                      required:
+                        - count
+                        - names
+                      properties:
+                        count:
+                          description: Number of these agents.
+                          type: integer
+                          minimum: 0
+                          maximum: 2147483647
+                        names:
+                          description: The first 50 of them.
+                          type: array
+                          maxItems: 50
+                          items:
+                            description: Name of an agent.
+                            type: string
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                    skipped:
+                      description: Agents that are closed or gone, or no longer match.
+                      type: object
+                      required:
+                        - count
+                        - names
+                      properties:
+                        count:
+                          description: Number of these agents.
+                          type: integer
+                          minimum: 0
+                          maximum: 2147483647
+                        names:
+                          description: The first 50 of them.
+                          type: array
+                          maxItems: 50
+                          items:
+                            description: Name of an agent.
+                            type: string
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
                 finished:
                   description: 'Instances that finished, as ranges: 0-3,5.'
                   type: string

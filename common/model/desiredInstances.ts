@@ -9,7 +9,7 @@ interface CountedJob {
     | undefined;
 }
 
-/** True for a ServiceJob that runs one instance on each matching agent. */
+/** True for a job that runs one instance on each matching agent. */
 export const isPerAgent = ({ spec }: CountedJob): boolean => spec.perAgent === true;
 
 /** The number of instances that a job should have. With `perAgent`, only its status has it. */

@@ -27,7 +27,7 @@ export interface PlacementConstraint {
   readonly volumeTerms?: readonly NodeSelectorTerm[];
   /** The device claims from which this rule is derived. */
   readonly devices?: string;
-  /** True for the rule that `spec.perAgent` implies. */
+  /** True for the rules that `spec.perAgent` implies: one task per agent, or the agent of a task. */
   readonly perAgent?: true;
   /** True for the rule that keeps a gang in its topology domain, or in its pool. */
   readonly ofGang?: true;

@@ -285,7 +285,7 @@ export const KIND_TABLE = [
     columns: [
       text('Role', '.spec.role', 'Role whose quota the job uses.'),
       text('Tier', '.spec.tier', 'Tier of the job.'),
-      count('Desired', '.spec.instances', 'Instances that must finish.'),
+      count('Desired', '.status.counts.desired', 'Instances that must finish.'),
       count('Running', '.status.counts.running', 'Instances running.'),
       count('Pending', '.status.counts.pending', 'Instances waiting to start.'),
       count('Finished', '.status.counts.finished', 'Instances that finished.'),

@@ -70,6 +70,7 @@ export const CHECK_TEXTS = {
   AvoidedByPods: 'Avoided by Pods in its %',
   NodeDeleting: 'Node is being deleted',
   PodLimitReached: 'Pod limit reached',
+  OtherAgent: 'Not meant for this instance',
   HasInstance: 'Already has an instance of this job',
   VolumeLimit: 'At its volume limit, so % cannot be attached',
   Devices: 'No free devices for %',

@@ -46,6 +46,7 @@ const object = (kind: string, spec: object, more: object = {}) => ({
 const job = (spec: object, more?: object) =>
   object('ServiceJob', { role: 'web', template: TEMPLATE, ...spec }, more);
 const PROCESSES = { template: { ...TEMPLATE, processes: [{ name: 'a', shell: 'true' }] } };
+const PER_AGENT = { role: 'web', template: TEMPLATE, perAgent: true };
 const GATED = object('Pod', { schedulingGates: [{ name: 'mezzo.dev/admission' }] });
 const ADMITTED = { kind: 'Namespace', metadata: { labels: { 'mezzo.dev/admit': 'true' } } };
 
@@ -55,6 +56,13 @@ test.each(RELEASES)('nothing that %s stored is harmed by a rollback to it', asyn
 
 test.each<[string, string, object, readonly string[]]>([
   ['processes', 'd61e1363', job(PROCESSES), ['TemplateLost spec.template.processes']],
+  ['a run on each agent', '12068233', object('AdhocJob', PER_AGENT), ['LeftAlone spec.perAgent']],
+  [
+    'its CronJob',
+    '12068233',
+    object('CronJob', { schedule: '@daily', jobTemplate: { spec: PER_AGENT } }),
+    ['LeftAlone spec.jobTemplate.spec.perAgent'],
+  ],
   ['a later field', 'd61e1363', job({ perAgent: true }), ['FieldLost spec.perAgent']],
   ['a podTemplate', 'd61e1363', object('ServiceJob', { role: 'a', podTemplate: POD_TEMPLATE }), []],
   [

@@ -52,6 +52,10 @@ export const JOB_REASONS = [
       AllInstancesFinished: 'The job succeeded.',
       InstancesFailed:
         'Instances failed for good. See `status.recentFailures`, then run `mezzo job retry`.',
+      AgentsUnavailable:
+        'A job with `spec.perAgent` failed because no matching agent was open, or because it waited too long to start on some. Run `mezzo job retry` once they are available.',
+      AgentListLost:
+        'The list of the agents of a job with `spec.perAgent` was deleted or changed. Create the job again.',
       RanTooLong: 'The job failed because it did not finish within `spec.maxRunSeconds`.',
       NeverStarted:
         'A run of a CronJob was stopped because it had not started when the next was due. The message says why it waited.',

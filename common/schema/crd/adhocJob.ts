@@ -50,6 +50,12 @@ export const Parameter = z.object({
 const adhocRules: readonly CelRule[] = [
   ...templateRules,
   ...adhocGangRules,
+  {
+    rule: '!has(self.perAgent) || !self.perAgent || self.instances == 1',
+    message:
+      'cannot be combined with perAgent, which runs one instance on each matching agent; remove instances, or set parallelism to limit how many run at the same time',
+    fieldPath: '.instances',
+  },
   volumesHaveSource(),
   {
     rule:
@@ -70,6 +76,14 @@ export const AdhocJobSpec = z
       .max(100_000)
       .optional()
       .meta(kube({ description: 'Number of instances that must finish.', default: 1 })),
+    perAgent: z
+      .boolean()
+      .optional()
+      .describe(
+        'If true, one instance runs to completion on each agent that matches the constraints and the node selector, required node affinity and ' +
+          'tolerations of the template when the job starts. Agents that are closed or gone are skipped. The job waits for room for ' +
+          'maxRunSeconds, or else for an hour.',
+      ),
     parallelism: z
       .int()
       .min(1)
@@ -121,8 +135,38 @@ export const AdhocJobSpec = z
   .refine(...hasOneTemplate)
   .meta(kube({ description: 'What to run to completion.', rules: adhocRules }));
 
+export const MAX_NAMED_AGENTS = 50;
+
+const agentGroup = (description: string) =>
+  z
+    .object({
+      count: count('Number of these agents.'),
+      names: z
+        .array(text(253, 'Name of an agent.'))
+        .max(MAX_NAMED_AGENTS)
+        .meta(kube({ description: `The first ${MAX_NAMED_AGENTS} of them.`, list: 'atomic' })),
+    })
+    .optional()
+    .describe(description);
+
+const RunAgents = z
+  .object({
+    list: text(
+      253,
+      'Name of the ControllerRevision that lists the agent of each instance, in order.',
+    ),
+    since: time('When the agents were chosen.'),
+    failed: agentGroup('Agents on which the task failed permanently.'),
+    waiting: agentGroup(
+      'Agents on which the task waits to start, or still waited when the job ended.',
+    ),
+    skipped: agentGroup('Agents that are closed or gone, or no longer match.'),
+  })
+  .describe('The agents of a job with perAgent.');
+
 export const AdhocJobStatus = StatusBase.extend({
   counts: InstanceCounts.optional(),
+  agents: RunAgents.optional(),
   finished: text(65536, 'Instances that finished, as ranges: 0-3,5.').optional(),
   failed: text(65536, 'Instances that failed permanently, as ranges.').optional(),
   failures: count('Failed attempts of all instances so far.').optional(),
@@ -177,6 +221,11 @@ const ImmutableSpec = AdhocJobSpec.meta(
         rule: `self.${field} == oldSelf.${field}`,
         fieldPath: `.${field}`,
       })),
+      {
+        ...immutable('spec.perAgent', REMEDY),
+        rule: '(has(self.perAgent) && self.perAgent) == (has(oldSelf.perAgent) && oldSelf.perAgent)',
+        fieldPath: '.perAgent',
+      },
       ...(['template', 'podTemplate'] as const).map((field) => ({
         ...immutable(`spec.${field}`, REMEDY),
         rule:

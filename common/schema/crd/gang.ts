@@ -69,6 +69,10 @@ const sharedRules = [
     "!has(self.tier) || self.tier != 'revocable'",
     'cannot be combined with tier revocable, as agents revoke tasks one by one; use tier preemptible',
   ),
+  gangRule(
+    '!has(self.perAgent) || !self.perAgent',
+    'cannot be combined with perAgent, whose instances come and go with the agents; remove one of them',
+  ),
 ];
 
 export const adhocGangRules: readonly CelRule[] = [
@@ -82,10 +86,6 @@ export const adhocGangRules: readonly CelRule[] = [
 
 export const serviceGangRules: readonly CelRule[] = [
   ...sharedRules,
-  gangRule(
-    '!has(self.perAgent) || !self.perAgent',
-    'cannot be combined with perAgent, whose instances come and go with the agents; remove one of them',
-  ),
   gangRule(
     '!has(self.volumeClaimTemplates) || size(self.volumeClaimTemplates) == 0',
     'cannot be combined with volumeClaimTemplates, as each instance is then placed with its own volumes; remove one of them',

@@ -3,8 +3,6 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
-import type { PodLogs } from '../../../common/ports/podLogs.ts';
-import type { Webhook } from '../../../common/ports/webhook.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { auditTaskTable } from '../capacity/auditTaskTable.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
@@ -16,6 +14,7 @@ import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import { readMovedClaims } from '../jobs/claims/readMovedClaims.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { gatherStoredDrains } from '../jobs/service/gatherStoredDrains.ts';
+import type { PreparationOptions } from '../jobs/service/prepareServiceJobs.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
 import { StatusPace } from '../jobs/shared/statusPace.ts';
@@ -70,7 +69,8 @@ import { type Predictions, wireWhatIf } from './predictions.ts';
 import { roleControllers } from './roleControllers.ts';
 import { shownShares } from './shownShares.ts';
 
-export interface ControllerSetOptions {
+export interface ControllerSetOptions
+  extends Partial<Pick<PreparationOptions, 'webhook' | 'podLogs'>> {
   readonly world: World;
   /** API client that refuses writes when this process is not the leader. */
   readonly kube: KubeApi;
@@ -80,10 +80,6 @@ export interface ControllerSetOptions {
   readonly recorder: Recorder;
   readonly causes: ChangeCauses;
   readonly usage: UsageBoard;
-  /** If omitted, an update assumes that all processes of the old tasks work. */
-  readonly podLogs?: PodLogs | undefined;
-  /** If omitted, no webhook is called. */
-  readonly webhook?: Webhook | undefined;
   readonly config: OperatorConfig;
   readonly epoch: () => number;
   /**
@@ -139,7 +135,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
   const { world, kube, clock, log, recorder, causes, usage, webhook, config } = options;
   const { priorityClasses, runner, clusterPicksUser } = config;
   const podSettings = { priorityClasses, runner, clusterPicksUser };
-  const ports = { world, kube, clock, log, recorder, causes, webhook };
+  const ports = { world, kube, clock, log, recorder, causes, webhook, podLogs: options.podLogs };
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const pace = new StatusPace(clock, config.fewChangingJobs);
@@ -194,7 +190,6 @@ function wireControllers(options: WiringOptions): ControllerSet {
         pace,
         jobChanges,
         retentionMs: config.retentionMs,
-        podLogs: options.podLogs,
         updateWebhooks: config.updateWebhooks,
       }),
       ...guestControllers(options, { ...parts, ...allocating, standIns }, podSets, workloads),

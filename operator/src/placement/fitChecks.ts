@@ -186,6 +186,8 @@ function whyNotOffered(agent: Host['agent'], { offer, resources }: TaskGroup): V
 export const checksBefore = (check: FitCheck | undefined): number =>
   check === undefined ? FIT_CHECKS.length : FIT_CHECKS.indexOf(check);
 
+const NOT_SELECTED = new Set<VetoCode>(['Constraint', 'PoolNotListed', 'Claim', 'OtherAgent']);
+
 /**
  * Returns why the job itself rules out the agent, by its attributes or labels. Other obstacles on
  * such an agent do not matter, because removing them would not help.
@@ -194,7 +196,7 @@ export function whyNotSelected({ agent }: Host, context: FitContext): Veto | und
   const { group, attributesOf, rules } = context;
   const broken = brokenConstraint(group.constraints, attributesOf(agent.id), () => 0);
   const veto = broken && constraintVeto(broken);
-  return veto?.code === 'Constraint' || veto?.code === 'PoolNotListed' || veto?.code === 'Claim'
+  return veto !== undefined && NOT_SELECTED.has(veto.code)
     ? veto
     : (whyNotOffered(agent, group) ?? rules?.labelFault(agent.id));
 }
@@ -206,7 +208,7 @@ export function constraintVeto(rule: PlacementConstraint): Veto {
   if (rule.isPoolWait === true) return { code: 'PoolNotOpenYet' };
   if (rule.isMissed === true)
     return { code: 'TaskRefused', detail: 'passed over by kube-scheduler' };
-  if (perAgent === true) return { code: 'HasInstance' };
+  if (perAgent === true) return { code: operator === 'In' ? 'OtherAgent' : 'HasInstance' };
   if (rule.isPoolList === true)
     return { code: 'PoolNotListed', detail: rule.values?.join(', ') ?? '' };
   if (claim !== undefined)

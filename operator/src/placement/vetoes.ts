@@ -47,6 +47,7 @@ export const SENTENCES = {
     'is in a later pool, which the task may not use yet',
     'are in a later pool, which the task may not use yet',
   ],
+  OtherAgent: ['is not meant for this instance', 'are not meant for this instance'],
   HasInstance: ['already has an instance of the job', 'already have an instance of the job'],
   PoolNotListed: [
     'is outside the pools that the job lists (%)',

@@ -28,7 +28,7 @@ const hasHiddenRules = ({ gang, constraints }: TaskGroup): boolean =>
 /**
  * Annotates a job's Pod to tell autoscalers whether they may evict the Pod when they remove a node.
  * - A service's Pod may be evicted within its disruption budget, unless `hasHiddenRules` is true.
- * - The Pod of a `perAgent` job goes with its node.
+ * - The Pod of a `perAgent` service goes with its node.
  * - A batch task must be left to finish.
  * A Pod is not changed if it already has `SAFE_TO_EVICT` or `DO_NOT_DISRUPT`.
  */
@@ -40,7 +40,7 @@ export function withScaleDownHints(pod: Pod, group: TaskGroup): Pod {
 }
 
 function hintsFor(group: TaskGroup, isBatch: boolean): { readonly [key: string]: string } {
-  if (group.constraints.some(({ perAgent }) => perAgent))
+  if (!isBatch && group.constraints.some(({ perAgent }) => perAgent))
     return { [SAFE_TO_EVICT]: 'true', [DAEMON_POD]: 'true' };
   return isBatch || hasHiddenRules(group)
     ? { [SAFE_TO_EVICT]: 'false', [DO_NOT_DISRUPT]: 'true' }

@@ -196,7 +196,16 @@ const POOL_RULES: Findings = {
   ),
 };
 
+const PER_AGENT_RULES = [
+  ...['adhocjobs.mezzo.dev: spec', 'cronjobs.mezzo.dev: spec.jobTemplate.spec'].flatMap((path) => [
+    `${path}: there is a new rule, !has(self.gang) || !has(self.perAgent) || !self.perAgent`,
+    `${path}: there is a new rule, !has(self.perAgent) || !self.perAgent || self.instances == 1`,
+  ]),
+  'adhocjobs.mezzo.dev: spec: there is a new rule, (has(self.perAgent) && self.perAgent) == (has(oldSelf.perAgent) && oldSelf.perAgent)',
+];
+
 const SINCE_ALL_RELEASES: Findings = {
+  ...Object.fromEntries(PER_AGENT_RULES.map((rule) => [rule, 'it concerns only a new field'])),
   'frameworks.mezzo.dev: spec: there is a new rule, !has(self.templates) || has(self.principal)':
     'it concerns only a new field',
 };

@@ -454,6 +454,13 @@ spec:
                           default: 1
                           minimum: 1
                           maximum: 100000
+                        perAgent:
+                          description: >-
+                            If true, one instance runs to completion on each agent that matches the
+                            constraints and the node selector, required node affinity and tolerations of the
+                            template when the job starts. Agents that are closed or gone are skipped. The job
+                            waits for room for maxRunSeconds, or else for an hour.
+                          type: boolean
                         parallelism:
                           description: Maximum number of instances that run at the same time. Defaults to all instances.
                           type: integer
@@ -2191,6 +2198,11 @@ spec:
                             cannot be combined with tier revocable, as agents revoke tasks one by one; use
                             tier preemptible
                           fieldPath: .gang
+                        - rule: '!has(self.gang) || !has(self.perAgent) || !self.perAgent'
+                          message: >-
+                            cannot be combined with perAgent, whose instances come and go with the agents;
+                            remove one of them
+                          fieldPath: .gang
                         - rule: >-
                             !has(self.gang) || !has(self.parallelism) || self.gang.minCount <=
                             self.parallelism
@@ -2198,6 +2210,11 @@ spec:
                             must not be above parallelism, as the gang could never start; lower minCount or
                             raise parallelism
                           fieldPath: .gang.minCount
+                        - rule: '!has(self.perAgent) || !self.perAgent || self.instances == 1'
+                          message: >-
+                            cannot be combined with perAgent, which runs one instance on each matching agent;
+                            remove instances, or set parallelism to limit how many run at the same time
+                          fieldPath: .instances
                         - rule: >-
                             !has(self.template) || !has(self.template.volumes) || self.template.volumes.all(v,
                             has(v.secret) || has(v.configMap) || has(v.emptyDir) ||

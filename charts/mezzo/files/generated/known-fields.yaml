@@ -148,8 +148,8 @@ variables:
       'longWaitSeconds']), 'spec.notify[].' + k + '\n').join()).join() : '', 'jobTemplate' in o.spec ?
       [o.spec['jobTemplate'].map(k, !(k in ['labels', 'spec']), 'spec.jobTemplate.' + k + '\n').join(), 'spec'
       in o.spec['jobTemplate'] ? [o.spec['jobTemplate']['spec'].map(k, !(k in ['role', 'instances',
-      'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints', 'pools',
-      'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
+      'perAgent', 'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints',
+      'pools', 'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
       'ttlSecondsAfterFinished']), 'spec.jobTemplate.spec.' + k + '\n').join(), 'template' in
       o.spec['jobTemplate']['spec'] ? [o.spec['jobTemplate']['spec']['template'].map(k, !(k in ['image',
       'command', 'args', 'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory',
@@ -229,9 +229,9 @@ variables:
   - name: adhocjobs
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
-      'instances', 'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints',
-      'pools', 'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
-      'ttlSecondsAfterFinished']), 'spec.' + k + '\n').join(), 'template' in o.spec ?
+      'instances', 'perAgent', 'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after',
+      'constraints', 'pools', 'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters',
+      'maxRunSeconds', 'ttlSecondsAfterFinished']), 'spec.' + k + '\n').join(), 'template' in o.spec ?
       [o.spec['template'].map(k, !(k in ['image', 'command', 'args', 'processes', 'runner', 'env', 'envFrom',
       'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName',
       'runAsUser', 'imagePullPolicy', 'imagePullSecrets', 'killGraceSeconds']), 'spec.template.' + k +

@@ -1,3 +1,4 @@
+import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
@@ -38,7 +39,7 @@ function Took({ status }: Pick<AdhocJobObject, 'status'>) {
 export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>) {
   const { spec, status = {} } = object;
   const own = useOwnTasks('job', job);
-  const instances = spec.instances ?? 1;
+  const instances = desiredInstances(object);
   const began = timeOf(status.startedAt);
   const strip = decideStrip(instances, own.tasks?.values() ?? [], status);
   return (
@@ -66,7 +67,7 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
       <Dependencies job={job} />
       <Preemptions status={status} />
       {row?.run === undefined ? null : <Parameters of={spec.parameters} />}
-      {instances === 1 ? null : (
+      {instances <= 1 ? null : (
         <Block title={`${numberText(countBlocks(strip).new)} of ${numberText(instances)} finished`}>
           <Blocks blocks={strip} words={WORDS} />
         </Block>

@@ -209,6 +209,8 @@ function resultOf(counts: {
   failed: number;
   isCutShort: boolean;
 }): 'Succeeded' | 'Failed' | undefined {
+  // A job with `perAgent` has no instances until its agents are chosen.
+  if (counts.desired === 0) return counts.isCutShort ? 'Failed' : undefined;
   if (counts.finished >= counts.desired) return 'Succeeded';
   if (counts.isCutShort) return 'Failed';
   return counts.finished + counts.failed >= counts.desired ? 'Failed' : undefined;

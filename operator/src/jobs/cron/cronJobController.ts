@@ -1,6 +1,7 @@
 import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { roundOf, roundText } from '../../../../common/model/dependencies/round.ts';
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
+import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
@@ -207,7 +208,10 @@ async function runCron(
     runnerBytes: runnerResources(cron.spec.jobTemplate.spec.template)['mem'],
     // Namespace defaults may add resource requests that the template does not specify.
     requested: { ...parseResources(measured?.requested), ...named },
-    instances: cron.spec.jobTemplate.spec.instances ?? 1,
+    instances: desiredInstances({
+      spec: cron.spec.jobTemplate.spec,
+      status: runs[0]?.object.status,
+    }),
     generation: cron.metadata.generation ?? 0,
     iso: isoTime(nowMs),
   });

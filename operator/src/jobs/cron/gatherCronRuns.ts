@@ -1,4 +1,5 @@
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
+import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
@@ -95,9 +96,11 @@ function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number
   if (status.result !== undefined) return true;
   const deadlineMs = deadlineOf({ spec, status, tasks, nowMs });
   if (deadlineMs !== undefined && deadlineMs <= nowMs) return true;
+  // With `perAgent`, the number is 0 until the agents are chosen.
+  const replicas = desiredInstances(run);
   const uidHash = uidHashOf(run);
   const { finished, failed } = decideSlots({
-    replicas: spec.instances ?? 1,
+    replicas,
     jobUidHash: uidHash,
     templateHash: templateHashOf(run),
     pods: tasks.map((task) => slotPodOf(task, uidHash)),
@@ -112,7 +115,7 @@ function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number
     backoff: DEFAULT_BACKOFF,
   });
   const ended = new Set([...decodeIndexRanges(finished), ...decodeIndexRanges(failed)]);
-  return ended.size >= (spec.instances ?? 1);
+  return replicas > 0 && ended.size >= replicas;
 }
 
 function vanishedRuns(

@@ -3,6 +3,8 @@ import { requestedRepair } from '../../../../common/model/dependencies/repair.ts
 import { isStopRequested, stopValueOf } from '../../../../common/model/dependencies/stop.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from '../adhoc/decideAdhocJob.ts';
+import { decideAgentRun } from '../perAgent/decideAgentRun.ts';
+import type { AgentRunFacts } from '../perAgent/runAgents.ts';
 import type { JobPlan } from '../shared/types.ts';
 import { decideGatedPlan, hasStarted, statusOnlyPlan } from './decideGatedPlan.ts';
 import {
@@ -24,7 +26,7 @@ const KEPT_CHECK_MS = 5_000;
 
 /** Decides the next steps for an AdhocJob, with regard to its parents and children. */
 export function decideLinkedAdhocJob(
-  stored: AdhocJobFacts,
+  stored: AgentRunFacts,
   job: AdhocJobObject,
   jobs: Neighbours,
 ): Plan {
@@ -35,12 +37,17 @@ export function decideLinkedAdhocJob(
     const repair = requestedRepair(job);
     if (repair === 'retry' && isStopRequested(job)) {
       const status = cancelRetry(facts);
-      return decideLinkedAdhocJob({ ...facts, status }, { ...job, status }, jobs);
+      return decideLinkedAdhocJob({ ...stored, status }, { ...job, status }, jobs);
     }
     if (repair !== undefined) return decideRepair(facts, { job, jobs }, repair);
   }
+  const { run } = stored;
+  const isStopped = isStopRequested(job);
   const plan = decideGatedPlan(facts, { job, jobs }, () =>
-    withComingTasks(decideAdhocJob(facts, isStopRequested(job)), facts),
+    withComingTasks(
+      run ? decideAgentRun({ ...facts, run }, isStopped) : decideAdhocJob(facts, isStopped),
+      facts,
+    ),
   );
   const delayed = withStartDelay(plan, facts, { job, jobs });
   return withRetention(withHandledStop(delayed, job), facts, { job, jobs });

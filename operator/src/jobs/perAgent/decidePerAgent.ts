@@ -12,6 +12,8 @@ export interface MatchingAgent {
   readonly isOpen: boolean;
   /** True if `spec.pools` excludes the agent. Its task stays until it ends, or until an update. */
   readonly isUnlisted?: boolean;
+  /** Why the agent is closed for now: "is cordoned". Unset if its pool or a lasting taint keeps the job away. */
+  readonly whyClosed?: string;
 }
 
 /** The agents that a template selects, by name. */
@@ -187,10 +189,14 @@ function agentTaker(matches: AgentMatches, allLimits: readonly PlacementConstrai
   return { agents, take };
 }
 
-function openAgents({ matches }: Selection, tasks: readonly TaskView[]): readonly string[] {
-  // A lost task still runs when its node comes back, until the kubelet has stopped it.
+/** A lost task still runs when its node comes back, until the kubelet has stopped it. */
+export function agentsWithLostTask(tasks: readonly TaskView[]): ReadonlySet<string> {
   const lost = tasks.filter(({ pod }) => isLostWithNode(pod) && !hasEnded(pod));
-  const occupied = new Set<string>(lost.map(({ agent }) => agent));
+  return new Set(lost.map(({ agent }) => agent));
+}
+
+function openAgents({ matches }: Selection, tasks: readonly TaskView[]): readonly string[] {
+  const occupied = agentsWithLostTask(tasks);
   return [...matches].flatMap(([name, { isOpen }]) => (isOpen && !occupied.has(name) ? name : []));
 }
 

@@ -2,6 +2,7 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import { listedPools } from '../../../../common/model/pools.ts';
+import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import type { AgentObject, MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import { attributesOf, isNodeReady, nodeFault } from '../../capacity/agents.ts';
@@ -12,6 +13,7 @@ import { brokenConstraint } from '../../placement/constraints.ts';
 import { poolOfNode } from '../../placement/gather/possibleNodes.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
+import { closedVeto, sentenceAbout, sentenceOf } from '../../placement/vetoes.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -35,11 +37,36 @@ export function matchAgents(world: World, group: TaskGroup): AgentMatches {
     // Taints only close an agent. For NoExecute, Kubernetes evicts the Pod when that is due.
     if (nodeFaultFor(placement, { name, labels, taints: [] }) !== undefined) continue;
     const isUnlisted = pools?.includes(poolOfNode(node)) === false;
-    const isClosed = isUnknown || isUnlisted || inMaintenance.has(name);
-    const isOpen = !isClosed && nodeFault(node, agent, placement.tolerations) === undefined;
-    matches.set(name, { attributes, isOpen, ...(isUnlisted && { isUnlisted }) });
+    const closure = inMaintenance.has(name)
+      ? 'InMaintenance'
+      : nodeFault(node, agent, placement.tolerations);
+    const reason = isUnknown ? 'an unreadable Agent object' : closure;
+    const whyClosed = reason && !isUnlisted && describeClosure(node, reason, placement.tolerations);
+    const isOpen = !isUnlisted && reason === undefined;
+    matches.set(name, {
+      attributes,
+      isOpen,
+      ...(isUnlisted && { isUnlisted }),
+      ...(whyClosed && { whyClosed }),
+    });
   }
   return matches;
+}
+
+/** Kubernetes sets and removes the taints with this prefix as the state of a node changes. */
+const STATE_TAINT = 'node.kubernetes.io/';
+
+function describeClosure(
+  node: Node,
+  reason: string,
+  tolerations: readonly Toleration[],
+): string | undefined {
+  const keys = taintsOf(node).flatMap((taint) =>
+    tolerates(tolerations, [taint]) ? [] : taint.key,
+  );
+  if (keys.some((key) => !key.startsWith(STATE_TAINT))) return undefined;
+  const veto = { detail: keys.join(' and '), ...closedVeto(reason) };
+  return sentenceAbout(veto, sentenceOf(veto));
 }
 
 const closedBy = ({ status }: MaintenanceWindowObject): readonly string[] =>
@@ -63,9 +90,15 @@ const MAX_CACHED_SELECTIONS = 256;
 /** Caches `matchAgents` until a node, an Agent or a maintenance window changes the result. */
 export class MatchingAgents {
   readonly #world: World;
+  readonly #jobs: () => readonly string[];
   readonly #bySelection = new BoundedMap<string, AgentMatches>(MAX_CACHED_SELECTIONS);
 
-  constructor(world: World) {
+  /** `jobs` returns the keys to enqueue when the agents change; by default, those of ServiceJobs. */
+  constructor(
+    world: World,
+    jobs = () => perAgentJobs(world).map(({ metadata }) => cacheKey(metadata)),
+  ) {
+    this.#jobs = jobs;
     this.#world = world;
   }
 
@@ -91,11 +124,11 @@ export class MatchingAgents {
 
   #watch<T>(cache: CacheReader<T>, fields: (object: T) => unknown): Watch {
     return watch(cache, (event) => {
-      const jobs = perAgentJobs(this.#world);
+      const jobs = this.#jobs();
       const mayBeSame = jobs.length > 0 && event.kind === 'modified';
       if (mayBeSame && equalJson(fields(event.object), fields(event.previous))) return [];
       this.#bySelection.clear();
-      return jobs.map(({ metadata }) => cacheKey(metadata));
+      return jobs;
     });
   }
 }

@@ -36,6 +36,7 @@ export const isFiguresOnly = (before: JobStatus, next: JobStatus): boolean =>
 const withoutFigures = ({ conditions = [], counts, update, ...rest }: JobStatus): object => ({
   ...rest,
   replicas: undefined,
+  agents: rest.agents?.list,
   pending: undefined,
   recentFailures: undefined,
   // Reconciling comes and goes with the reason of the main condition.

@@ -1,4 +1,4 @@
-import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
+import { desiredInstances, isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -150,6 +150,8 @@ export function gatherJob<T extends JobObject>(
   const briefSinceMs = isReplacing ? pendingSinceMs : hold ? undefined : options.queuedSinceMs;
   const isBrief = nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
   const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
+  // Each instance of such a job waits for another agent, which `decideAgentStarts` explains.
+  const explain = kind === 'AdhocJob' && isPerAgent(object) ? undefined : report;
   return {
     kind,
     key: group.jobKey,
@@ -171,7 +173,7 @@ export function gatherJob<T extends JobObject>(
     closure,
     fault,
     rejection: options.rejectionOf(group.jobKey),
-    pendingReport: mayWait ? (reportOfHold(hold) ?? report()) : undefined,
+    pendingReport: mayWait ? (reportOfHold(hold) ?? explain?.()) : undefined,
     pendingSinceMs,
     nowMs: options.nowMs,
     retentionMs: options.retentionMs,

@@ -96,9 +96,10 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   const members = { spec: job.spec, tasks, nowMs: clock.nowMs(), isImagined: true };
   const group = besideMembers(world, anywhere, members);
   const live = tasks.filter((task) => !task.terminal);
-  const desired = isPerAgent(job)
-    ? countPerAgent(world, group, tasks)
-    : concurrentInstances(job.spec);
+  const desired = concurrentInstances(
+    job.spec,
+    isPerAgent(job) ? countPerAgent(world, group, tasks) : job.spec.instances,
+  );
   const wanted = Math.max(0, desired - live.length);
   const together = live.length === 0 ? (group.gang?.minCount ?? 0) : 0;
   const asked = Math.min(
@@ -251,8 +252,7 @@ function faultText(fault: JobFault | undefined, imagined: ImaginedJob): string |
 }
 
 /** How many instances should run at the same time. */
-function concurrentInstances(spec: ImaginedJob['job']['spec']): number {
-  const { instances = 1 } = spec;
+function concurrentInstances(spec: ImaginedJob['job']['spec'], instances = 1): number {
   const { parallelism = instances } = 'parallelism' in spec ? spec : {};
   return Math.min(instances, parallelism);
 }

@@ -65,6 +65,8 @@ export const OUTLOOKS = {
     RestoredFromBackup: FAILED,
     ...JOB_FAULTS,
     InstancesFailed: FAILED,
+    AgentsUnavailable: FAILED,
+    AgentListLost: FAILED,
     RanTooLong: FAILED,
     NeverStarted: FAILED,
     Stopped: FAILED,

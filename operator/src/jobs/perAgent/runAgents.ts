@@ -1,0 +1,92 @@
+import { IndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { MAX_NAMED_AGENTS } from '../../../../common/schema/crd/adhocJob.ts';
+import { shortList } from '../../capacity/rolePermissions.ts';
+import type { PendingReport } from '../../placement/decidePendingReport.ts';
+import type { AdhocJobFacts } from '../adhoc/decideAdhocJob.ts';
+import { newestTasks } from '../shared/decideSlotPlan.ts';
+import type { AgentMatches } from './decidePerAgent.ts';
+
+/** The agent of each instance, or why there is no such list. `name` is its ControllerRevision. */
+export type AgentList =
+  | { readonly kind: 'stored'; readonly name: string; readonly agents: readonly string[] }
+  | { readonly kind: 'lost'; readonly name: string }
+  | { readonly kind: 'refused'; readonly why: string }
+  | { readonly kind: 'empty' };
+
+/** What an AdhocJob with `perAgent` knows of the agents. */
+export interface AgentRun {
+  readonly list: AgentList | undefined;
+  readonly matches: AgentMatches;
+  readonly exists: (agent: string) => boolean;
+  readonly hasRoom: (agent: string) => boolean;
+  readonly explain: (group: TaskGroup) => PendingReport;
+}
+
+export type AgentRunFacts = AdhocJobFacts & { readonly run?: AgentRun };
+
+export interface RunAgent {
+  readonly name: string;
+  readonly instance: number;
+  /** True if an attempt has failed there. */
+  readonly hasFailed: boolean;
+}
+
+/** The agents on which the task has not succeeded, by state. */
+export type RunAgents = Readonly<
+  Record<'failed' | 'placed' | 'waiting' | 'skipped', readonly RunAgent[]>
+>;
+
+/** Groups the agents of a run. `status` must include the ends that `tasks` show. */
+export function groupAgents(
+  { tasks, coming, status }: Pick<AdhocJobFacts, 'tasks' | 'coming' | 'status'>,
+  names: readonly string[],
+  matches: AgentMatches,
+): RunAgents {
+  const finished = new IndexRanges(status.finished ?? '');
+  const failed = new IndexRanges(status.failed ?? '');
+  const newest = newestTasks(tasks);
+  const placed = new Set(
+    [...tasks.filter((task) => !task.terminal), ...coming].map(({ instance }) => instance),
+  );
+  const agents = [...finished.missing(names.length)].map((instance) => {
+    const { failures = 0, state } = newest.get(instance) ?? {};
+    return {
+      name: names[instance] ?? '',
+      instance,
+      hasFailed: failures > 0 || state?.state === 'FAILED',
+    };
+  });
+  const groups = Object.groupBy(agents, ({ name, instance }) => {
+    if (failed.has(instance)) return 'failed';
+    if (placed.has(instance)) return 'placed';
+    return matches.get(name)?.isOpen ? 'waiting' : 'skipped';
+  });
+  return { failed: [], placed: [], waiting: [], skipped: [], ...groups };
+}
+
+/** Returns the groups for `status.agents`. */
+export const namedGroups = ({ failed, waiting, skipped }: RunAgents) =>
+  Object.fromEntries(
+    Object.entries({ failed, waiting, skipped })
+      .filter(([, agents]) => agents.length > 0)
+      .map(([state, agents]) => [
+        state,
+        { count: agents.length, names: agents.slice(0, MAX_NAMED_AGENTS).map(({ name }) => name) },
+      ]),
+  );
+
+/** Returns a clause that names the first few agents, or none if there are no agents. */
+export const naming = (
+  words: string,
+  agents: readonly Pick<RunAgent, 'name'>[],
+): readonly string[] =>
+  agents.length === 0 ? [] : [`${words} ${shortList(agents.map(({ name }) => name))}`];
+
+/** Adds to each name why the agent is skipped. */
+export const withCauses = (skipped: readonly RunAgent[], { matches, exists }: AgentRun) =>
+  skipped.map(({ name }) => {
+    const why =
+      matches.get(name)?.whyClosed ?? (exists(name) ? 'no longer matches' : 'was removed');
+    return { name: `${name} (it ${why})` };
+  });
