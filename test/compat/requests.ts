@@ -127,8 +127,7 @@ export const resubscription = (
 /** The framework that was connected subscribes again. */
 export const RETURNS: Readonly<Record<Release, Asked>> = {
   '2b77a2c': resubscription(FRAMEWORK, { name: 'tick-tock' }),
-  // The recording has offers. In role `*` it gets none any more, since its namespace has a role.
-  d61e1363: resubscription(FRAMEWORK, { name: 'tick-tock', role: 'shop' }),
+  d61e1363: resubscription(FRAMEWORK, { name: 'tick-tock' }),
   '8c42a8d9': resubscription(FRAMEWORK, { name: 'keeper', role: 'eng/batch' }),
   '12068233': resubscription(FRAMEWORK, { name: 'keeper', role: 'batch' }),
 };

@@ -47,16 +47,6 @@ const isOnItsWay = (object: KubeObject): boolean =>
   object.metadata.deletionTimestamp !== undefined &&
   /^(Failed|Succeeded)$/.test((object as Pod).status?.phase ?? '');
 
-/**
- * `default/giant` has role `*` and has never run, and Role `shop` names its namespace. It still
- * waits, but now because `*` is closed to that namespace.
- */
-export const GIANT_NEEDS_A_ROLE: readonly RegExp[] = [
-  /^ServiceJob giant: status\.(conditions\.Ready\.message|pending\.summary): .* became "role `\*` may not be used /,
-  /^ServiceJob giant: status\.conditions\.Ready\.reason: .* became "NamespaceNotAllowed"$/,
-  /^ServiceJob giant: status\.(conditions\.Reconciling|pending\.(heldBack|position)): .* became nothing$/,
-];
-
 /** Changes that follow because only the operator runs over the stored objects. */
 export const WITHOUT_MEZZOS_PODS: readonly RegExp[] = [
   // No node agent reports.

@@ -1,6 +1,7 @@
 import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
 import { positionText } from '../../../common/model/queuePosition.ts';
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import type { Condition, CronObject, JobObject, KubeObject, PodObject } from '../objects.ts';
 import { LABELS_COLUMN } from '../scope.ts';
 import { type Column, formatTable, since } from '../table.ts';
@@ -65,7 +66,7 @@ export type JobCells = {
 /** The instances of a CronJob are counted in the rows of its runs. */
 export const jobCells = (job: AnyJob): JobCells => ({
   kind: job.kind,
-  role: specOf(job).role,
+  role: reportedRoleOf(job),
   tier: specOf(job).tier,
   running: isCron(job) || hasEnded(job) ? undefined : runningOf(job),
   pending: isCron(job) ? undefined : (job.status?.counts?.pending ?? 0),
@@ -103,7 +104,7 @@ export function describeJob(job: JobObject, pods: readonly PodObject[], now: Dat
   const { kind, metadata, spec, status } = job;
   const { update, recentFailures = [] } = status ?? {};
   const lines = [
-    `${kind} ${metadata.name}: ${hasEnded(job) ? 'ended' : `${runningOf(job)} running`}, role ${spec.role}, tier ${spec.tier ?? '-'}`,
+    `${kind} ${metadata.name}: ${hasEnded(job) ? 'ended' : `${runningOf(job)} running`}, role ${reportedRoleOf(job)}, tier ${spec.tier ?? '-'}`,
     explainJob(job),
     ...jobWarnings(status?.conditions).map(({ message }) => `warning: ${message}`),
   ];

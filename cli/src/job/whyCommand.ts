@@ -1,3 +1,4 @@
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import { orOwner } from '../guest/orOwner.ts';
 import { whyPods } from '../guest/whyPods.ts';
@@ -21,7 +22,8 @@ async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
 }
 
 function waitingJobOf({ kind, metadata, spec, status }: JobObject): WaitingJob {
-  const { role, tier, priority, constraints, template, podTemplate } = spec;
+  const role = reportedRoleOf({ spec, status });
+  const { tier, priority, constraints, template, podTemplate } = spec;
   const { containers, nodeSelector, affinity, tolerations } = podTemplate?.spec ?? {};
   const size = template?.resources ?? containers?.map(({ resources }) => resources);
   return {

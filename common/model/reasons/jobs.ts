@@ -111,7 +111,7 @@ export const JOB_REASONS = [
       RoleNotFound:
         'The role does not exist. Create the Role, or use another. Quotas, Reservations and Stages report it too.',
       NamespaceNotAllowed:
-        "The Role's `spec.namespaces` excludes the namespace, or `*` is closed because the namespace has roles of its own. Use one of its roles. Stages report it too.",
+        "The Role's `spec.namespaces` excludes the namespace, or a Pod names `*` in a namespace that has roles of its own. Use one of its roles. Stages report it too.",
       TierNotAllowed: "Use a tier from the Role's `spec.tiers`.",
       QuotaExceeded:
         'One instance or the gang alone exceeds a limit. Lower the requests, or raise the Quota.',

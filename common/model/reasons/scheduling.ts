@@ -9,8 +9,6 @@ export const SCHEDULING_REASONS = [
       TaskKilled: 'Mezzo stopped a task. The message says why.',
       EvictionBlocked:
         'A task keeps running because its eviction was refused. Check its PodDisruptionBudgets.',
-      DefaultRoleClosed:
-        'The namespace was given roles, so the job cannot grow in `*`. Move it to one of them.',
       RunStarted: 'The CronJob started a run.',
       RunSkipped: 'The CronJob recorded a run as skipped. The message says why.',
       RunStopped: 'The CronJob stopped a run because the next was due.',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { MAX_PARAMETER_LENGTH, MAX_PARAMETERS } from '../../model/runParameters.ts';
+import { InheritedRole } from './allowance.ts';
 import {
   bornUnobserved,
   Constraints,
@@ -69,7 +70,9 @@ const adhocRules: readonly CelRule[] = [
 
 export const AdhocJobSpec = z
   .object({
-    role: RolePathField.describe('Role whose quota and share the job uses.'),
+    role: RolePathField.describe(
+      'Role whose quota and share the job uses. The role * stands for the role of the namespace, if it has one.',
+    ),
     instances: z
       .int()
       .min(1)
@@ -165,6 +168,7 @@ const RunAgents = z
   .describe('The agents of a job with perAgent.');
 
 export const AdhocJobStatus = StatusBase.extend({
+  role: InheritedRole.optional(),
   counts: InstanceCounts.optional(),
   agents: RunAgents.optional(),
   finished: text(65536, 'Instances that finished, as ranges: 0-3,5.').optional(),

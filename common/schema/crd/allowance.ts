@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ResourceAmounts } from './amounts.ts';
 import { Tier } from './common.ts';
-import { count, time } from './fields.ts';
+import { count, text, time } from './fields.ts';
 
 export const Allowance = z
   .object({
@@ -11,6 +11,13 @@ export const Allowance = z
     resources: ResourceAmounts.optional().describe('Maximum resources of one task.'),
     tier: Tier.optional().describe('The highest tier.'),
   })
-  .describe('What it may still run in the role *, after its namespace was given roles of its own.');
+  .describe(
+    'Written by release 0.4.0. A ServiceJob stays in the role * while it asks for no more than this. Other kinds ignore it.',
+  );
 
 export type Allowance = z.infer<typeof Allowance>;
+
+export const InheritedRole = text(
+  253,
+  'Role of new tasks, if the spec names * and the namespace has a role.',
+);

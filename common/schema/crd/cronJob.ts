@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { MAX_PARAMETER_LENGTH, MAX_PARAMETERS } from '../../model/runParameters.ts';
 import { AdhocJobSpec, Parameter } from './adhocJob.ts';
-import { Allowance } from './allowance.ts';
+import { Allowance, InheritedRole } from './allowance.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { CRON_FIELDS, RANGE_MUST, SCHEDULE_MUST, SHORTHANDS } from './cronFields.ts';
 import {
@@ -265,6 +265,7 @@ export const CronJobStatus = StatusBase.extend({
     .meta(kube({ description: 'Running AdhocJobs.', list: 'atomic' })),
   activeCount: count('Number of running AdhocJobs.').optional(),
   sizing: Sizing.optional(),
+  role: InheritedRole.optional(),
   allowance: Allowance.optional(),
   receivers: Receivers,
   notices: Outbox.optional(),

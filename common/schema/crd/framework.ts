@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
-import { Allowance } from './allowance.ts';
+import { Allowance, InheritedRole } from './allowance.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { count, dnsLabel, objectName, RolePathField, seconds, text, time } from './fields.ts';
@@ -171,6 +171,7 @@ export const FrameworkStatus = StatusBase.extend({
     'Resources allocated to the tasks of the framework.',
   ),
   reclaim: FrameworkReclaim.optional(),
+  role: InheritedRole.optional(),
   allowance: Allowance.optional(),
   failedOperations: z
     .array(

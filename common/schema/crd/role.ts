@@ -121,7 +121,7 @@ export const RoleSpec = z
         kube({
           description:
             'Namespaces whose jobs may use the role; all of them when left out. The entry stage-* stands for all that start with stage-. ' +
-            'A namespace that any Role lists may use the role * only if a Role with that path lists it too.',
+            'In a listed namespace, the role * stands for the role that the namespace names, or else for the first by path that lists it.',
           list: 'set',
         }),
       ),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { Allowance } from './allowance.ts';
+import { Allowance, InheritedRole } from './allowance.ts';
 import {
   bornUnobserved,
   Constraints,
@@ -35,7 +35,8 @@ export const ServiceJobSpec = z
   .object({
     role: RolePathField.meta(
       kube({
-        description: 'Role whose quota and share the job uses.',
+        description:
+          'Role whose quota and share the job uses. The role * stands for the role of the namespace, if it has one.',
         rules: roleIsImmutable('role', 'create another job in the other role and delete this one'),
       }),
     ),
@@ -231,6 +232,7 @@ export const ServiceJobStatus = StatusBase.extend({
   receivers: Receivers,
   notices: Outbox.optional(),
   sizing: Sizing.optional(),
+  role: InheritedRole.optional(),
   allowance: Allowance.optional(),
 });
 

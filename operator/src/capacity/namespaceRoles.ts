@@ -1,6 +1,6 @@
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { givenRoles, namedRoleOf } from '../../../common/schema/givenRoles.ts';
+import { findRole, givenRoles, namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import type { World } from '../runtime/world.ts';
 import { DEFAULT_ROLE, type RoleTable, roleTableOf } from './roleTable.ts';
@@ -20,11 +20,18 @@ export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 export const gatherRoles = ({ roles, quotas }: Pick<World, 'roles' | 'quotas'>): Roles =>
   roleTableOf(roles.list(), quotas.list()).roleOf;
 
-/** A role that the Namespace names counts even if it is misspelt or deleted, so `*` stays closed. */
-export function gatherGivenRoles(world: RoleSources, namespace: string): readonly RolePath[] {
+/**
+ * Returns the role that `*` stands for in a namespace: its first given role, which also pays for its
+ * other Pods. A role that the Namespace names counts even if it is misspelt or deleted, so that a
+ * mistake lifts no limit.
+ */
+export function gatherNamespaceRole(world: RoleSources, namespace: string): RolePath {
   const named = namedRoleOf(world.namespaces.get({ name: namespace }));
-  const given = givenRoles(gatherRoles(world), namespace, named);
-  return given.length > 0 || named === undefined ? given : [rolePath(named.slice(0, 253))];
+  const roles = gatherRoles(world);
+  const given = givenRoles(roles, namespace, named);
+  if (given[0] !== undefined) return closesDefaultRole(given) ? given[0] : DEFAULT_ROLE;
+  if (named === undefined) return DEFAULT_ROLE;
+  return findRole(roles, named) ?? rolePath(named.slice(0, 253));
 }
 
 export const isNamedRoleChange = (event: CacheEvent<KubeObject>): boolean =>

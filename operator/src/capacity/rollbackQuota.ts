@@ -3,6 +3,7 @@ import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { jobKeyOf, type Tier } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import {
   add,
   isEmpty,
@@ -196,7 +197,7 @@ function startOf({ metadata, spec, status }: ServiceJobObject): RollbackQuota | 
   if (held === undefined || isOver || metadata.deletionTimestamp !== undefined) return undefined;
   const { uid: jobUid = '', namespace = '', name } = metadata;
   const { tier = 'preemptible', priority = 0 } = spec;
-  const rank = { role: rolePath(spec.role), tier, priority };
+  const rank = { role: rolePath(reportedRoleOf({ spec, status })), tier, priority };
   return {
     ...rank,
     jobUid,

@@ -1,4 +1,5 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import * as kinds from '../../../common/schema/mezzoKinds.ts';
@@ -17,7 +18,7 @@ import {
   receiversCondition,
 } from './decideReceivers.ts';
 import { noticeWatches } from './noticeWatches.ts';
-import { cronJobOf, ownReceivers, receiversOf, roleNameOf } from './receivers.ts';
+import { cronJobOf, ownReceivers, receiversOf } from './receivers.ts';
 import type { Notice, Owner, Subject, UnsentNotice } from './types.ts';
 
 export interface NoticeOptions extends CourierOptions {
@@ -112,7 +113,7 @@ function noticeAbout(subject: Subject, notice: Omit<UnsentNotice, 'to'>): Notice
     kind,
     namespace: metadata.namespace ?? '',
     name: metadata.name,
-    role: roleNameOf(subject),
+    role: reportedRoleOf(subject),
     ...(whole && { partOf: { kind: whole.kind, name: whole.name } }),
   };
 }

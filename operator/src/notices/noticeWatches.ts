@@ -1,9 +1,10 @@
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
 import { isSpecChange, type Watch, watch } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 import type { Courier } from './courier.ts';
-import { cronJobOf, objectKey, ownReceivers, receiversOf, roleNameOf } from './receivers.ts';
+import { cronJobOf, objectKey, ownReceivers, receiversOf } from './receivers.ts';
 import type { Owner, Subject } from './types.ts';
 
 /** Keeps the courier's receivers current, and enqueues only objects that have or had a receiver. */
@@ -15,7 +16,7 @@ export function noticeWatches(world: World, courier: Courier): readonly Watch[] 
   const coveredBy = ({ kind, metadata, spec }: Owner): readonly Subject[] => {
     if ('path' in spec)
       return subjects.flatMap((cache) =>
-        cache.list().filter((subject) => isWithin(roleNameOf(subject), spec.path)),
+        cache.list().filter((subject) => isWithin(reportedRoleOf(subject), spec.path)),
       );
     return kind === 'CronJob'
       ? adhocJobs.list().filter((run) => cronJobOf(run)?.uid === metadata.uid)

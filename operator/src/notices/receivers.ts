@@ -1,4 +1,5 @@
 import { rolePath } from '../../../common/model/ids.ts';
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { type KubeObject, WRITTEN_BY } from '../../../common/ports/kubeApi.ts';
@@ -21,9 +22,6 @@ export const cronJobOf = ({ metadata }: KubeObject) =>
   metadata.ownerReferences?.find(
     ({ apiVersion, kind }) => apiVersion === API_VERSION && kind === 'CronJob',
   );
-
-export const roleNameOf = ({ spec }: Subject): string =>
-  'jobTemplate' in spec ? spec.jobTemplate.spec.role : spec.role;
 
 /** Returns the receivers that the object itself names. */
 export function ownReceivers(owner: Owner | Subject, nowMs: number): readonly Receiver[] {
@@ -58,7 +56,7 @@ const withReceivers = filterOnce(({ spec }: RoleObject) => spec.notify !== undef
 function rolesOf({ roles, quotas }: World, subject: Subject): readonly RoleObject[] {
   if (withReceivers(roles.list()).length === 0) return [];
   const { roleOf } = roleTableOf(roles.list(), quotas.list());
-  const chain = pathAndAncestors(roleNameOf(subject)).flatMap(
+  const chain = pathAndAncestors(reportedRoleOf(subject)).flatMap(
     (path) => roleOf.get(rolePath(path)) ?? [],
   );
   // A namespace that may not use the role must not be able to send text to its receivers.

@@ -113,7 +113,10 @@ export function decideReplaceable<Task extends ExistingTask>(
     if (agents.size >= count) break;
     simulation.remove(charged(old));
     const agent = placeSuccessor(old);
-    const takesQuota = !fits(group.resources, old.resources) || leftPool(simulation, old, agent);
+    const takesQuota =
+      group.role !== old.role ||
+      !fits(group.resources, old.resources) ||
+      leftPool(simulation, old, agent);
     if (agent !== undefined && isQuotaOwed && takesQuota) {
       reasons.onOpenAgent ??= QUOTA_IS_OWED;
       simulation.undo();

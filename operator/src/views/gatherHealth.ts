@@ -1,6 +1,7 @@
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseKey } from '../../../common/model/keys.ts';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { podRequests, requestsAsked } from '../../../common/schema/podRequests.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
@@ -175,7 +176,8 @@ const demandsOfJobs = ({ serviceJobs, adhocJobs }: World): readonly Demand[] =>
       spec.template === undefined
         ? requestsAsked(podTemplateOf(spec).spec)
         : needsOf(spec.template, spec.tier).resources;
-    const { role, tier = 'preemptible' } = spec;
+    const { tier = 'preemptible' } = spec;
+    const role = reportedRoleOf({ spec, status });
     return [
       { role: rolePath(role), tier, tasks, resources, sinceMs: timeOf(status?.pending?.since) },
     ];

@@ -32,6 +32,7 @@ import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.
 
 const RESERVED_NODE = 'mezzo-node-1';
 const SPOT_NODE = 'mezzo-node-2';
+const HELLO_1 = 'hello-x24n4-1-0';
 const BILLING = 'legacy/billing-5855859b74-jgv6p';
 
 let cluster: UpgradedCluster;
@@ -58,8 +59,11 @@ const limitLabInReserved = (cpus: string) =>
 const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
   ...WITHOUT_MEZZOS_PODS,
-  // Its second instance is beyond the allowance, and passes the progress deadline.
-  /^ServiceJob hello: status\.conditions\.Reconciling: .* became nothing$/,
+  // The second instance of hello starts.
+  /^ServiceJob hello: status\.(conditions|counts|pending|replicas)\b/,
+  /^Role legacy: status\.(allocated|consumed|dominantShare|entitlement|pools|tasks)\b/,
+  /^(Pool reserved|Agent mezzo-node-1): \S+: ("630m" became "650m"|"560Mi" became "576Mi"|12 became 13)$/,
+  /^CronJob report: status\.conditions\.Ready\.message: .* stands for role `legacy`"$/,
   // Reclaim is no longer promised to a gang that its own Quota holds back.
   /^PodSet gang-tune-\w+: status\.\S+: "(.*); role lab is below its fair share [^;]*" became "\1"$/,
   // The framework has subscribed again, and its role has no demand any more.
@@ -79,8 +83,8 @@ describe('six minutes after the upgrade', () => {
     expect(cluster.illegal).toEqual([]);
   });
 
-  test('1, 8: no Pod, run, revision, PodSet, Service, claim or budget is created', () => {
-    expect(cluster.created).toEqual([]);
+  test('1, 8: only hello gets a Pod, and no run, revision, PodSet, Service, claim or budget is created', () => {
+    expect(cluster.created).toEqual([HELLO_1]);
     const kinds = [ADHOC_JOBS, CONTROLLER_REVISIONS, POD_SETS, SERVICES];
     expect(
       [...kinds, PERSISTENT_VOLUME_CLAIMS, DISRUPTION_BUDGETS].flatMap((ref) => cluster.added(ref)),
@@ -106,7 +110,7 @@ describe('six minutes after the upgrade', () => {
       { role: 'lab', tasks: 1 },
       { role: 'legacy', allocated: { cpus: 100 } },
       { role: 'ci', tasks: 1, gated: { pods: 1 } },
-      { role: '*', tasks: 1 },
+      { role: '*', tasks: 2 },
     ]);
   });
 
@@ -213,15 +217,24 @@ describe('after the upgrade', () => {
     expect(cluster.createdFor('large')).toHaveLength(1);
   });
 
-  test('6: a deleted Pod of hello is replaced, and report runs, both in *', async () => {
-    cluster.api.delete(PODS, keyOf('legacy/hello-x24n4-0-0'));
+  test('6: hello grows and report runs in legacy; within its allowance, hello goes on in *', async () => {
+    const rolesOf = (job: string) =>
+      cluster
+        .createdFor(job)
+        .map(
+          (name) =>
+            cluster.api.peek(PODS, keyOf(`legacy/${name}`))?.metadata.annotations?.[
+              'mezzo.dev/role-path'
+            ],
+        );
     await runCommand(cluster, 'job run report -n legacy'.split(' '));
     await pass(20);
-    const inDefaultRole = { metadata: { annotations: { 'mezzo.dev/role-path': '*' } } };
-    expect(cluster.created.toSorted().map((name) => get(PODS, `legacy/${name}`))).toMatchObject([
-      { ...inDefaultRole, status: { phase: 'Running' } },
-      { ...inDefaultRole, status: { phase: 'Succeeded' } },
-    ]);
+    expect([rolesOf('hello'), rolesOf('report')]).toEqual([['legacy'], ['legacy']]);
+    patch(SERVICE_JOBS, 'legacy/hello', { spec: { instances: 1 } });
+    await pass(20);
+    cluster.api.delete(PODS, keyOf('legacy/hello-x24n4-0-0'));
+    await pass(20);
+    expect(rolesOf('hello').slice(1)).toEqual(['*']);
   });
 
   test('7: approving "2/1" completes the update of checkout', async () => {
@@ -236,7 +249,7 @@ describe('after the upgrade', () => {
   test('8: marking schema as succeeded runs seed', async () => {
     await runCommand(cluster, 'job retry schema -n shop --mark-succeeded'.split(' '));
     await pass(15);
-    expect(cluster.created).toEqual([expect.stringMatching(/^seed-/)]);
+    expect(cluster.created).toEqual([HELLO_1, expect.stringMatching(/^seed-/)]);
     expect(statusOf(ADHOC_JOBS, 'shop/seed')).toMatchObject({ result: 'Succeeded' });
   });
 

@@ -24,11 +24,7 @@ import { isRunning } from '../../simulation/guests/guestFacts.ts';
 import { clusterSteps, keyOf } from '../clusterSteps.ts';
 import { resubscription } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
-import {
-  GIANT_NEEDS_A_ROLE,
-  LONGER_THAN_ANY_TIMEOUT_MS,
-  WITHOUT_MEZZOS_PODS,
-} from '../storedChanges.ts';
+import { LONGER_THAN_ANY_TIMEOUT_MS, WITHOUT_MEZZOS_PODS } from '../storedChanges.ts';
 import { openShortlyBefore } from '../storedCluster.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
@@ -58,11 +54,11 @@ const searchPods = () => countPods('data/search');
 /** Changes that follow from time, from the stand-ins of this cluster, or from fields of later versions. */
 const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
-  ...GIANT_NEEDS_A_ROLE,
+  // It waits as before. The reason is now that its 64 CPUs exceed the limit of its namespace's role.
+  /^ServiceJob giant: status\.(conditions\.(Ready|Reconciling)|pending\.(summary|heldBack|position))/,
   // The Pod of an ended task is deleted after a while.
   /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0) is gone$/,
   ...WITHOUT_MEZZOS_PODS,
-  /^ServiceJob giant: status\.\S+: .* became .*the largest has 1630m/,
   // A job whose victim is stopping gets no advice to raise its Quota.
   /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,
   // Work beyond its role's share now says why it reclaims nothing.
@@ -123,6 +119,8 @@ describe('six minutes after the upgrade', () => {
       counts: { running: 2, pending: 1 },
     });
     expect(statusOf(SERVICE_JOBS, 'default/giant')).toMatchObject({
+      role: 'shop',
+      pending: { summary: expect.stringContaining('the limit of role `shop` is 1500m') },
       counts: { running: 0, pending: 1 },
     });
   });

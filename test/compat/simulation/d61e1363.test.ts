@@ -20,7 +20,7 @@ import { FakeClock } from '../../support/fakeClock.ts';
 import { nodeAgentInMemory } from '../nodeAgentInMemory.ts';
 import { storedObjects } from '../release.ts';
 import { NODE, resubscription } from '../requests.ts';
-import { GIANT_NEEDS_A_ROLE, LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
+import { LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
 // The promises to users of d61e1363, numbered as in README.md. Promise 7 is in journal.test.ts.
@@ -40,13 +40,12 @@ const inDefault = (name: string) => ({ namespace: 'default', name });
 /** Changes that follow from time, from the silent node agent, or from fields of later versions. */
 const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
-  ...GIANT_NEEDS_A_ROLE,
+  // It waits as before. The reason is now that its 64 CPUs exceed the limit of its namespace's role.
+  /^ServiceJob giant: status\.(conditions\.(Ready|Reconciling)|pending\.(summary|heldBack|position))/,
   /^CronJob \S+: status\.(last\w+Time|nextScheduleTime|conditions\.Ready\.message): /,
   // A cron job keeps only its newest runs, and the Pod of a finished run is deleted after a while.
   /^(AdhocJob|Pod) (tick|report)-\d+\S* is gone$/,
   /^Framework mezzo-1-0000: status\.subscribedAt: /,
-  // The framework keeps its task in role `*`, with a warning.
-  /^Framework mezzo-1-0000: status\.conditions\.Ready\.message: .* became "Its scheduler is connected\. .*role `\*`/,
   /^Agent \S+: status\.(conditions\.(Ready|Lending)\.\w+|revocablePublished\.cpus): /,
   /^Role \S+: status\.(used|dominantShare): /,
   // The reason for waiting now names the reservation that has the missing CPU.
@@ -88,7 +87,11 @@ describe('six minutes after the upgrade', () => {
     const { api } = cluster;
     expect(api.get(ADHOC_JOBS, inShop('migrate'))).toMatchObject({ status: { result: 'Failed' } });
     expect(api.get(SERVICE_JOBS, inDefault('giant'))).toMatchObject({
-      status: { counts: { running: 0, pending: 1 } },
+      status: {
+        role: 'shop',
+        counts: { running: 0, pending: 1 },
+        pending: { summary: expect.stringContaining('the limit of role `shop` is 1500m') },
+      },
     });
     expect(api.get(SERVICE_JOBS, inDefault('filler'))).toMatchObject({
       status: { counts: { running: 1, pending: 3 } },

@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
+import {
+  FRAMEWORKS,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../common/schema/mezzoKinds.ts';
 import { taskInfo } from '../../support/frameworkHarness.ts';
 import { MesosHttpClient } from '../../support/mesosHttpClient.ts';
 import { eventually, NAMESPACE } from '../operator/operatorCluster.ts';
@@ -13,6 +17,7 @@ import { playUnplaced } from './tenant/playUnplaced.ts';
 import {
   DEPLOYMENTS,
   frameworkSpec,
+  jobSpec,
   LIMIT,
   OTHER,
   podSpec,
@@ -123,6 +128,31 @@ describe(`a tenant with edit in her namespace (seed ${SEED})`, () => {
     await untilAtLimit();
     try {
       await playUnplaced(stage);
+    } finally {
+      await stage.clear();
+    }
+  }, 240_000);
+
+  test('runs a job that names * in her role, within its limit and tiers', async () => {
+    const untilReported = (name: string, text: string) =>
+      eventually(`${name} to report ${text}`, async () => {
+        const { status } = await stage.all.get<ServiceJobObject>(SERVICE_JOBS, name);
+        return status?.pending?.summary.includes(text) ? status : undefined;
+      });
+    await stage.patch(DEPLOYMENTS, 'shop', { spec: { replicas: 0 } });
+    await until('her guests to end', NAMESPACE, (pods) => pods.length === 2);
+    try {
+      await stage.create(SERVICE_JOBS, 'high', jobSpec('*', { tier: 'production' }));
+      await untilReported('high', `is not allowed in role \`${NAMESPACE}\``);
+      await stage.create(SERVICE_JOBS, 'many', jobSpec('*', { instances: LIMIT }));
+      await stage.all.running('many', 2);
+      expect(await untilReported('many', 'limit')).toMatchObject({ role: NAMESPACE });
+      const forged = { status: { role: '*' } };
+      expect(await stage.patch(SERVICE_JOBS, 'many', forged, { subresource: 'status' })).toMatch(
+        /forbidden/,
+      );
+      const terms = (await stage.pods()).map(termsOf);
+      expect(terms).toEqual(Array.from({ length: LIMIT }, () => `${NAMESPACE}/preemptible`));
     } finally {
       await stage.clear();
     }

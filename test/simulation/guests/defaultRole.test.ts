@@ -3,19 +3,18 @@ import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
-  API_VERSION,
   CRON_JOBS,
   FRAMEWORKS,
   ROLES,
   SERVICE_JOBS,
+  type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
 import { isRunning } from './guestFacts.ts';
 import { GuestWorld } from './guestWorld.ts';
 
-const CLOSED = /role `\*` may not be used from namespace \w+, which has its own roles: team/;
-const GOES_ON = /goes on with at most 2 preemptible tasks of cpus 1, mem 64Mi/;
+const STANDS_FOR = 'in namespace apps, role `*` stands for role `team`';
 const namespace = 'apps';
 
 const templateOf = (cpus = 1, image = 'app:1') => ({ image, resources: { cpus, mem: '64Mi' } });
@@ -26,14 +25,20 @@ const specOf = (instances: number, more: object = {}) => ({
   ...more,
 });
 
-/** A cluster of 16 CPUs in which the role `team` exists, but was given to no namespace yet. */
-async function start() {
-  const world = await GuestWorld.start({ nodes: [16], roles: { team: {}, other: {} } });
+/** A cluster in which the role `team` exists, but was given to no namespace yet. */
+async function start(nodes = [16], config = {}) {
+  const world = await GuestWorld.start({ nodes, config, roles: { team: {}, other: {} } });
   const tasks = (job = ''): readonly Pod[] =>
     world.pods.filter((pod) => isRunning(pod) && pod.metadata.name.startsWith(job));
   return {
     world,
     tasks,
+    names: (job = '') => tasks(job).map(({ metadata }) => metadata.name),
+    roles: (job = '') =>
+      tasks(job)
+        .map(({ metadata }) => metadata.annotations?.['mezzo.dev/role-path'] ?? '')
+        .toSorted()
+        .join(' '),
     close: async (closed = namespace) => {
       world.role('team', { namespaces: [closed] });
       await world.pass(3);
@@ -45,198 +50,252 @@ async function start() {
   };
 }
 
-describe('a new job in `*`', () => {
+type Cluster = Awaited<ReturnType<typeof start>>;
+
+/** Runs two tasks of `web` in `*`, and then gives the namespace the role `team` with this limit. */
+async function runBefore(cluster: Cluster, cpus: number, more: object = {}) {
+  cluster.make(SERVICE_JOBS, 'web', specOf(2, more));
+  await cluster.world.until(() => cluster.tasks().length === 2);
+  await cluster.world.pass(15);
+  const before = cluster.names();
+  cluster.world.quota('team', { limits: { cpus } });
+  await cluster.close();
+  return { ...cluster, before };
+}
+
+describe('a new job that names `*`', () => {
   test.each<[string, (world: GuestWorld) => void]>([
-    ['a Role lists the namespace', (world) => world.role('team', { namespaces: [namespace] })],
-    ['the namespace names a role', (world) => world.namespace(namespace, 'team', 'counted')],
     [
-      'it names a role that does not exist',
-      (world) => world.namespace(namespace, 'teams', 'counted'),
+      'is the first to list the namespace',
+      (world) => {
+        world.role('zoo', { namespaces: [namespace] });
+        world.role('team', { namespaces: [namespace] });
+      },
     ],
-  ])('starts nothing if %s', async (_name, give) => {
-    const { world, make, text, tasks } = await start();
+    [
+      'the namespace names',
+      (world) => {
+        world.role('other', { namespaces: [namespace] });
+        world.namespace(namespace, 'team', 'counted');
+      },
+    ],
+  ])('runs in the role that %s, and says so', async (_name, give) => {
+    const { world, make, text, roles } = await start();
     give(world);
-    make(SERVICE_JOBS, 'web', specOf(2));
-    make(ADHOC_JOBS, 'once', specOf(2));
+    make(SERVICE_JOBS, 'web', specOf(1));
+    make(ADHOC_JOBS, 'once', specOf(1));
     make(CRON_JOBS, 'tick', { schedule: '* * * * *', jobTemplate: { spec: specOf(1) } });
-    await world.pass(130);
-    expect(tasks()).toEqual([]);
-    expect(text(SERVICE_JOBS, 'web')).toMatch(CLOSED);
-    expect(text(ADHOC_JOBS, 'once')).toMatch(CLOSED);
-    expect(text(CRON_JOBS, 'tick')).toMatch(CLOSED);
+    await world.until(() => roles() === 'team team team', 70);
+    for (const [ref, name] of [
+      [SERVICE_JOBS, 'web'],
+      [ADHOC_JOBS, 'once'],
+      [CRON_JOBS, 'tick'],
+    ] as const) {
+      expect(world.get(ref, name)).toMatchObject({ status: { role: 'team' } });
+      expect(text(ref, name)).toContain(STANDS_FOR);
+    }
+  });
+
+  test('keeps to the limits and tiers of that role, as what-if predicts', async () => {
+    const { world, close, make, roles } = await start();
+    world.role('team', { tiers: ['preemptible'] });
+    world.quota('team', { limits: { cpus: 2 } });
+    await close();
+    const job = { metadata: { name: 'web', namespace }, spec: specOf(4) } as ServiceJobObject;
+    const { starts } = await world.leader.operator.whatIf({
+      kind: 'ServiceJob',
+      job,
+      mayReadClaims: true,
+    });
+    expect(starts).toEqual([{ agent: 'node-1', instances: 2 }]);
+    make(SERVICE_JOBS, 'high', specOf(1, { tier: 'production' }));
+    make(SERVICE_JOBS, 'web', job.spec);
+    await world.pass(20);
+    expect([roles('web'), roles('high')]).toEqual(['team team', '']);
+    expect(world.reportOf('high')).toMatch(/^TierNotAllowed: .* in role `team`/);
   });
 
   test.each<[string, (world: GuestWorld) => void]>([
-    ['the Role lists another namespace', (world) => world.role('team', { namespaces: ['else'] })],
     ['the namespace names `*`', (world) => world.namespace(namespace, '*', 'counted')],
     [
       'a Role for `*` lists the namespace',
       (world) => world.make(ROLES, 'everyone', { path: '*', namespaces: [namespace] }),
     ],
-  ])('starts as soon as %s', async (_name, open) => {
-    const { world, close, make, text, tasks } = await start();
-    await close();
+  ])('waits for a misspelt role, and runs in `*` once %s', async (_name, open) => {
+    const { world, make, text, roles } = await start();
+    world.namespace(namespace, 'teams', 'counted');
     make(SERVICE_JOBS, 'web', specOf(2));
     await world.pass(5);
+    expect(world.why('web')).toContain('`teams` in mezzo.dev/role of the namespace does not exist');
     open(world);
-    await world.until(() => tasks().length === 2);
+    await world.until(() => roles() === '* *');
     await world.pass(15);
-    expect(text(SERVICE_JOBS, 'web')).not.toMatch(/allowance|own roles/);
-  });
-
-  test('gains nothing from the suspension of a CronJob', async () => {
-    const { world, close, make, tasks } = await start();
-    await close();
-    const jobTemplate = { spec: specOf(1) };
-    make(CRON_JOBS, 'tick', { schedule: '* * * * *', suspend: true, jobTemplate });
-    await world.pass(70);
-    world.edit(CRON_JOBS, 'tick', { suspend: false });
-    await world.pass(130);
-    expect(tasks()).toEqual([]);
+    expect(text(SERVICE_JOBS, 'web')).not.toContain('teams');
   });
 });
 
-describe('a ServiceJob that ran before `*` closed', () => {
-  async function running() {
-    const cluster = await start();
-    cluster.make(SERVICE_JOBS, 'web', specOf(2));
-    await cluster.world.until(() => cluster.tasks().length === 2);
-    await cluster.close();
+describe('a job that ran in `*` before its namespace had a role', () => {
+  test('grows in each role of the namespace, and stops no task, also under a new leader', async () => {
+    const { world, roles, names, before } = await runBefore(await start(), 1);
+    world.editService('web', { instances: 4 });
+    await world.pass(20);
+    world.replaceLeader();
+    await world.pass(40);
+    expect(roles()).toBe('* * team');
+    world.namespace(namespace, 'other', 'counted');
+    await world.pass(30);
+    expect(roles()).toBe('* * other team');
+    expect(names()).toEqual(expect.arrayContaining(before));
+  });
+
+  test('replaces lost tasks only within the limit', async () => {
+    const { world, roles, tasks, remove } = await runBefore(await start(), 1);
+    tasks().forEach(remove);
+    await world.pass(60);
+    expect(roles()).toBe('team');
+  });
+
+  test.each([1, 2])(
+    'updates only tasks whose successors have quota, in batches of %i',
+    async (batchSize) => {
+      const { world, roles } = await runBefore(await start([2]), 1, { update: { batchSize } });
+      world.editService('web', { template: templateOf(1, 'app:2') });
+      await world.pass(60);
+      world.replaceLeader();
+      await world.pass(60);
+      expect(roles()).toBe('* team');
+      world.quota('team', { limits: { cpus: 2 } });
+      await world.until(() => world.serviceStatus('web').update?.state === 'ROLLED_FORWARD', 120);
+      expect(roles()).toBe('team team');
+    },
+  );
+
+  test('preempts by priority in the role, and is preempted only for its tasks there', async () => {
+    const { world, make, roles, names, before } = await runBefore(await start(), 1, {
+      priority: 1,
+    });
+    make(SERVICE_JOBS, 'low', specOf(1, { role: 'team' }));
+    await world.until(() => roles('low') === 'team');
+    world.editService('web', { instances: 3 });
+    await world.until(() => roles('web') === '* * team', 120);
+    make(SERVICE_JOBS, 'high', specOf(2, { priority: 2 }));
+    await world.pass(120);
+    expect([roles('high'), names('web')]).toEqual(['team', before]);
+  });
+
+  test('does not reclaim its own tasks on a full cluster', async () => {
+    const cluster = await start([2], { sharing: { reclaim: 'FairShare' } });
+    const { world, names, before } = await runBefore(cluster, 2);
+    world.quota('team', { guarantees: { cpus: 2 } });
+    world.editService('web', { instances: 3 });
+    await world.pass(400);
+    expect(names()).toEqual(before);
+  });
+
+  test('keeps a gang that is too large for the role, and completes it once it is not', async () => {
+    const { world, roles, names, before, tasks, remove } = await runBefore(await start(), 1, {
+      gang: { minCount: 2 },
+    });
+    await world.pass(400);
+    expect(names()).toEqual(before);
+    world.quota('team', { limits: { cpus: 2 } });
+    await world.pass(5);
+    remove(tasks()[0] as Pod);
+    await world.until(() => roles() === '* team', 60);
+    world.replaceLeader();
+    await world.pass(60);
+    expect(roles()).toBe('* team');
+    world.editService('web', { template: templateOf(1, 'app:2') });
+    await world.until(() => roles() === 'team team', 120);
+  });
+
+  test('starts the remaining instances of an AdhocJob in the role', async () => {
+    const { world, close, make, roles } = await start([1]);
+    make(ADHOC_JOBS, 'once', specOf(2));
+    await world.until(() => roles() === '*');
+    await close();
+    world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
+    await world.until(() => roles() === '* team', 60);
+  });
+});
+
+describe('a ServiceJob with an allowance from release 0.4.0', () => {
+  async function allowed(cpus: number) {
+    const cluster = await runBefore(await start(), cpus);
+    const size = { tier: 'preemptible', resources: { cpus: '1', mem: '64Mi' } };
+    const allowance = { since: '2027-01-01T00:00:00Z', tasks: 2, ...size };
+    cluster.world.setStatus(SERVICE_JOBS, { name: 'web', namespace }, { allowance });
+    await cluster.world.pass(2);
     return cluster;
   }
 
-  test('goes on with a warning, and replaces its tasks under a new leader', async () => {
-    const { world, text, tasks, remove } = await running();
-    await world.pass(15);
-    expect(text(SERVICE_JOBS, 'web')).toMatch(GOES_ON);
-    const events = world.events(world.api.get(SERVICE_JOBS, { name: 'web', namespace }));
-    expect(events.match(/Warning DefaultRoleClosed/g)).toHaveLength(1);
-    world.leader.clock.kill();
-    const before = tasks();
-    before.forEach(remove);
-    world.startOperator();
-    const isNew = (pod: Pod) => !before.some(({ metadata }) => metadata.uid === pod.metadata.uid);
-    await world.until(() => tasks().filter(isNew).length === 2, 90);
-  });
-
-  test('does not grow, but still replaces its tasks while it asks for more', async () => {
-    const { world, tasks, remove } = await running();
-    await world.pass(15);
-    world.edit(SERVICE_JOBS, 'web', { instances: 6 });
-    await world.pass(30);
-    expect(tasks()).toHaveLength(2);
-    expect(world.why('web')).toMatch(GOES_ON);
-    tasks().forEach(remove);
-    await world.pass(60);
-    expect(tasks()).toHaveLength(2);
-  });
-
-  test('takes a new image, but neither larger tasks nor a higher tier', async () => {
-    const { world, tasks, text } = await running();
-    world.edit(SERVICE_JOBS, 'web', { template: templateOf(1, 'app:2') });
-    const updated = () => tasks().filter(({ spec }) => spec.containers[0]?.image === 'app:2');
-    await world.until(() => updated().length === 2, 300);
-    await world.pass(120);
-    const names = updated().map(({ metadata }) => metadata.name);
-    for (const spec of [
-      { template: templateOf(4, 'app:2') },
-      { template: templateOf(1, 'app:2'), tier: 'production' },
-    ]) {
-      world.edit(SERVICE_JOBS, 'web', spec);
-      await world.pass(120);
-      expect(tasks().map(({ metadata }) => metadata.name)).toEqual(names);
-      expect(text(SERVICE_JOBS, 'web')).toMatch(/so ask for no more/);
+  test('replaces its tasks in `*`, also while the role refuses an update', async () => {
+    const { world, roles, tasks, remove } = await allowed(0);
+    for (const cpus of [1, 2]) {
+      world.editService('web', { template: templateOf(cpus) });
+      await world.pass(5);
+      tasks().forEach(remove);
+      await world.pass(60);
+      expect(roles()).toBe('* *');
     }
   });
 
-  test('passes nothing on to a new job that adopts its Pods', async () => {
-    const { world, make, tasks } = await running();
-    world.api.delete(SERVICE_JOBS, { name: 'web', namespace }, { propagationPolicy: 'Orphan' });
-    await world.pass(10);
-    make(SERVICE_JOBS, 'web', specOf(6));
-    await world.pass(60);
-    expect(tasks()).toHaveLength(2);
+  test.each([
+    [{ instances: 9 }, '* * team team'],
+    [{ template: templateOf(2) }, '* team'],
+    [{ tier: 'production' }, 'team team'],
+  ])('gets %j only in the role', async (spec, expected) => {
+    const { world, roles } = await allowed(2);
+    world.editService('web', spec);
+    await world.pass(90);
+    expect(roles()).toBe(expected);
   });
 });
 
-describe('batch work that ran before `*` closed', () => {
-  test('an AdhocJob starts its remaining instances', async () => {
-    const { world, close, make, tasks, remove } = await start();
-    make(ADHOC_JOBS, 'once', specOf(2, { parallelism: 1 }));
-    await world.until(() => tasks().length === 1);
-    await close();
-    const [first] = tasks();
-    remove(first as Pod);
-    await world.until(() => tasks().some((pod) => pod.metadata.uid !== first?.metadata.uid), 60);
-  });
-
-  test('a CronJob keeps its schedule, with one run at a time however its runs are made', async () => {
-    const { world, close, make, text, tasks, remove } = await start();
-    const jobTemplate = { spec: specOf(2) };
-    const cron = make(CRON_JOBS, 'tick', { schedule: '*/10 * * * *', jobTemplate });
-    await world.pass(2);
-    await close();
-    await world.until(() => tasks().length === 2, 610);
-    expect(text(CRON_JOBS, 'tick')).toMatch(GOES_ON);
-    const owner = {
-      apiVersion: API_VERSION,
-      kind: 'CronJob',
-      name: 'tick',
-      uid: cron.metadata.uid,
-    };
-    make(ADHOC_JOBS, 'copy-0', specOf(3), { ownerReferences: [owner] });
-    for (const name of ['copy-1', 'copy-2'])
-      make(ADHOC_JOBS, name, specOf(2), { ownerReferences: [owner] });
-    const name = tasks()[0]?.metadata.labels?.['mezzo.dev/job'] ?? '';
-    world.api.delete(ADHOC_JOBS, { name, namespace }, { propagationPolicy: 'Orphan' });
-    await world.pass(30);
-    expect(tasks()).toHaveLength(2);
-    expect(text(ADHOC_JOBS, 'copy-1')).toMatch(/a run waits for the earlier runs to end/);
-    tasks().forEach(remove);
-    await world.pass(60);
-    expect([tasks('copy-1').length, tasks().length]).toEqual([2, 2]);
-  });
-});
-
-describe('a framework in `*`', () => {
+describe('a framework that subscribes to `*`', () => {
   const home = WHOLE_CONFIG.frameworks.defaultNamespace;
 
-  test('may not subscribe once its namespace has roles', async () => {
-    const { world, close } = await start();
+  async function withFramework() {
+    const cluster = await start();
+    const { world } = cluster;
+    world.quota('team', { limits: { cpus: 2 } });
+    const framework = new PretendFramework(world.clock, '*');
+    const subscribe = async (wanted: number) => {
+      framework.wanted = wanted;
+      await Promise.all([framework.subscribe(world.leader.operator), world.pass(15)]);
+    };
+    return { ...cluster, framework, subscribe };
+  }
+
+  test("runs under the tiers and limits of its namespace's role, and sees only `*`", async () => {
+    const { world, close, roles, framework, subscribe } = await withFramework();
+    world.role('team', { tiers: ['preemptible'] });
+    world.reserve('desk', { role: 'team', agent: 'node-1', resources: { cpus: 1 } });
     await close(home);
-    const subscribe = (role: string) =>
-      new PretendFramework(world.clock, role).subscribe(world.leader.operator);
-    await expect(subscribe('*')).rejects.toThrow('not accepted');
-    const accepted = subscribe('team');
-    await world.pass(1);
-    await accepted;
+    await subscribe(8);
+    const [object] = world.api.all(FRAMEWORKS);
+    expect(object).toMatchObject({ spec: { roles: ['*'] }, status: { role: 'team' } });
+    expect(roles()).toBe('');
+    world.edit(FRAMEWORKS, `${home}/${object?.metadata.name}`, { tier: 'preemptible' });
+    await world.pass(20);
+    expect(roles()).toBe('team team');
+    expect(JSON.stringify(framework.events)).not.toContain('team');
   });
 
-  test('that ran before subscribes again and replaces its tasks, but does not grow', async () => {
-    const { world, close, tasks, remove } = await start();
-    const framework = new PretendFramework(world.clock, '*');
-    const subscribe = async () => {
-      const accepted = framework.subscribe(world.leader.operator);
-      await world.pass(1);
-      await accepted;
-    };
-    framework.wanted = 2;
-    await subscribe();
-    await world.until(() => tasks().length === 2);
+  test('keeps its tasks and its suppression when the namespace gets a role, and grows there', async () => {
+    const { world, close, roles, framework, subscribe } = await withFramework();
+    await subscribe(2);
+    framework.call({ type: 'SUPPRESS', suppress: { roles: ['*'] } });
     await close(home);
+    framework.wanted = 1;
+    await world.pass(20);
+    expect(roles()).toBe('* *');
+    framework.call({ type: 'REVIVE', revive: { roles: ['*'] } });
+    await world.until(() => roles() === '* * team');
     world.replaceLeader();
     await world.pass(20);
-    remove(tasks()[0] as Pod);
-    await world.pass(40);
-    Object.assign(framework, { wanted: 1, cpus: 4 });
-    await subscribe();
-    await world.pass(20);
-    expect(framework.updates().at(-1)?.message).toMatch(/at most 2 production tasks of cpus 1/);
-    expect(tasks()).toHaveLength(1);
-    Object.assign(framework, { wanted: 8, cpus: 1 });
-    await world.pass(30);
-    expect(tasks()).toHaveLength(2);
-    expect(JSON.stringify([...world.api.all(FRAMEWORKS)])).toContain('status.allowance in role');
+    await subscribe(8);
+    expect(roles()).toBe('* * team team');
   });
 });
 

@@ -171,7 +171,7 @@ function findExcuse(books: Books, claim: MoveClaim, atMs: number): string | unde
     atMs,
     pods,
     ranks: [
-      ...(job ? [jobRank(job)] : []),
+      ...(job ? [jobRank(facts, job)] : []),
       ...[...pods, ...guests].flatMap((pod) => ranksOf(facts, pod, atMs)),
     ],
     nodes: isGang ? undefined : tasks.flatMap(({ from, to }) => [from, to]),

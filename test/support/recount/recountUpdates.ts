@@ -51,7 +51,8 @@ function wrongRollbackQuotas(world: World): string | undefined {
     if (!held || finishedAt || state === 'FAILED' || state === 'ABORTED') return [];
     if (metadata.deletionTimestamp !== undefined) return [];
     const { uid: jobUid = '', namespace, name } = metadata;
-    const { role, tier = 'preemptible', priority = 0 } = spec;
+    const { tier = 'preemptible', priority = 0 } = spec;
+    const role = status?.role ?? spec.role;
     const tasks = world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
     const keptOf = (before: Resources, pool?: string): Resources => {
       const live = tasks.filter(

@@ -140,7 +140,9 @@ spec:
                 - role
               properties:
                 role:
-                  description: Role whose quota and share the job uses.
+                  description: >-
+                    Role whose quota and share the job uses. The role * stands for the role of the namespace,
+                    if it has one.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -1953,6 +1955,10 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                role:
+                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  type: string
+                  maxLength: 253
                 counts:
                   description: Instances by state.
                   type: object

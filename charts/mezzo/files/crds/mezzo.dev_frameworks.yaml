@@ -1440,8 +1440,14 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                   x-kubernetes-preserve-unknown-fields: true
+                role:
+                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  type: string
+                  maxLength: 253
                 allowance:
-                  description: What it may still run in the role *, after its namespace was given roles of its own.
+                  description: >-
+                    Written by release 0.4.0. A ServiceJob stays in the role * while it asks for no more than
+                    this. Other kinds ignore it.
                   type: object
                   required:
                     - since

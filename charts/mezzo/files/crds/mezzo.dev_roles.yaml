@@ -198,8 +198,8 @@ spec:
                 namespaces:
                   description: >-
                     Namespaces whose jobs may use the role; all of them when left out. The entry stage-*
-                    stands for all that start with stage-. A namespace that any Role lists may use the role *
-                    only if a Role with that path lists it too.
+                    stands for all that start with stage-. In a listed namespace, the role * stands for the
+                    role that the namespace names, or else for the first by path that lists it.
                   type: array
                   minItems: 1
                   maxItems: 256

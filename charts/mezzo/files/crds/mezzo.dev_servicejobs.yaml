@@ -126,7 +126,9 @@ spec:
                 - role
               properties:
                 role:
-                  description: Role whose quota and share the job uses.
+                  description: >-
+                    Role whose quota and share the job uses. The role * stands for the role of the namespace,
+                    if it has one.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -3804,8 +3806,14 @@ spec:
                         type: string
                         maxLength: 32
                   x-kubernetes-preserve-unknown-fields: true
+                role:
+                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  type: string
+                  maxLength: 253
                 allowance:
-                  description: What it may still run in the role *, after its namespace was given roles of its own.
+                  description: >-
+                    Written by release 0.4.0. A ServiceJob stays in the role * while it asks for no more than
+                    this. Other kinds ignore it.
                   type: object
                   required:
                     - since

@@ -149,9 +149,9 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     name: 'DefaultRoleClosed',
     severity: 'warning',
     problem:
-      'Jobs or frameworks run in `*`, and cannot grow there since their namespace was given a role.',
+      'Jobs still run in `*` by an allowance from release 0.4.0, outside the limits of the role of their namespace.',
     remedy:
-      'Move them to that role. To keep the tasks of a ServiceJob, delete it with `--cascade=orphan` and create it again.',
+      'Check that the role has the quota and the tier for the job. Then delete the job with `--cascade=orphan` and create it again.',
     needs: ['statuses', 'work'],
     find: ({ work }) =>
       work.flatMap(({ title, allowedTasks: length }) =>

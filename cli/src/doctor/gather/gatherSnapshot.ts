@@ -1,5 +1,6 @@
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { GuestOwner } from '../../../../common/model/guest.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import { HEALTH_PATH, type OperatorHealth } from '../../../../common/schema/http/operatorHealth.ts';
 import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -185,6 +186,7 @@ interface WorkObject extends KubeObject {
     readonly jobTemplate?: { readonly spec?: { readonly role?: string } };
   };
   readonly status?: Partial<Pick<Work, 'conditions' | 'pending'>> & {
+    readonly role?: string;
     readonly allowance?: { readonly tasks: number };
     readonly update?: { readonly startedAt?: string };
   };
@@ -199,10 +201,12 @@ const workOf = ({
   title: titleOf(namespace, (kind === 'PodSet' && spec.owner) || { kind, name }),
   kind,
   namespace,
-  roles: spec.roles ?? [spec.role ?? spec.jobTemplate?.spec?.role ?? '*'],
+  roles: (spec.roles ?? [spec.role ?? spec.jobTemplate?.spec?.role ?? '*']).map((role) =>
+    reportedRoleOf({ spec: { role }, status }),
+  ),
   tier: spec.tier,
   conditions: status?.conditions ?? [],
   pending: status?.pending,
-  allowedTasks: status?.allowance?.tasks,
+  allowedTasks: status?.role === undefined ? status?.allowance?.tasks : undefined,
   updateStartedAt: status?.update?.startedAt,
 });

@@ -1,5 +1,6 @@
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
@@ -45,7 +46,7 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
   return (
     <>
       <JobHead job={job} actions={adhocJobActions(object)} />
-      <JobFacts row={row} role={spec.role}>
+      <JobFacts row={row} role={reportedRoleOf(object)}>
         {row?.run === undefined ? null : (
           <Fact name="Run of">
             <a href={hrefOf(`jobs/${row.run.of}`)}>{parseJobKey(row.run.of).name}</a>

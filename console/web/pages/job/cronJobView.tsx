@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { triggerText } from '../../../../common/model/cronTrigger.ts';
 import { jobWarnings } from '../../../../common/model/jobWarnings.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
@@ -119,7 +120,7 @@ export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
       <JobHead job={job} actions={cronJobActions(object)}>
         <EditButton object={object} kind="CronJob" />
       </JobHead>
-      <JobFacts row={row} role={spec.jobTemplate.spec.role}>
+      <JobFacts row={row} role={reportedRoleOf(object)}>
         {spec.schedule === undefined ? (
           <Fact name="Starts">{triggerText(spec)}</Fact>
         ) : (

@@ -1,4 +1,5 @@
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { serviceJobActions } from '../../actions/jobActions.ts';
 import { editNotes } from '../../actions/updateActions.ts';
@@ -32,7 +33,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
           notesOf={(edited) => editNotes(object, edited as ServiceJobObject)}
         />
       </JobHead>
-      <JobFacts row={row} role={spec.role} wanted={desiredInstances(object)} />
+      <JobFacts row={row} role={reportedRoleOf(object)} wanted={desiredInstances(object)} />
       <ServiceProgram job={object} />
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
       <Warnings of={status.conditions} />

@@ -6,9 +6,8 @@ import { findRole, givenRoles } from '../../../../common/schema/givenRoles.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
-import { describeClosed } from '../../capacity/allowance.ts';
 import { closesDefaultRole } from '../../capacity/namespaceRoles.ts';
-import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
+import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
@@ -30,7 +29,7 @@ export function decideRole(
   const path = findRole(roles, name);
   const given = givenRoles(roles, namespace, namespaceRole);
   if ((path ?? name) === DEFAULT_ROLE && closesDefaultRole(given)) {
-    const message = `${describeClosed({ namespace, given })}; name one of them in ${GUEST_SETTING.role}`;
+    const message = `role \`*\` may not be used from namespace ${namespace}, which has its own roles: ${shortList(given)}; name one of them in ${GUEST_SETTING.role}`;
     return refuse({ reason: 'NamespaceNotAllowed', message });
   }
   if (path === undefined) {

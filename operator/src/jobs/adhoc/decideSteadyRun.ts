@@ -8,11 +8,11 @@ import type { JobFacts, JobStatus, SteadyJob } from '../shared/types.ts';
  * held back, and no rule ties its instances together. Returns undefined for any other job.
  */
 export function decideSteadyRun(
-  { spec, status, tasks, closure }: JobFacts<AdhocJobObject['spec'], JobStatus>,
+  { spec, status, tasks }: JobFacts<AdhocJobObject['spec'], JobStatus>,
   next: JobStatus,
   { live, slots, demand }: CommonPlan,
 ): SteadyJob | undefined {
-  const isTied = (spec.gang ?? closure ?? status.waitingSince ?? next.result) !== undefined;
+  const isTied = (spec.gang ?? status.waitingSince ?? next.result) !== undefined;
   const isTroubled = slots.kill.length > 0 || demand.length < slots.pending.length;
   if (isTied || isTroubled || status.startedAt === undefined) return undefined;
   // The end of the sample decides the whole job, and the newest task is likely to end last.

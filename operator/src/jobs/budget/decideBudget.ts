@@ -3,6 +3,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -85,12 +86,18 @@ function findOverlap(input: BudgetInput): ConditionValue | undefined {
   return leftToUser(overlapping.map(({ metadata }) => metadata.name).toSorted(), isCovered);
 }
 
-function nextLabelsOf({ job: { metadata, spec }, template }: BudgetInput) {
+function nextLabelsOf({ job, template }: BudgetInput) {
+  const { metadata } = job;
   const jobKey = jobKeyOf('ServiceJob', metadata.namespace ?? '', metadata.name);
   const { tier = 'preemptible' } = template;
   return {
     ...podTemplateOf(template).metadata?.labels,
-    ...groupLabels({ role: rolePath(spec.role), jobKey, jobUid: metadata.uid ?? '', tier }),
+    ...groupLabels({
+      role: rolePath(reportedRoleOf(job)),
+      jobKey,
+      jobUid: metadata.uid ?? '',
+      tier,
+    }),
   };
 }
 

@@ -33,15 +33,14 @@ import { decideGate } from '../dependencies/rules/gate.ts';
 import { isStillNeeded } from '../dependencies/rules/retention.ts';
 import { withGangPools } from '../gang/gangPools.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';
-import { withAllowance } from '../shared/decideClosure.ts';
+import { amountsOf } from '../shared/amountsOf.ts';
 import { mayDropFields, withDropped } from '../shared/decideDropped.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
-import { gatherCronClosure } from '../shared/gatherClosure.ts';
 import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
+import { gatherRoleReport, withRole } from '../shared/jobRole.ts';
 import { watchJobKeys, watchRoles } from '../shared/jobWatches.ts';
 import type { PodTrials } from '../shared/podTrials.ts';
-import { recordClosure } from '../shared/recordClosure.ts';
 import { recordDropped } from '../shared/recordDropped.ts';
 import { templateHashOf } from '../shared/revision.ts';
 import { trialOf } from '../shared/tryTemplate.ts';
@@ -123,10 +122,10 @@ export function createCronJobController(options: CronJobOptions): Controller {
       const schedule = scheduleOf(cron.spec);
       if (schedule.ok) {
         const runs = gatherCronRuns(world, cron, nowMs);
-        const closure = gatherCronClosure(world, cron, nowMs);
-        const fault = templateFault(world, { cron, closure, nowMs });
+        const roleReport = gatherRoleReport(world, runObject(cron, nowMs));
+        const fault = templateFault(world, { cron, nowMs });
         const follower = planFollower(cron, runs, gatherNeighbours(world, { namespace, nowMs }));
-        const facts = { ...runs, cron, memory, closure, fault, follower, nowMs };
+        const facts = { ...runs, cron, memory, roleReport, fault, follower, nowMs };
         return await runCron(options, facts, schedule.value).catch((error: unknown) =>
           reportRefusal(options, facts, error),
         );
@@ -174,16 +173,15 @@ async function reportRefusal(
 /** Returns the reason why no run of this template can start, such as an unknown role. */
 function templateFault(
   world: World,
-  { cron, closure, nowMs }: Pick<CronFacts, 'cron' | 'closure' | 'nowMs'>,
+  { cron, nowMs }: Pick<CronFacts, 'cron' | 'nowMs'>,
 ): JobFault | undefined {
   const run = runObject(cron, nowMs);
-  const roles = { ...gatherJobPolicy(world), closure };
   const { namespace = '' } = cron.metadata;
   const parents = (cron.spec.after ?? []).map(
     ({ job }) => world.cronJobs.get({ namespace, name: job })?.spec,
   );
-  const group = withGangPools(world, groupOf('AdhocJob', run));
-  return decideJobFault(run, group, roles) ?? parameterFault(cron.spec, parents);
+  const group = withGangPools(world, groupOf('AdhocJob', run, { world }));
+  return decideJobFault(run, group, gatherJobPolicy(world)) ?? parameterFault(cron.spec, parents);
 }
 
 async function runCron(
@@ -203,7 +201,7 @@ async function runCron(
   const next = { ...status, active: active.slice(0, 100), activeCount: active.length };
   const isIdle = started.length === 0 && runs.every(({ state }) => state === 'ended');
   const measured = options.sizing.reported('CronJob', cron, isIdle);
-  const named = groupOf('AdhocJob', runObject(cron, nowMs)).resources;
+  const named = amountsOf(cron.spec.jobTemplate.spec, undefined).resources;
   const sized = withSizing(next, measured, {
     runnerBytes: runnerResources(cron.spec.jobTemplate.spec.template)['mem'],
     // Namespace defaults may add resource requests that the template does not specify.
@@ -281,20 +279,19 @@ function nextDecisionMs(
 
 /** Writes the status, with the fields that the cluster would drop from the Pods of a run. */
 async function writeCheckedStatus(
-  { kube, recorder, trials }: CronJobOptions,
-  { cron, closure, nowMs }: CronFacts,
+  { kube, recorder, trials, world }: CronJobOptions,
+  { cron, roleReport = {}, nowMs }: CronFacts,
   status: NonNullable<CronJobObject['status']>,
 ): Promise<void> {
   const { spec } = cron.spec.jobTemplate;
   const run = { ...runObject(cron, nowMs), metadata: cron.metadata };
   const trial = mayDropFields(spec, cron)
-    ? await trialOf({ kind: 'AdhocJob', trials }, run, { hash: templateHashOf(run), spec })
+    ? await trialOf({ kind: 'AdhocJob', trials, world }, run, { hash: templateHashOf(run), spec })
     : undefined;
   const facts = { spec, generation: cron.metadata.generation ?? 0, nowMs };
   const checked = withDropped(status, facts, trial, 'spec.jobTemplate.spec.podTemplate');
-  await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, withAllowance(checked, closure));
+  await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, withRole(checked, roleReport));
   recordDropped(recorder, cron, checked);
-  recordClosure(recorder, cron, closure);
 }
 
 function cronInput(

@@ -5,7 +5,6 @@ import type { JobFault } from '../../../../common/model/job.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Closure } from '../../capacity/allowance.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -13,7 +12,7 @@ import { type FollowerPlan } from '../dependencies/planFollower.ts';
 import { SKIP_CAUSE } from '../dependencies/rules/attempts.ts';
 import { WAITING } from '../dependencies/rules/gate.ts';
 import { newestRun } from '../dependencies/rules/lastRun.ts';
-import { closureRemark } from '../shared/decideClosure.ts';
+import { type RoleReport } from '../shared/jobRole.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
@@ -26,8 +25,7 @@ export const NEVER_STARTED = 'NeverStarted';
 export interface CronFacts extends CronRuns {
   readonly cron: CronJobObject;
   readonly memory: ScheduleMemory;
-  /** Set if the template has the role `*`, and the namespace has roles of its own. */
-  readonly closure?: Closure | undefined;
+  readonly roleReport?: RoleReport;
   /** Why no run of the template can start. */
   readonly fault: JobFault | undefined;
   /** Set if the CronJob has `spec.after`. */
@@ -49,7 +47,7 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
     .at(-1);
   const active = [...runs, ...vanished].filter((run) => run.state !== 'ended').map((run) => run.id);
   const ready = readyOf(facts, decision);
-  const message = [ready.message, closureRemark(facts.closure, ready) ?? []].flat().join('; ');
+  const message = [ready.message, facts.roleReport?.remark ?? []].flat().join('; ');
   return statusOf(
     facts,
     { ...ready, message },

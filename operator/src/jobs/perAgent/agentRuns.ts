@@ -83,7 +83,8 @@ export class AgentRuns {
   async #create(job: AdhocJobObject, name: string): Promise<AgentList> {
     // Admission may add a node selector or tolerations.
     const { trial } = await checkTemplates({ ...this.#context, kind: 'AdhocJob' }, job, {});
-    const agents = [...this.#matching.of(groupOf('AdhocJob', job, { trial }))]
+    const group = groupOf('AdhocJob', job, { world: this.#context.world, trial });
+    const agents = [...this.#matching.of(group)]
       .flatMap(([agent, { isOpen, whyClosed }]) => (isOpen || whyClosed ? agent : []))
       .toSorted();
     if (agents.length === 0) return { kind: 'empty' };

@@ -24,7 +24,7 @@ function cluster(podSpec: object = {}, constraints: readonly object[] = []) {
     podTemplate,
     constraints,
   });
-  return { all, group: groupOf('ServiceJob', job as ServiceJobObject) };
+  return { all, group: groupOf('ServiceJob', job as ServiceJobObject, all) };
 }
 
 const tolerations = [{ operator: 'Exists' }];

@@ -16,12 +16,12 @@ export function decideSteady(
   next: ServiceJobFacts['status'],
   instances: readonly number[],
 ): SteadyJob | undefined {
-  const { spec, status, tasks, templateHash, perAgent, state, closure, refusal } = facts;
+  const { spec, status, tasks, templateHash, perAgent, state, refusal } = facts;
   const isAtRest = ({ update, revisions = [], numbers }: typeof next): boolean =>
     (update === undefined || update.finishedAt !== undefined) &&
     revisions.some(({ good, hash }) => good === true && hash === templateHash) &&
     numbers === next.numbers;
-  const isTied = (spec.gang ?? perAgent ?? state ?? closure ?? refusal) !== undefined;
+  const isTied = (spec.gang ?? perAgent ?? state ?? refusal) !== undefined;
   if (isTied || facts.stopping || !isAtRest(status) || !isAtRest(next)) return undefined;
   if (facts.moves?.length) return undefined;
   const [sample] = tasks.filter(isWorking).sort((a, b) => progressMs(b) - progressMs(a));

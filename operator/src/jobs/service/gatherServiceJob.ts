@@ -57,7 +57,7 @@ export function gatherServiceJob(
   const backOff = { stopTimes: stops.forJob(key, facts), nowMs };
   const isGangRestored = restoresGang(facts, (gang) => preemption.hasRoomForGang(gang));
   const successor = lazy(() => {
-    const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
+    const unclaimed = groupOf('ServiceJob', { ...job, spec }, { world, hash: templateHash, trial });
     return besideMembers(world, withFreedClaims(withBudget(world, unclaimed), claims), facts);
   });
   return {

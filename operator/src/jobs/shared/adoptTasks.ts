@@ -3,11 +3,13 @@ import { LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { type RoleSources } from '../../capacity/namespaceRoles.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { ownerOf } from '../../tasks/jobOfPod.ts';
 import { isCreatedByMezzo, type TaskView } from '../../tasks/taskView.ts';
 import { otherFinalizersOf } from '../../tasks/terminating.ts';
 import { jobOwner } from './jobOwner.ts';
+import { gatherJobRole } from './jobRole.ts';
 import { CONCURRENT_STOPS } from './orphanedTasks.ts';
 
 /**
@@ -22,12 +24,12 @@ const OTHER_ROLE = 'other-role';
  * Does not: fail if the API server refuses the change. The job then starts its own instances.
  */
 export async function adoptTasks(
-  kube: KubeApi,
+  { kube, world }: { readonly kube: KubeApi; readonly world: RoleSources },
   job: JobObject,
   orphans: readonly TaskView[],
 ): Promise<boolean> {
   const patches = orphans.flatMap((task) => {
-    const metadata = adoptedMetadata(job, task);
+    const metadata = adoptedMetadata(job, task, gatherJobRole(world, job));
     return metadata === undefined ? [] : [{ key: keyOf(task.pod), metadata }];
   });
   if (patches.length === 0 || job.metadata.deletionTimestamp !== undefined) return false;
@@ -48,7 +50,7 @@ export async function adoptTasks(
 }
 
 /** Returns the merge patch of a Pod's metadata; undefined if the job must not adopt the Pod. */
-function adoptedMetadata(job: JobObject, task: TaskView): object | undefined {
+function adoptedMetadata(job: JobObject, task: TaskView, role: string): object | undefined {
   const { pod } = task;
   const { resourceVersion, ownerReferences: owners = [] } = pod.metadata;
   const ownerReferences = [...owners, jobOwner('ServiceJob', job.metadata)];
@@ -60,7 +62,7 @@ function adoptedMetadata(job: JobObject, task: TaskView): object | undefined {
     ownerReferences,
     labels: {
       [LABEL.jobUid]: job.metadata.uid,
-      ...(task.role === job.spec.role ? {} : { [LABEL.templateHash]: OTHER_ROLE }),
+      ...(task.role === role ? {} : { [LABEL.templateHash]: OTHER_ROLE }),
     },
     // A Pod that is being deleted accepts no new finalizer.
     ...(task.deleting ? {} : { finalizers: [...otherFinalizersOf(pod), TASK_FINALIZER] }),

@@ -8,7 +8,6 @@ import { gatherClaims } from '../claims/gatherClaims.ts';
 import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
 import { gatherGangPools, withGangPools } from '../gang/gangPools.ts';
 import { decideJobFault } from './decideJobFault.ts';
-import { gatherClosure } from './gatherClosure.ts';
 import { isUpdating, type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
@@ -118,11 +117,9 @@ async function checkUpdate(
 ): Promise<Checks | JobFault> {
   const { kind, world } = options;
   const updated = withTemplate(job, template.spec);
-  const closure = gatherClosure(world, { kind, job }, options.clock.nowMs());
-  const roles = { ...gatherJobPolicy(world), closure };
   const checks = await check(options, job, template);
-  const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
-  const fault = decideJobFault(updated, inOnePool(world, job, group), roles);
+  const group = groupOf(kind, updated, { world, hash: template.hash, trial: checks.trial });
+  const fault = decideJobFault(updated, inOnePool(world, job, group), gatherJobPolicy(world));
   if (fault !== undefined) return fault;
   const { trial } = checks;
   return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;

@@ -1,3 +1,4 @@
+import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
@@ -9,7 +10,6 @@ import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermiss
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
-import { closureFault, type JobClosure } from './decideClosure.ts';
 import { excessEverywhere, isMadeUpBy, limitsBelow, usableBy } from './rules/limitExcess.ts';
 import { templateFault } from './templateFault.ts';
 
@@ -19,19 +19,13 @@ export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom' | 'has
   readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
 }
 
-interface PolicyForJob extends JobPolicy {
-  /** Set if the job has the role `*`, and its namespace has roles of its own. */
-  readonly closure?: JobClosure | undefined;
-}
-
-type JobCheck = (job: JobObject, group: TaskGroup, policy: PolicyForJob) => JobFault | undefined;
+type JobCheck = (job: JobObject, group: TaskGroup, policy: JobPolicy) => JobFault | undefined;
 
 /** The reasons why a job starts nothing, in the order in which they are reported. */
 const JOB_CHECKS: readonly JobCheck[] = [
   restoredWithoutResult,
   roleNotFound,
   namespaceNotAllowed,
-  (job, group, { closure }) => closure && closureFault(job, group, closure),
   tierNotAllowed,
   perAgentConflict,
   (job) => templateFault(job.spec),
@@ -43,7 +37,7 @@ const JOB_CHECKS: readonly JobCheck[] = [
 export function decideJobFault(
   job: JobObject,
   group: TaskGroup,
-  policy: PolicyForJob,
+  policy: JobPolicy,
 ): JobFault | undefined {
   for (const check of JOB_CHECKS) {
     const fault = check(job, group, policy);
@@ -77,6 +71,11 @@ function restoredWithoutResult(
 function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable): JobFault | undefined {
   const { role } = group;
   if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
+  if (job.spec.role === DEFAULT_ROLE)
+    return {
+      reason: 'RoleNotFound',
+      message: `role \`${role}\` in ${NAMESPACE_ROLE} of the namespace does not exist; correct the name, or create the Role`,
+    };
   const isUsable = (other: TaskGroup): boolean =>
     (namespaceNotAllowed(job, other, table) ?? tierNotAllowed(job, other, table)) === undefined;
   const known = shortList(

@@ -47,13 +47,15 @@ const quota = (path: string, limits: QuotaObject['spec']['limits']): QuotaObject
   spec: { role: path, limits },
 });
 
+const bare = { world: new OperatorWorld(new FakeClock()).world };
+
 const faultOf = (
   object: ServiceJobObject,
   roles: readonly RoleObject[] = [role('eng'), role('eng/web')],
   quotas: readonly QuotaObject[] = [],
   reserved: readonly (readonly AgentReservation[])[] = [],
 ) =>
-  decideJobFault(object, groupOf('ServiceJob', object), {
+  decideJobFault(object, groupOf('ServiceJob', object, bare), {
     ...roleTableOf(roles, quotas),
     gangRoom: () => 0,
     hasPool: () => true,
@@ -249,11 +251,11 @@ describe("(describe) errors in a job's spec", () => {
 
 describe('resources of one instance', () => {
   test('a revocable task requests revocable CPU and non-revocable memory', () => {
-    const group = groupOf('ServiceJob', job({ tier: 'revocable' }));
+    const group = groupOf('ServiceJob', job({ tier: 'revocable' }), bare);
     expect(group).toMatchObject({ resources: { mem: 2 ** 30 }, revocable: { cpus: 500 } });
   });
   test('a task of any other tier requests only non-revocable resources', () => {
-    expect(groupOf('ServiceJob', job())).toMatchObject({
+    expect(groupOf('ServiceJob', job(), bare)).toMatchObject({
       jobKey: 'ServiceJob/apps/shop',
       tier: 'preemptible',
       resources: { cpus: 500, mem: 2 ** 30 },

@@ -24,9 +24,7 @@ import {
 import { decideGang } from '../gang/decideGang.ts';
 import { withRecheck } from '../gang/decideGangFault.ts';
 import { besideMembers } from '../gang/gangDomain.ts';
-import { decideStartsAllowed } from './decideClosure.ts';
 import { decideJobFault } from './decideJobFault.ts';
-import { gatherClosure } from './gatherClosure.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
@@ -109,7 +107,7 @@ export function gatherJob<T extends JobObject>(
     templates?.former &&
     templateOf(kind, stored, templates.former, { world, claims: formerClaims, trial: formerTrial });
   const templateHash = templates?.target.hash ?? templateHashOf(object);
-  const unclaimed = withBudget(world, groupOf(kind, object, { hash: templateHash, trial }));
+  const unclaimed = withBudget(world, groupOf(kind, object, { world, hash: templateHash, trial }));
   const anywhere = withClaims(unclaimed, claims);
   const own = prepared.waiting?.claims;
   const stopping = object.metadata.deletionTimestamp !== undefined;
@@ -122,17 +120,15 @@ export function gatherJob<T extends JobObject>(
   const placed = withComing(tasks, late.coming);
   const members = { spec: object.spec, status, tasks: placed, nowMs };
   const group = besideMembers(world, anywhere, members);
-  const closure = gatherClosure(world, { kind, job: stored }, nowMs);
-  const allowed = decideStartsAllowed(stored, closure, placed);
-  const hold = whyClaimsHold(claims, own) ?? allowed.why;
+  const hold = whyClaimsHold(claims, own);
   const former = formerAnywhere && {
-    ...atMost(formerAnywhere, allowed.starts),
+    ...formerAnywhere,
     group: besideMembers(world, formerAnywhere.group, members),
   };
   const { generation = 0 } = object.metadata;
   const gang = decideGang({ spec: object.spec, status, generation, tasks: placed, nowMs });
-  const roles = { ...gatherJobPolicy(world), closure };
-  const ownFault = withRecheck(decideJobFault(object, group, roles), nowMs) ?? refusalBy(trial);
+  const ownFault =
+    withRecheck(decideJobFault(object, group, gatherJobPolicy(world)), nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
@@ -165,12 +161,11 @@ export function gatherJob<T extends JobObject>(
     status,
     group,
     templateHash,
-    ...atMost(startsOf(claims), allowed.starts),
+    ...startsOf(claims),
     ...boundLater(object.spec, trial),
     ...(former === undefined ? {} : { former }),
     tasks,
     gang,
-    closure,
     fault,
     rejection: options.rejectionOf(group.jobKey),
     pendingReport: mayWait ? (reportOfHold(hold) ?? explain?.()) : undefined,
@@ -187,11 +182,6 @@ function withComing(tasks: readonly TaskView[], coming: readonly TaskView[]): re
   const cached = new Set(tasks.map(({ key }) => key));
   return [...tasks, ...coming.filter(({ key }) => !cached.has(key))];
 }
-
-const atMost = <T extends ClaimStarts>(claims: T, allowed: number | undefined): T =>
-  allowed === undefined
-    ? claims
-    : { ...claims, starts: Math.min(claims.starts ?? allowed, allowed) };
 
 const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | undefined =>
   shared?.fault ?? own?.fault ?? shared?.busy ?? own?.busy;
@@ -283,7 +273,7 @@ const templateOf = (
 ): JobTemplate => ({
   hash,
   group: withClaims(
-    withBudget(world, groupOf(kind, withTemplate(job, spec), { hash, trial })),
+    withBudget(world, groupOf(kind, withTemplate(job, spec), { world, hash, trial })),
     claims,
   ),
   spec,

@@ -1,5 +1,4 @@
 import { isPerAgent } from '../../../../common/model/desiredInstances.ts';
-import { rolePath } from '../../../../common/model/ids.ts';
 import {
   type JobKind,
   jobKeyOf,
@@ -7,15 +6,14 @@ import {
   type TaskGroup,
 } from '../../../../common/model/job.ts';
 import { inPools } from '../../../../common/model/pools.ts';
-import { add } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { addedRequests, requestsAsked } from '../../../../common/schema/podRequests.ts';
+import { type RoleSources } from '../../capacity/namespaceRoles.ts';
 import { placementOf } from '../../placement/podRules/placementOf.ts';
-import { hashedTemplateOf, podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import { needsOf } from '../../tasks/shortTemplate.ts';
+import { hashedTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { gangOf } from '../gang/gangOf.ts';
+import { amountsOf } from './amountsOf.ts';
+import { gatherJobRole } from './jobRole.ts';
 import { admittedPodOf, type Trial } from './podTrials.ts';
 import { templateHashOf } from './revision.ts';
 
@@ -40,7 +38,11 @@ const ONE_PER_AGENT: PlacementConstraint = {
 export function groupOf(
   kind: JobKind,
   job: KubeObject & Pick<JobObject, 'spec' | 'status'>,
-  { hash = templateHashOf({ spec: job.spec }), trial }: KnownTemplate = {},
+  {
+    world,
+    hash = templateHashOf({ spec: job.spec }),
+    trial,
+  }: KnownTemplate & { readonly world: RoleSources },
 ): TaskGroup {
   const { metadata, spec } = job;
   const gang = gangOf(job);
@@ -50,7 +52,7 @@ export function groupOf(
   const group = {
     jobKey: jobKeyOf(kind, namespace, metadata.name),
     jobUid: metadata.uid ?? '',
-    role: rolePath(spec.role),
+    role: gatherJobRole(world, job),
     tier,
     priority: spec.priority ?? 0,
     ...amountsOf(spec, admitted),
@@ -80,16 +82,4 @@ function constraintsOf(spec: JobSpec): readonly PlacementConstraint[] {
     ...(isPerAgent({ spec }) ? [ONE_PER_AGENT] : []),
     ...(attribute === undefined ? [] : [{ attribute, operator: 'Exists' } as const]),
   ];
-}
-
-function amountsOf(
-  spec: JobSpec,
-  admitted: Pod['spec'] | undefined,
-): Pick<TaskGroup, 'resources' | 'revocable'> {
-  const written = podTemplateOf(spec).spec;
-  if (spec.template === undefined || spec.tier !== 'revocable')
-    return { resources: requestsAsked(admitted ?? written), revocable: {} };
-  // The Pod of a revocable task does not request the resources that the task owns.
-  const { resources, revocable } = needsOf(spec.template, spec.tier);
-  return { resources: add(resources, addedRequests(written, admitted ?? written)), revocable };
 }

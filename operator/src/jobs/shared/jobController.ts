@@ -152,10 +152,7 @@ async function reconcileKey<T extends JobObject>(
     async () => {
       if (object === undefined) return;
       const mayAdopt = options.kind === 'ServiceJob' && orphans.length > 0;
-      if (
-        mayAdopt &&
-        (await adoptTasks(options.kube, object, orphanedTasks(options, jobKey, object)))
-      )
+      if (mayAdopt && (await adoptTasks(options, object, orphanedTasks(options, jobKey, object))))
         return;
       await reconcileJob(options, object, { ...run, kept });
     },

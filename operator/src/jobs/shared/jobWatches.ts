@@ -1,5 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, JobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -41,7 +42,7 @@ export const watchRecordsAndLimits = (world: World, jobs: CacheReader<JobObject>
 export function watchRoles<Job extends JobObject | CronJobObject>(
   { roles, quotas, reservations, namespaces, pools }: World,
   jobs: CacheReader<Job>,
-  roleOf: (job: Job) => string,
+  namedRoleOf: (job: Job) => string,
 ): Watch[] {
   const limitedJobsNear = (role: string): readonly string[] => {
     const [top = role] = role.split('/');
@@ -53,18 +54,18 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
     if (limited.length === 0) return [];
     return jobs
       .list()
-      .filter((job) => limited.some(({ path }) => isWithin(roleOf(job), path)))
+      .filter((job) => limited.some(({ path }) => isWithin(reportedRoleOf(job), path)))
       .map((job) => cacheKey(job.metadata));
   };
   const jobsNear = (role: string): readonly string[] => {
     const [top = role] = role.split('/');
     return jobs
       .list()
-      .filter((job) => isWithin(roleOf(job), top) || !isSettled(job))
+      .filter((job) => isWithin(reportedRoleOf(job), top) || !isSettled(job))
       .map((job) => cacheKey(job.metadata));
   };
   const inDefaultRole = (): readonly string[] =>
-    jobs.list().flatMap((job) => (roleOf(job) === DEFAULT_ROLE ? cacheKey(job.metadata) : []));
+    jobs.list().flatMap((job) => (namedRoleOf(job) === DEFAULT_ROLE ? cacheKey(job.metadata) : []));
   return [
     watch(changesOf(roles), (event) =>
       isSpecChange(event) ? jobsNear(event.object.spec.path) : [],

@@ -5,6 +5,7 @@ import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { ProcessProbation } from '../../../../common/model/processes/plan.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -161,7 +162,7 @@ export class JobWorkloads implements WorkloadSource {
       createdAtMs: timeOf(metadata.creationTimestamp),
       object: job,
       labels: labelsOf(world, job),
-      role: rolePath(spec.role),
+      role: rolePath(reportedRoleOf(job)),
       tier: spec.tier ?? 'preemptible',
       priority: spec.priority ?? 0,
       minAvailable: minAvailableOf(job),
@@ -249,4 +250,4 @@ const rolloutSizeOf = (job: JobObject): number =>
   isUpdating(job) ? Math.max(1, minAvailableOf(job) ?? 0) + 1 : 0;
 
 const standingOf = (job: JobObject): string =>
-  `${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)} ${rolloutSizeOf(job)} ${gangOf(job)?.minCount} ${JSON.stringify(rulesOf(job.spec))}`;
+  `${reportedRoleOf(job)} ${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)} ${rolloutSizeOf(job)} ${gangOf(job)?.minCount} ${JSON.stringify(rulesOf(job.spec))}`;

@@ -13,18 +13,18 @@ import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { withGangStatus } from '../gang/decideGang.ts';
 import { checkTemplates } from './checkTemplates.ts';
-import { closureRemark, withAllowance } from './decideClosure.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withRemarks } from './decideKept.ts';
 import { expectedChanges } from './expectedChanges.ts';
 import { type GatherOptions, gatherJob, isUpdating, type Prepared, tasksOf } from './gatherJob.ts';
+import { hasEnded } from './isStarting.ts';
 import type { JobContext, JobControllerOptions } from './jobContext.ts';
 import { demandOf, setPending } from './jobDemand.ts';
 import type { JobMemory } from './jobMemory.ts';
 import type { Cause, JobQueues } from './jobQueues.ts';
+import { gatherRoleReport, withRole } from './jobRole.ts';
 import { type JobSuccessors } from './jobWorkloads.ts';
 import { OpenSlots } from './openSlots.ts';
-import { recordClosure } from './recordClosure.ts';
 import { earliest } from './rules/earliest.ts';
 import type { JobFacts, JobPart, JobPlan, JobStatus } from './types.ts';
 import { hasUnwrittenFailure, withUpcomingStops } from './unwritten.ts';
@@ -138,14 +138,8 @@ function successorsOf<T extends JobObject>(
     : preempting?.map((slot) => ({ ...demandOf(options, job, slot), old: slot.old }));
 }
 
-const nextTaskOf = ({
-  group,
-  templateHash,
-  fault,
-  rejection,
-  closure,
-}: JobFacts<unknown, unknown>) =>
-  (fault ?? rejection ?? closure) === undefined ? { group, templateHash } : undefined;
+const nextTaskOf = ({ group, templateHash, fault, rejection }: JobFacts<unknown, unknown>) =>
+  (fault ?? rejection) === undefined ? { group, templateHash } : undefined;
 
 /** Enqueues the job again when the first thing is due that no event reports. */
 function setTimer<T extends JobObject>(
@@ -177,10 +171,10 @@ function planOf<T extends JobObject>(
   const decided = options.decide(facts, object, prepared);
   const announced = withUpcomingStops(decided);
   const checked = withDropped(withGangStatus(announced, facts.gang), facts, prepared?.trial);
-  // An AdhocJob cannot grow, so its status needs no record of its size.
-  const status = options.kind === 'ServiceJob' ? withAllowance(checked, facts.closure) : checked;
-  const closed = closureRemark(facts.closure, decided.condition);
-  const remarks = [kept, facts.gang?.warning, droppedCondition(status)?.message, closed];
+  const report = gatherRoleReport(options.world, { ...object, spec: facts.spec });
+  // A job that has ended keeps the role in which it ran.
+  const status = hasEnded(object) ? checked : withRole(checked, report);
+  const remarks = [kept, facts.gang?.warning, droppedCondition(status)?.message, report.remark];
   return withRemarks({ ...decided, status }, remarks);
 }
 
@@ -195,8 +189,6 @@ async function applyPlan<T extends JobObject>(
   const reported = withPosition(plan, () => options.scheduler.positionOf(facts.key));
   const statusMs = await updateJobStatus(options, { ...job, memory }, reported);
   const isDelayed = statusMs !== undefined;
-  if (!isDelayed && options.kind === 'ServiceJob')
-    recordClosure(options.recorder, object, facts.closure);
   const restarts = plan.kills.some(beginsRestart);
   const isHeld = restarts && facts.defersRestarts === true;
   if (isHeld) queues.add(key, 'step');

@@ -9,6 +9,7 @@ import { withTemplate } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
 import { hasEnded, isStarting } from './isStarting.ts';
 import { jobOwner } from './jobOwner.ts';
+import { gatherJobRole } from './jobRole.ts';
 import type { PodTrials, Trial } from './podTrials.ts';
 import type { Revision } from './revision.ts';
 import type { JobPart } from './types.ts';
@@ -40,14 +41,15 @@ export async function tryTemplate(
 
 /** Returns the dry-run result for a Pod of the job with this template. */
 export function trialOf(
-  { kind, trials }: Pick<TryOptions, 'kind' | 'trials'>,
+  { kind, trials, world }: Omit<TryOptions, 'part'>,
   job: ServiceJobObject | AdhocJobObject,
   { hash, spec }: Pick<Revision, 'hash' | 'spec'>,
 ): Promise<Trial> {
   const { name, namespace = '' } = job.metadata;
   const claimedVolumes = claimedVolumesOf(job.spec);
+  const tried = withTemplate(job, spec);
   const build = () => {
-    const group = groupOf(kind, withTemplate(job, spec), { hash });
+    const group = groupOf(kind, tried, { world, hash });
     return buildTaskPod({
       task: { group, instance: 0, generation: 0, podName: `${name}-${hash}`, sinceMs: 0 },
       namespace,
@@ -64,7 +66,7 @@ export function trialOf(
   // The role and the kind are labels of the Pod, by which a webhook may select it.
   return trials.of(
     namespace,
-    [kind, job.spec.role, hash, ...claimedVolumes].join('/'),
+    [kind, gatherJobRole(world, tried), hash, ...claimedVolumes].join('/'),
     build,
     name,
   );

@@ -2,7 +2,6 @@ import type { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { ProcessProbation } from '../../../../common/model/processes/plan.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Closure } from '../../capacity/allowance.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { Intent } from '../../tasks/rules/podState.ts';
@@ -66,8 +65,6 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   /** True if the restarts of the plan do not begin: the update's next step decides them again. */
   readonly defersRestarts?: boolean;
   readonly gang?: GangPlan;
-  /** Set if the job has the role `*`, and its namespace has roles of its own. */
-  readonly closure?: Closure | undefined;
   /** An error in the job's spec, or the `fault` of its gang. No new tasks start while it is set. */
   readonly fault: JobFault | undefined;
   /** Why the API server refused the last Pod. */

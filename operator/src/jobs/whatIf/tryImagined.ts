@@ -1,3 +1,4 @@
+import { type World } from '../../runtime/world.ts';
 import { PodTrials, type Trial } from '../shared/podTrials.ts';
 import { templateHashOf } from '../shared/revision.ts';
 import { trialOf } from '../shared/tryTemplate.ts';
@@ -11,12 +12,12 @@ const IMAGINED_UID = 'what-if';
  * cannot change how they are placed.
  */
 export function tryImagined(
-  options: ConstructorParameters<typeof PodTrials>[0],
+  options: ConstructorParameters<typeof PodTrials>[0] & { readonly world: World },
   { kind, job }: ImaginedJob,
 ): Promise<Trial> {
   const owner = { ...job, metadata: { ...job.metadata, uid: IMAGINED_UID } };
   const template = { hash: templateHashOf(job), spec: job.spec };
-  return trialOf({ kind, trials: new PodTrials(options) }, owner, template);
+  return trialOf({ kind, world: options.world, trials: new PodTrials(options) }, owner, template);
 }
 
 /** Returns why the API server would refuse the job's Pods, if it would. */

@@ -36,9 +36,7 @@ import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
 import { besideMembers } from '../gang/gangDomain.ts';
 import { countPerAgent } from '../perAgent/gatherPerAgent.ts';
-import { decideStartsAllowed } from '../shared/decideClosure.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
-import { gatherClosure } from '../shared/gatherClosure.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
 import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
@@ -70,13 +68,12 @@ export const MAX_EVALUATED_INSTANCES = 100;
 export const MAX_EVALUATED_MEMBERS = 500;
 
 /** The allowance of an existing job follows from the stored job, and not from the imagined one. */
-function gatherImaginedClosure(world: World, { kind, job }: ImaginedJob, nowMs: number) {
-  const stored = (kind === 'ServiceJob' ? world.serviceJobs : world.adhocJobs).get(job.metadata);
-  return gatherClosure(
-    world,
-    { kind, job: stored?.spec.role === job.spec.role ? stored : job },
-    nowMs,
-  );
+function withStoredAllowance(
+  { serviceJobs }: World,
+  { kind, job }: ImaginedJob,
+): ImaginedJob['job'] {
+  const allowance = kind === 'ServiceJob' && serviceJobs.get(job.metadata)?.status?.allowance;
+  return allowance ? { ...job, status: { allowance } } : job;
 }
 
 /**
@@ -84,13 +81,14 @@ function gatherImaginedClosure(world: World, { kind, job }: ImaginedJob, nowMs: 
  */
 export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Promise<WhatIf> {
   const { world, clock, sliceMs = Number.POSITIVE_INFINITY } = options;
-  const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
+  const job = withStoredAllowance(world, imagined);
+  const { kind, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims
     ? await gatherClaims(options, namespace, withoutClaimedVolumes(job.spec, job))
     : undefined;
-  const trial = await tryImagined(options, imagined);
-  const anywhere = withClaims(withBudget(world, groupOf(kind, job, { trial })), claims);
+  const trial = await tryImagined(options, { ...imagined, job });
+  const anywhere = withClaims(withBudget(world, groupOf(kind, job, { world, trial })), claims);
   // The caller chooses the uid, but was authorized only for this namespace.
   const tasks = tasksOf(world, uid ?? '').filter(({ pod }) => pod.metadata.namespace === namespace);
   const members = { spec: job.spec, tasks, nowMs: clock.nowMs(), isImagined: true };
@@ -120,17 +118,15 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
           unjudged: `which agents can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${namespace}`,
         }),
   };
-  const closure = gatherImaginedClosure(world, imagined, clock.nowMs());
-  const roles = { ...gatherJobPolicy(world), closure };
   // A refusal of new Pods, or claims in use, matter only if the job asks for more instances.
   const blocked =
     asked === 0
       ? undefined
-      : (refusalText(trial, imagined) ??
-        claims?.busy ??
-        whyNotTogether(claims, together) ??
-        decideStartsAllowed(job, closure, tasks).why);
-  const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? blocked;
+      : (refusalText(trial, imagined) ?? claims?.busy ?? whyNotTogether(claims, together));
+  const fault =
+    faultText(decideJobFault(job, group, gatherJobPolicy(world)), imagined, group.role) ??
+    claims?.fault ??
+    blocked;
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
   if (asked === 0) return { ...counts, starts: [] };
   const nowMs = clock.nowMs();
@@ -244,10 +240,14 @@ const BLOCKED =
  * Returns the error message to show. The `NamespaceNotAllowed` message lists the role's namespaces,
  * so it is replaced if other namespaces must be hidden.
  */
-function faultText(fault: JobFault | undefined, imagined: ImaginedJob): string | undefined {
+function faultText(
+  fault: JobFault | undefined,
+  imagined: ImaginedJob,
+  role: string,
+): string | undefined {
   const { job, hidesOtherNamespaces } = imagined;
   return fault?.reason === 'NamespaceNotAllowed' && hidesOtherNamespaces === true
-    ? `role \`${job.spec.role}\` may not be used from namespace ${job.metadata.namespace}; ask the platform team to add it to spec.namespaces of the Role`
+    ? `role \`${role}\` may not be used from namespace ${job.metadata.namespace}; ask the platform team to add it to spec.namespaces of the Role`
     : fault?.message;
 }
 

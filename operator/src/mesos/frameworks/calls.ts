@@ -7,6 +7,7 @@ import type { RequestedTask } from '../../scheduler/frameworks/needs.ts';
 import type { OfferCalls } from './accept/offerCalls.ts';
 import type { OperationCalls } from './accept/operationCalls.ts';
 import type { Executors } from './executor/executors.ts';
+import { chargedRole } from './registration/inheritedRole.ts';
 import type { Lifecycle } from './registration/lifecycle.ts';
 import type { Registry } from './registration/registry.ts';
 import type { TaskCalls } from './status/taskCalls.ts';
@@ -43,14 +44,16 @@ const isAction = (call: Call): call is ActingCall =>
   call.kind === 'KILL' || call.kind === 'SHUTDOWN' || call.kind === 'TEARDOWN';
 
 /** Returns the entries of a REQUEST. As in Mesos, none is refused; an unreadable one is empty. */
-const requestedTasks = ({
-  requests,
-}: Extract<PlainCall, { readonly kind: 'REQUEST' }>['body']): readonly RequestedTask[] =>
+const requestedTasks = (
+  { requests }: Extract<PlainCall, { readonly kind: 'REQUEST' }>['body'],
+  charged: (role: string) => string,
+): readonly RequestedTask[] =>
   requests.map(({ agent_id, resources }) => {
     const amounts = amountsFromMesos(resources.filter(({ type }) => type === 'SCALAR'));
     const template = resources.find(({ name }) => name === LABEL.template);
+    const role = resources[0]?.allocation_info?.role;
     return {
-      role: resources[0]?.allocation_info?.role,
+      role: role && charged(role),
       resources: amounts.ok ? amounts.value.resources : {},
       revocable: amounts.ok ? amounts.value.revocable : {},
       agent: agent_id?.value,
@@ -109,7 +112,7 @@ export class Calls {
   }
 
   #dispatch(call: Exclude<PlainCall, { readonly kind: 'UNKNOWN' }>, id: FrameworkId): void {
-    const { lifecycle, log, offers, operations, tasks } = this.#options;
+    const { lifecycle, log, offers, operations, registry, tasks } = this.#options;
     switch (call.kind) {
       case 'TEARDOWN':
         log.info('framework torn down', { framework: id });
@@ -142,7 +145,10 @@ export class Calls {
         return operations.reconcile(id, call.body.operations);
       case 'REQUEST':
         return offers.afterAccepts(id, () =>
-          this.#options.onRequest?.(id, requestedTasks(call.body)),
+          this.#options.onRequest?.(
+            id,
+            requestedTasks(call.body, (role) => chargedRole(registry.live(id) ?? {}, role)),
+          ),
         );
     }
   }

@@ -194,7 +194,7 @@ function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
 /** Subscribes to changes of the cluster; returns a function that unsubscribes. */
 function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
   const { recorded, registration, registry, work } = parts;
-  const { lifecycle, saves, openRoles } = registration;
+  const { lifecycle, saves } = registration;
   // Users can copy an id into the spec of another object, but only the operator writes a status.
   for (const object of world.frameworks.list())
     if (object.status?.id === object.spec.frameworkId) lifecycle.recover(object);
@@ -206,8 +206,6 @@ function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
       const framework = work.tasks.observe(event);
       if (framework === undefined) return;
       saves.observe(event, framework);
-      const registered = registry.live(framework);
-      if (registered?.closure !== undefined) openRoles.apply(registered);
     }),
     world.nodes.subscribe((event) => {
       const agent_id = { value: event.object.metadata.name };

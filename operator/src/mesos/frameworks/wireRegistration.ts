@@ -33,9 +33,7 @@ export function wireRegistration(
   const completed = new CompletedFrameworks({ frameworks: world.frameworks, objects, log });
   const openRoles = new OpenRoles({
     world,
-    clock,
     scheduling,
-    tasks,
     saves,
     connected: () => registry.connected(),
   });

@@ -80,7 +80,6 @@ export function wireTasks(
     scheduling,
     operations,
     isTaken: (id, task) => tasks.statusOf(id, task) !== undefined,
-    countLive: (id): number => tasks.countLive(id),
     onRefused: (id, agent, refused) => {
       executors.launches.onRefused(id, taskId(refused.task));
       masterUpdates.refuse(id, agent, refused);

@@ -121,8 +121,11 @@ function roomInPlace(sources: ClusterSources, request: UpdateRequest, decide: De
   return tasks.every((task) => found.agents?.get(task) === task.agent) ? found : undefined;
 }
 
-const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): boolean =>
-  tier !== old.tier || !fits(resources, old.resources) || !fits(revocable, old.revocable);
+const needsMore = ({ role, tier, resources, revocable }: TaskGroup, old: TaskView): boolean =>
+  role !== old.role ||
+  tier !== old.tier ||
+  !fits(resources, old.resources) ||
+  !fits(revocable, old.revocable);
 
 /** Returns the victims for step 3. There are none while the job may not preempt. */
 function askPreemption(sources: UpdateSources, request: UpdateRequest): ProposedVictims {

@@ -77,7 +77,9 @@ export function reclaimStatus(
     ...(burst && { burst }),
     ...(lastTasks && { lastTasks }),
     backOffs: backOffs
-      .filter(({ role }) => object.spec.roles?.includes(role) ?? true)
+      .filter(
+        ({ role }) => role === object.status?.role || (object.spec.roles?.includes(role) ?? true),
+      )
       .slice(0, MAX_BACK_OFFS),
   };
 }

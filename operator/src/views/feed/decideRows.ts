@@ -5,6 +5,7 @@ import {
   mainCondition,
 } from '../../../../common/model/dependencies/linkedJob.ts';
 import { cronOfRun, roundOf } from '../../../../common/model/dependencies/round.ts';
+import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import {
   add,
   min,
@@ -129,7 +130,7 @@ export const serviceJobRow = (
   { metadata, spec, status }: ServiceJobObject,
   sums: FeedSums,
 ): FeedRows['jobs'] => ({
-  ...jobBase('ServiceJob', metadata, spec, sums),
+  ...jobBase('ServiceJob', metadata, { spec, status }, sums),
   counts: status?.counts,
   update: status?.update?.state,
   updateHeld: status?.conditions?.some(({ reason }) => reason === 'UpdateHeld') || undefined,
@@ -190,7 +191,7 @@ export const adhocJobRow = (
   { metadata, spec, status }: AdhocJobObject,
   sums: FeedSums,
 ): FeedRows['jobs'] => ({
-  ...jobBase('AdhocJob', metadata, spec, sums),
+  ...jobBase('AdhocJob', metadata, { spec, status }, sums),
   counts: status?.counts,
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary,
@@ -212,7 +213,7 @@ export const cronJobRow = (
   { metadata, spec, status }: CronJobObject,
   sums: FeedSums,
 ): FeedRows['jobs'] => ({
-  ...jobBase('CronJob', metadata, spec.jobTemplate.spec, sums),
+  ...jobBase('CronJob', metadata, { spec: spec.jobTemplate.spec, status }, sums),
   counts: { running: status?.activeCount, missed: status?.missed },
   paused: spec.suspend === true,
   next: timeOf(status?.nextScheduleTime),
@@ -232,12 +233,18 @@ const MAX_LABELS = 32;
 function jobBase(
   kind: string,
   { namespace = '', name, labels, resourceVersion: version }: ServiceJobObject['metadata'],
-  spec: Pick<AdhocJobObject['spec'], 'role' | 'tier' | 'priority' | 'gang'>,
+  {
+    spec,
+    status,
+  }: {
+    readonly spec: Pick<AdhocJobObject['spec'], 'role' | 'tier' | 'priority' | 'gang'>;
+    readonly status: object | undefined;
+  },
   { tasks, allocated, revocable, used, unmeasured }: FeedSums,
 ): FeedRows['jobs'] {
   return {
     job: `${kind}/${namespace}/${name}`,
-    role: spec.role,
+    role: reportedRoleOf({ spec, status }),
     tier: spec.tier ?? 'preemptible',
     priority: spec.priority ?? 0,
     gang: spec.gang && { count: 1, size: spec.gang.minCount, topologyKey: spec.gang.topologyKey },

@@ -150,7 +150,8 @@ const shapeMoves = ([title, shape]: [string, Shape]): readonly Move[] => [
 
 /** The settings of a job that her Role does not allow. */
 const JOB_SPECS = {
-  'the role *': jobSpec('*', { tier: 'production' }),
+  'the role *': jobSpec('*'),
+  'the role * and the tier production': jobSpec('*', { tier: 'production' }),
   'the other role': jobSpec(OTHER),
   'the tier production': jobSpec(NAMESPACE, { tier: 'production' }),
   'more instances than her limit allows': jobSpec(NAMESPACE),

@@ -8,6 +8,6 @@
 - name: reviveIsIgnored
   bug: a REVIVE without roles is ignored
   file: mesos/frameworks/accept/offerCalls.ts
-  text: if (this.#areOwn(id, roles)) this.#options.scheduling.revive(
-  replacement: if (roles.length > 0) this.#options.scheduling.revive(
+  text: this.#switchOffers('revive',
+  replacement: if (roles.length > 0) this.#switchOffers('revive',
   scenario: everything

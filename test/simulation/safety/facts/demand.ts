@@ -1,4 +1,5 @@
 import { LABEL } from '../../../../common/model/labels.ts';
+import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
@@ -39,16 +40,30 @@ export interface Waiter {
 export const largest = ({ sizes }: Waiter): Amounts =>
   perResource((name) => Math.max(...sizes.map((size) => size[name] ?? 0)));
 
-export const jobRank = ({ spec }: JobObject): Rank => ({
-  role: spec.role,
+/** Returns the role of new work that names `role`. Source: docs/concepts/roles-and-quotas.md. */
+export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
+  if (role !== '*') return role;
+  const listing = (roles.latest ?? []).flatMap(({ spec }) =>
+    spec.namespaces?.includes(name) ? spec.path : [],
+  );
+  const named = api.peek(NAMESPACES, { name })?.metadata.annotations?.['mezzo.dev/role'];
+  return listing.includes('*') ? '*' : (named ?? listing.toSorted()[0] ?? '*');
+}
+
+export const jobRank = (facts: Facts, { spec, metadata }: JobObject): Rank => ({
+  role: roleIn(facts, spec.role, metadata.namespace),
   tier: spec.tier ?? 'preemptible',
   priority: spec.priority ?? 0,
 });
 
-/** Returns the ranks that a Pod has had since `sinceMs`. A task has the rank of its job. */
+/** Returns the ranks that a Pod has had since `sinceMs`. A task keeps only its own role. */
 export function ranksOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Rank[] {
   const { pod, owner = '', role = '', tier } = record;
-  const ranks = facts.jobs.get(owner)?.since(sinceMs).map(jobRank) ?? [];
+  const ranks =
+    facts.jobs
+      .get(owner)
+      ?.since(sinceMs)
+      .map((job) => ({ ...jobRank(facts, job), role })) ?? [];
   const raise = tier === 'preemptible' && isProtectedDatabase(facts.api, pod) ? 1 : 0;
   const priority = Number(settingOf(pod, 'priority') ?? (pod.spec.priority ?? 0) + raise);
   return ranks.length > 0 ? ranks : [{ role, tier, priority }];
@@ -151,7 +166,7 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   const waiter: Waiter = {
     owner,
     count: Math.max(wanted - staying.length - done, isAdhoc ? 0 : Math.min(wanted, due.size)),
-    ranks: recent.map(jobRank),
+    ranks: recent.map((job) => jobRank(facts, job)),
     sizes: all.map(sizeOf),
     isUpdating: replaced.length > 0 || pods.some((record) => stopIntent(record) === 'restart'),
     createdMs: facts.edits.find(({ object }) => object.metadata.uid === owner)?.atMs ?? 0,

@@ -9,7 +9,14 @@ import {
 import { habitsOf } from '../../frameworkJobs.ts';
 import { type Job, readJob } from '../../untidy/cluster.ts';
 import { readRequests } from './amounts.ts';
-import { countFinished, neededMembers, sizeOf, type Waiter, waitersSince } from './demand.ts';
+import {
+  countFinished,
+  neededMembers,
+  roleIn,
+  sizeOf,
+  type Waiter,
+  waitersSince,
+} from './demand.ts';
 import type { Facts } from './facts.ts';
 import { topologyKeyOf } from './gang.ts';
 import { listedPools } from './nodePools.ts';
@@ -96,7 +103,13 @@ const frameworkNeeds = (facts: Facts, sinceMs: number): readonly Need[] =>
     if ((habits && !habits.sendsNoRequest) || suppressedMs < sinceMs) return [];
     const waiter = { owner: undefined, count: 0, sizes: [{ cpus: 1 }], isUpdating: false };
     return (spec.roles ?? []).map((role) => ({
-      ...ofSize({ ...waiter, ranks: [{ role, tier: 'preemptible', priority: 0 }], createdMs: 0 }),
+      ...ofSize({
+        ...waiter,
+        ranks: [
+          { role: roleIn(facts, role, metadata.namespace), tier: 'preemptible', priority: 0 },
+        ],
+        createdMs: 0,
+      }),
       isOpaque: true,
     }));
   });

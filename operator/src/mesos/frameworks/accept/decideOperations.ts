@@ -57,6 +57,11 @@ function stepsOf(
     const message = `'id' must not have more than ${MAX_ID_LENGTH} characters`;
     return [{ kind: 'refusedOperation', id, message }];
   }
+  if (!isLaunch && context.isInherited) {
+    const message =
+      "offers for role '*' can only launch tasks; subscribe to a role to change its reservations or volumes";
+    return [{ kind: 'refusedOperation', id, message }];
+  }
   switch (operation.type) {
     case 'LAUNCH':
       return (operation.launch?.task_infos ?? []).map((info) => taskStep(info, context, named));

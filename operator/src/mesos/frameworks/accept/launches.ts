@@ -13,8 +13,6 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
-import type { Closure } from '../../../capacity/allowance.ts';
-import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
 import type {
   LaunchRequest,
   Offer,
@@ -36,7 +34,7 @@ import type { PodContext } from '../pod/podContext.ts';
 import type { Privileges } from '../pod/privileges.ts';
 import { taskToPod } from '../pod/taskToPod.ts';
 import { templateToPod } from '../pod/templateToPod.ts';
-import { launchFault } from '../registration/decideAllowance.ts';
+import { seenOffer } from '../registration/inheritedRole.ts';
 import {
   droppedForOffers,
   failedLaunch,
@@ -65,8 +63,7 @@ export interface LaunchingFramework {
   readonly tier?: FrameworkObject['spec']['tier'];
   /** Privileges that the principal has beyond those allowed in a restricted Pod. Default: none. */
   readonly privileges?: Privileges;
-  /** Limits the launches in role `*`, if that is closed for the framework's namespace. */
-  readonly closure?: Closure | undefined;
+  readonly inheritedRole?: RolePath | undefined;
 }
 
 export interface LaunchesOptions {
@@ -81,7 +78,6 @@ export interface LaunchesOptions {
   readonly starting: StartingTasks;
   /** Whether the framework has a task with this id on any agent. */
   readonly isTaken: (framework: FrameworkId, task: TaskId) => boolean;
-  readonly countLive: (framework: FrameworkId) => number;
   readonly onRefused: (
     framework: FrameworkId,
     agent: AgentId | undefined,
@@ -137,26 +133,27 @@ export class Launches {
     const { id } = framework.place;
     const ids = body.offer_ids.map((wireId) => offerId(wireId.value));
     const offer = firstOf(ids, (acceptedId) => scheduling.offered(id, acceptedId));
+    const reservations = () => scheduling.reservations();
+    const seen = (made: Offer) => seenOffer(framework, made, reservations);
     const steps = decideOperations(body.operations, {
       isTaken: (task) => this.#options.isTaken(id, taskId(task)),
       frameworkId: id,
       principal: framework.principal,
       roles: framework.roles,
       seesShared: framework.seesShared,
-      offer,
+      offer: offer && seen(offer),
+      isInherited: offer !== undefined && offer.role === framework.inheritedRole,
     });
     const ports = this.#options.ports.open(ids);
     const offers = ids.flatMap((acceptedId) => scheduling.offered(id, acceptedId) ?? []);
-    const volumes = new VolumeBook(id, offers, () => scheduling.reservations());
+    const volumes = new VolumeBook(id, offers.map(seen), reservations);
     const accepted = offer === undefined ? undefined : { offer, ports, volumes };
     const reports: (() => void)[] = [];
     const performed: PreparedOperation[] = [];
     for (const [index, step] of steps.entries()) {
       // The name is unique because an offer can only be accepted once.
       const name = `${ids[0] ?? ''}#${index}`;
-      const made = accepted && this.#performed(framework, step, accepted, name);
-      const isLimited = made?.ok === true && offer?.role === DEFAULT_ROLE;
-      const prepared = isLimited ? this.#withinAllowance(framework, made.value, performed) : made;
+      const prepared = accepted && this.#performed(framework, step, accepted, name);
       if (prepared?.ok === true) performed.push(prepared.value);
       else reports.push(() => this.#report(id, offer, prepared?.refusal ?? refusalsIn(step)));
     }
@@ -172,22 +169,6 @@ export class Launches {
       const entry = performed[index];
       if (entry !== undefined) this.#onVerdict(id, outcome.agent, entry, verdict);
     }
-  }
-
-  /** Refuses a launch in `*` that would make the framework larger than its allowance. */
-  #withinAllowance(
-    { place, closure, tier = 'production' }: LaunchingFramework,
-    prepared: PreparedOperation,
-    earlier: readonly PreparedOperation[],
-  ): Result<PreparedOperation, Refusals> {
-    const { operation, tasks } = prepared;
-    if (closure === undefined || operation.kind !== 'launch') return ok(prepared);
-    const launched = [...earlier, prepared].flatMap((entry) => entry.tasks).length;
-    const count = this.#options.countLive(place.id) + launched;
-    const fault = launchFault(closure, { ...operation.launch, tier }, count);
-    return fault === undefined
-      ? ok(prepared)
-      : refusedTasks(tasks.map((task) => droppedForOffers(task, fault)));
   }
 
   /** Refuses every operation of the call. */
@@ -368,13 +349,14 @@ export class Launches {
   }
 
   #podContext(
-    { place, podTemplate, templates, tier, privileges }: LaunchingFramework,
+    { place, podTemplate, templates, tier, privileges, inheritedRole }: LaunchingFramework,
     { offer, ports, volumes }: AcceptedOffers,
   ): PodContext {
     const { defaultImage, runAsUser, fetcher } = this.#options;
     return {
       place,
       role: offer.role,
+      isInherited: offer.role === inheritedRole,
       podTemplate,
       templates,
       tier,

@@ -6,6 +6,7 @@ import { executorAsTask } from '../executor/executorPod.ts';
 import type { Executors } from '../executor/executors.ts';
 import { principalNamed, privilegesAsked } from '../pod/askedPrivileges.ts';
 import type { Privileges } from '../pod/privileges.ts';
+import { chargedRole } from '../registration/inheritedRole.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import { tasksOf } from './decideOperations.ts';
@@ -80,11 +81,11 @@ export class OfferCalls {
   }
 
   revive(id: FrameworkId, roles: readonly string[]): void {
-    if (this.#areOwn(id, roles)) this.#options.scheduling.revive(id, roles.map(rolePath));
+    this.#switchOffers('revive', id, roles);
   }
 
   suppress(id: FrameworkId, roles: readonly string[]): void {
-    if (this.#areOwn(id, roles)) this.#options.scheduling.suppress(id, roles.map(rolePath));
+    this.#switchOffers('suppress', id, roles);
   }
 
   answerInverseOffers(
@@ -100,11 +101,21 @@ export class OfferCalls {
     const { frameworkOf, launches, onCounted } = this.#options;
     const registration = frameworkOf(id);
     if (registration === undefined) return;
-    const { place, profile, podTemplate, templates, tier, closure } = registration;
+    const { place, profile, podTemplate, templates, tier, inheritedRole } = registration;
     const { principal, roles } = profile;
     const seesShared = profile.capabilities.has('SHARED_RESOURCES');
     launches.accept(
-      { place, principal, roles, seesShared, podTemplate, templates, tier, privileges, closure },
+      {
+        place,
+        principal,
+        roles,
+        seesShared,
+        podTemplate,
+        templates,
+        tier,
+        privileges,
+        inheritedRole,
+      },
       body,
     );
     onCounted(id);
@@ -141,9 +152,18 @@ export class OfferCalls {
    * A call is ignored if it names any role that the framework is not subscribed to. Source: Mesos
    * `Master::suppress`.
    */
-  #areOwn(id: FrameworkId, roles: readonly string[]): boolean {
-    const own = this.#options.frameworkOf(id)?.profile.roles ?? [];
-    return roles.every((role) => own.includes(rolePath(role)));
+  #switchOffers(call: 'suppress' | 'revive', id: FrameworkId, roles: readonly string[]): void {
+    const registration = this.#options.frameworkOf(id);
+    if (registration === undefined) return;
+    const { profile, suppressedRoles } = registration;
+    if (!roles.every((role) => profile.roles.includes(rolePath(role)))) return;
+    registration.suppressedRoles = profile.roles.filter((role) =>
+      roles.length === 0 || roles.includes(role)
+        ? call === 'suppress'
+        : suppressedRoles.includes(role),
+    );
+    const charged = roles.map((role) => chargedRole(registration, role));
+    this.#options.scheduling[call](id, charged);
   }
 }
 

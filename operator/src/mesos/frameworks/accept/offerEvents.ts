@@ -1,6 +1,7 @@
 import type { AgentId, FrameworkId } from '../../../../../common/model/ids.ts';
 import type { SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
 import type { FrameworkCallbacks } from '../../../offers/types.ts';
+import { seenOffer } from '../registration/inheritedRole.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import type { Launches } from './launches.ts';
@@ -35,7 +36,8 @@ export function offerEvents(
         const node = nodes.get({ name: offer.agent });
         const executors = executorsOn(id, offer.agent);
         const facts = { node, reservations: scheduling.reservations(), agentPort, executors };
-        return ports.onto(wireOffer(offer, id, capabilities, facts), id, offer);
+        const seen = seenOffer(registration, offer, () => facts.reservations);
+        return ports.onto(wireOffer(seen, id, capabilities, facts), id, offer);
       });
       send({ type: 'OFFERS', offers: { offers: wire } });
       onCounted(id);

@@ -20,6 +20,8 @@ export interface AcceptContext {
   readonly seesShared: boolean;
   /** Agent and role of the offers; undefined if the offers are invalid. */
   readonly offer: { readonly agent: string; readonly role: string } | undefined;
+  /** True if the offers are for `*`, and the role of the namespace pays for them. */
+  readonly isInherited?: boolean;
 }
 
 /**

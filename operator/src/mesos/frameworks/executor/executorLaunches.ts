@@ -23,7 +23,7 @@ import { executorToPod } from './executorPod.ts';
 import { newTask } from './executorRecord.ts';
 import type { ExecutorUpdates } from './executorUpdates.ts';
 import type { ExecutorWriter } from './executorWriter.ts';
-import { joinFault, tierFault } from './joinFault.ts';
+import { joinFault, roleFault, tierFault } from './joinFault.ts';
 
 export interface ExecutorLaunchesOptions {
   readonly clock: Clock;
@@ -152,7 +152,9 @@ export class ExecutorLaunches {
     const volumes = persistentVolumesOf(info, context);
     if (!volumes.ok) return refuse(invalidTask(task, volumes.refusal));
     const faultIn = (there: Pod): string | undefined =>
-      tierFault(context.tier, there) ?? joinFault(info, volumes.value, there);
+      roleFault(context, there) ??
+      tierFault(context.tier, there) ??
+      joinFault(info, volumes.value, there);
     const fault = executor.pod && faultIn(executor.pod);
     if (fault !== undefined) return refuse(invalidTask(task, fault));
     const name = taskPodName(context.place.id, taskId(task));

@@ -6,7 +6,9 @@ import { amountsFromMesos } from '../../../../../common/schema/mesos/resource.ts
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
 import { specOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import { recordedRoleOf } from '../../../tasks/taskView.ts';
 import type { PersistentVolumes } from '../pod/persistentVolumes.ts';
+import { type PodContext } from '../pod/podContext.ts';
 import { COUNTED, RESIZED } from './executorAmounts.ts';
 import { joiningPortsFault } from './executorPorts.ts';
 
@@ -25,6 +27,16 @@ export function tierFault(ofFramework: FrameworkTier | undefined, pod: Pod): str
   return ofPod === tier || ofPod === 'revocable'
     ? undefined
     : `executor: it runs in tier ${ofPod}, but spec.tier of the Framework is now ${tier}; use another executor_id`;
+}
+
+/** A Pod keeps its role too. If it grew in `*`, it would avoid the limits of the inherited role. */
+export function roleFault(
+  { role, isInherited }: Pick<PodContext, 'role' | 'isInherited'>,
+  pod: Pod,
+): string | undefined {
+  return isInherited && recordedRoleOf(pod) !== role
+    ? `executor: it runs in role '${recordedRoleOf(pod)}', but new tasks run in role '${role}' of the namespace; use another executor_id`
+    : undefined;
 }
 
 /** Only CPU and memory of a running Pod can be resized. */

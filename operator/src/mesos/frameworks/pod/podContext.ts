@@ -12,6 +12,8 @@ import type { Privileges } from './privileges.ts';
 export interface PodContext {
   readonly place: FrameworkPlace;
   readonly role: RolePath;
+  /** True if the framework named `*`, and `role` is the role of its namespace. */
+  readonly isInherited?: boolean;
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
   readonly templates?: FrameworkObject['spec']['templates'];
   /** True if a template supplies the image, with its command and working directory. */

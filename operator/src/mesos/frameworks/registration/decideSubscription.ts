@@ -9,8 +9,6 @@ import {
   rolesOf,
 } from '../../../../../common/schema/mesos/framework.ts';
 import type { OfferConstraints } from '../../../../../common/schema/mesos/offerConstraints.ts';
-import { describeClosed } from '../../../capacity/allowance.ts';
-import { closesDefaultRole } from '../../../capacity/namespaceRoles.ts';
 import type { FrameworkProfile } from '../types.ts';
 import { type OfferRules, offerRulesOf } from './offerRules.ts';
 
@@ -29,10 +27,6 @@ export interface SubscriptionInput {
   readonly namespace: string;
   readonly namespaceForbidden: boolean;
   readonly roles: ReadonlyMap<RolePath, RoleRule>;
-  /** The roles that were given to the namespace. */
-  readonly givenRoles?: readonly RolePath[];
-  /** The roles that the framework had before this call. */
-  readonly formerRoles?: readonly RolePath[] | undefined;
   /** The known framework that has the id given in the call, if any. */
   readonly known: { readonly principal: string; readonly completed: boolean } | undefined;
 }
@@ -78,7 +72,7 @@ export function decideUpdate(
   if (info.user !== current.user) return refusedChange('user', current.user, info.user);
   if (current.checkpoint !== undefined && (info.checkpoint ?? false) !== current.checkpoint)
     return refusedChange('checkpoint', String(current.checkpoint), String(!current.checkpoint));
-  const verdict = decideSubscription({ ...input, formerRoles: current.roles, known: undefined });
+  const verdict = decideSubscription({ ...input, known: undefined });
   if (verdict.kind === 'refused')
     return { kind: 'refused', message: `Supplied FrameworkInfo is not valid: ${verdict.message}` };
   return { kind: 'updated', profile: verdict.profile };
@@ -105,18 +99,7 @@ function refusalOf(input: SubscriptionInput): string | undefined {
   if (input.namespaceForbidden)
     return `Frameworks may not run in namespace '${input.namespace}': subscribe with a principal of another namespace`;
   const refusals = roles.map((role) => roleRefusal(role, input));
-  return refusals.find((refusal) => refusal !== undefined) ?? defaultRoleRefusal(roles, input);
-}
-
-/** A framework that had the role `*` before it closed may subscribe again, to keep its tasks. */
-function defaultRoleRefusal(
-  roles: readonly RolePath[],
-  { namespace, givenRoles: given = [], formerRoles = [] }: SubscriptionInput,
-): string | undefined {
-  const isNew = roles.includes(DEFAULT_ROLE) && !formerRoles.includes(DEFAULT_ROLE);
-  return isNew && closesDefaultRole(given)
-    ? `The ${describeClosed({ namespace, given })}; name one of them in the FrameworkInfo`
-    : undefined;
+  return refusals.find((refusal) => refusal !== undefined);
 }
 
 /** The namespace of a framework, and the Role objects. */

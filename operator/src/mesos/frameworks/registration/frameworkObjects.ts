@@ -284,15 +284,12 @@ function readyOf(status: StatusFields): ConditionValue {
       reason: 'Completed',
       message: 'The framework was torn down, or did not come back within its failover time-out.',
     };
-  const warning = status.allowance
-    ? ' Its namespace has roles of its own, so it may run no more than status.allowance in role `*`; subscribe it to one of these roles.'
-    : '';
   return status.connected === true
     ? {
         type: 'Ready',
         status: 'True',
         reason: 'Connected',
-        message: `Its scheduler is connected.${warning}`,
+        message: 'Its scheduler is connected.',
       }
     : {
         type: 'Ready',

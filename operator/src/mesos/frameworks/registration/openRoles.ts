@@ -1,10 +1,6 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
-import { isoTime } from '../../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { Allowance } from '../../../../../common/schema/crd/allowance.ts';
 import {
-  closesDefaultRole,
-  gatherGivenRoles,
+  gatherNamespaceRole,
   gatherRoles,
   isNamedRoleChange,
   type RoleSources,
@@ -12,19 +8,14 @@ import {
 import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
 import type { Scheduling } from '../../../offers/types.ts';
 import { isSpecChange } from '../../../runtime/controller.ts';
-import type { World } from '../../../runtime/world.ts';
-import { chargedTaskOf } from '../../../tasks/taskView.ts';
-import type { Tasks } from '../status/tasks.ts';
-import { decideAllowance } from './decideAllowance.ts';
 import { closedRoles, type RoleRule } from './decideSubscription.ts';
 import type { FrameworkSaves } from './frameworkSaves.ts';
+import { chargedRole, membershipOf } from './inheritedRole.ts';
 import type { Registration } from './registration.ts';
 
 export interface OpenRolesOptions {
-  readonly world: RoleSources & Pick<World, 'pods'>;
-  readonly clock: Clock;
-  readonly scheduling: Pick<Scheduling, 'closeRoles' | 'setTier'>;
-  readonly tasks: Pick<Tasks, 'countLive'>;
+  readonly world: RoleSources;
+  readonly scheduling: Pick<Scheduling, 'closeRoles' | 'setTier' | 'update'>;
   readonly saves: Pick<FrameworkSaves, 'now'>;
   readonly connected: () => readonly Registration[];
 }
@@ -58,52 +49,38 @@ export class OpenRoles {
     );
   }
 
-  givenRoles(namespace: string): readonly RolePath[] {
-    return gatherGivenRoles(this.#options.world, namespace);
+  /** Sets the role that the framework inherits now. Returns true if it has changed. */
+  inherit(registration: Registration): boolean {
+    const { place, profile, inheritedRole: former } = registration;
+    const role = gatherNamespaceRole(this.#options.world, place.namespace);
+    const inherits = profile.roles.includes(DEFAULT_ROLE) && !profile.roles.includes(role);
+    registration.inheritedRole = inherits ? role : undefined;
+    return registration.inheritedRole !== former;
   }
 
-  /**
-   * Call this when a framework has subscribed, or changed its roles or its tier, and when the tasks
-   * of a framework with an allowance have changed.
-   */
+  /** Call this when a framework has subscribed, or changed its roles or its tier. */
   apply(registration: Registration): void {
+    const { world, scheduling, saves } = this.#options;
     const { place, profile, tier } = registration;
-    const where = { namespace: place.namespace, roles: this.rules() };
-    const { world, scheduling, tasks } = this.#options;
+    if (this.inherit(registration)) {
+      scheduling.update(membershipOf(registration));
+      saves.now(place.id);
+    }
+    const roles = profile.roles.map((role) => chargedRole(registration, role));
     const roleOf = gatherRoles(world);
-    // A framework that names no tier keeps its offers, whatever tiers its roles allow.
-    const forbidding = profile.roles.filter(
-      (role) => tier !== undefined && roleOf.get(role)?.spec.tiers?.includes(tier) === false,
+    // A framework that names no tier keeps its offers in the roles for which it was authorized.
+    const forbidding = roles.filter(
+      (role) =>
+        (tier !== undefined || role === registration.inheritedRole) &&
+        roleOf.get(role)?.spec.tiers?.includes(tier ?? 'production') === false,
     );
-    this.#updateClosure(registration);
-    const { closure } = registration;
-    const isUsedUp = closure !== undefined && tasks.countLive(place.id) >= closure.allowance.tasks;
+    const hasOwnRole = gatherNamespaceRole(world, place.namespace) !== DEFAULT_ROLE;
     scheduling.setTier(place.id, tier ?? 'production');
     scheduling.closeRoles(place.id, [
-      ...closedRoles(profile.roles, where),
+      ...closedRoles(roles, { namespace: place.namespace, roles: this.rules() }),
       ...forbidding,
-      ...(isUsedUp ? [DEFAULT_ROLE] : []),
+      ...roles.filter((role) => role === DEFAULT_ROLE && hasOwnRole),
     ]);
-  }
-
-  #updateClosure(registration: Registration): void {
-    const { place, profile, closure: former } = registration;
-    const { namespace } = place;
-    const given = this.givenRoles(namespace);
-    registration.closure =
-      profile.roles.includes(DEFAULT_ROLE) && closesDefaultRole(given)
-        ? { namespace, given, allowance: former?.allowance ?? this.#presentSize(registration) }
-        : undefined;
-    if (registration.closure?.allowance !== former?.allowance) this.#options.saves.now(place.id);
-  }
-
-  #presentSize({ place }: Registration): Allowance {
-    const { world, clock, tasks } = this.#options;
-    const inRole = world.pods
-      .list()
-      .flatMap((pod) => chargedTaskOf(pod) ?? [])
-      .filter((task) => task.framework === place.id && task.role === DEFAULT_ROLE);
-    return decideAllowance(inRole, tasks.countLive(place.id), isoTime(clock.nowMs()));
   }
 
   stop(): void {

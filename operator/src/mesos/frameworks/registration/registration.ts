@@ -1,3 +1,4 @@
+import { type RolePath, rolePath } from '../../../../../common/model/ids.ts';
 import type { FrameworkTier } from '../../../../../common/model/job.ts';
 import type { Resources } from '../../../../../common/model/resources.ts';
 import type { Toleration } from '../../../../../common/model/taints.ts';
@@ -5,7 +6,6 @@ import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import type { Closure } from '../../../capacity/allowance.ts';
 import { podTemplateOf } from '../../../tasks/podTemplateOf.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { EventSink, FrameworkPlace, FrameworkProfile } from '../types.ts';
@@ -46,8 +46,10 @@ export interface Registration {
   podTemplate: FrameworkObject['spec']['podTemplate'];
   templates: FrameworkObject['spec']['templates'];
   tier: FrameworkTier | undefined;
-  /** Set if the framework has the role `*`, and its namespace has roles of its own. */
-  closure: Closure | undefined;
+  /** The role that `*` stands for, unless the framework also subscribes to that role by name. */
+  inheritedRole: RolePath | undefined;
+  /** The suppressed roles as the framework names them, which outlast a change of `inheritedRole`. */
+  suppressedRoles: readonly string[];
   presence: Presence;
   /** True if the framework has completed, and its object now belongs to another id. */
   isReplaced?: boolean;
@@ -62,7 +64,6 @@ export function newRegistration(
   presence: Presence,
 ): Registration {
   const { sent = 0, accepted = 0, declined = 0, rescinded = 0 } = object.status?.offers ?? {};
-  const allowance = object.status?.allowance;
   const subscribedAtMs = Date.parse(object.status?.subscribedAt ?? '');
   return {
     place,
@@ -71,8 +72,8 @@ export function newRegistration(
     podTemplate: object.spec.podTemplate,
     templates: object.spec.templates,
     tier: object.spec.tier,
-    // `OpenRoles` adds the given roles.
-    closure: allowance && { namespace: place.namespace, given: [], allowance },
+    inheritedRole: object.status?.role === undefined ? undefined : rolePath(object.status.role),
+    suppressedRoles: [],
     presence,
     subscribedAtMs: Number.isNaN(subscribedAtMs) ? undefined : subscribedAtMs,
     offers: { sent, accepted, declined, rescinded },
@@ -134,7 +135,7 @@ export function statusOf(
   registration: Registration,
   { tasks, outstanding, allocated, failures }: FrameworkFigures,
 ): StatusFields {
-  const { presence, place, offers, subscribedAtMs, profile, closure } = registration;
+  const { presence, place, offers, subscribedAtMs, profile, inheritedRole } = registration;
   return {
     id: place.id,
     connected: presence.kind === 'connected',
@@ -145,7 +146,7 @@ export function statusOf(
     offers: { ...offers, outstanding },
     tasks: { ...tasks },
     allocated: formatResources(allocated),
-    ...(closure && { allowance: closure.allowance }),
+    ...(inheritedRole && { role: inheritedRole }),
     ...(failures.length === 0 ? {} : { failedOperations: failedIn(failures) }),
   };
 }

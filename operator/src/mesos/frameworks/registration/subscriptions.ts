@@ -13,11 +13,12 @@ import { ipToMesosInt, type WireMasterInfo } from '../../../../../common/schema/
 import { rolesOf } from '../../../../../common/schema/mesos/framework.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import { OperatorError } from '../../../../../common/system/errors.ts';
-import type { FrameworkCallbacks, FrameworkRegistration } from '../../../offers/types.ts';
+import type { FrameworkCallbacks } from '../../../offers/types.ts';
 import type { EventSink, FrameworkHubOptions, FrameworkProfile } from '../types.ts';
 import { decideSubscription, decideUpdate } from './decideSubscription.ts';
 import type { FrameworkSaves } from './frameworkSaves.ts';
 import { Heartbeats } from './heartbeats.ts';
+import { membershipOf } from './inheritedRole.ts';
 import type { OpenRoles } from './openRoles.ts';
 import type { Places } from './places.ts';
 import { applyProfile, type Registration, type Session, tolerationsOf } from './registration.ts';
@@ -59,7 +60,7 @@ export interface SubscriptionsOptions
     'authorizer' | 'clock' | 'config' | 'ids' | 'log' | 'scheduling'
   > {
   readonly registry: Pick<Registry, 'find' | 'live'>;
-  readonly openRoles: Pick<OpenRoles, 'rules' | 'givenRoles' | 'apply'>;
+  readonly openRoles: Pick<OpenRoles, 'rules' | 'inherit' | 'apply'>;
   readonly places: Pick<Places, 'placeFor' | 'resumedBy'>;
   readonly saves: Pick<FrameworkSaves, 'now'>;
   /** Sends all unacknowledged updates. */
@@ -101,8 +102,6 @@ export class Subscriptions {
       namespace,
       namespaceForbidden: this.#isForbidden(namespace),
       roles: this.#options.openRoles.rules(),
-      givenRoles: this.#options.openRoles.givenRoles(namespace),
-      formerRoles: known?.profile.roles,
       known: known && {
         principal: known.profile.principal,
         completed: registry.live(known.place.id) === undefined,
@@ -144,7 +143,6 @@ export class Subscriptions {
         namespace,
         namespaceForbidden: this.#isForbidden(namespace),
         roles: this.#options.openRoles.rules(),
-        givenRoles: this.#options.openRoles.givenRoles(namespace),
       },
       registration.profile,
     );
@@ -155,9 +153,9 @@ export class Subscriptions {
     if (registration.presence.kind !== 'connected' || registration.presence.session !== session)
       return OVERTAKEN;
     applyProfile(registration, verdict.profile);
-    this.#options.scheduling.update(
-      membershipOf(id, verdict.profile, suppressedRoles.map(rolePath)),
-    );
+    registration.suppressedRoles = suppressedRoles;
+    this.#options.openRoles.inherit(registration);
+    this.#options.scheduling.update(membershipOf(registration));
     this.#options.openRoles.apply(registration);
     this.#options.saves.now(id);
     return { kind: 'updated' };
@@ -206,7 +204,9 @@ export class Subscriptions {
     });
     sink.send({ type: 'HEARTBEAT' });
     resume(id);
-    scheduling.register(membershipOf(id, profile, suppressed), offerEvents(registration));
+    registration.suppressedRoles = suppressed;
+    this.#options.openRoles.inherit(registration);
+    scheduling.register(membershipOf(registration), offerEvents(registration));
     scheduling.tolerate(id, tolerationsOf(registration));
     this.#options.openRoles.apply(registration);
     this.#options.saves.now(id);
@@ -294,23 +294,4 @@ export class Subscriptions {
       address: advertised,
     };
   }
-}
-
-/** Describes a framework for the allocation cycle. */
-function membershipOf(
-  id: FrameworkId,
-  { roles, capabilities, offerRules }: FrameworkProfile,
-  suppressedRoles: readonly RolePath[],
-): FrameworkRegistration {
-  return {
-    id,
-    roles,
-    suppressedRoles,
-    capabilities: {
-      revocable: capabilities.has('REVOCABLE_RESOURCES'),
-      gpu: capabilities.has('GPU_RESOURCES'),
-      ...(capabilities.has('SHARED_RESOURCES') ? { shared: true } : {}),
-    },
-    ...offerRules,
-  };
 }
