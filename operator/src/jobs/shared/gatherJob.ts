@@ -146,8 +146,6 @@ export function gatherJob<T extends JobObject>(
   const briefSinceMs = isReplacing ? pendingSinceMs : hold ? undefined : options.queuedSinceMs;
   const isBrief = nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
   const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
-  // Each instance of such a job waits for another agent, which `decideAgentStarts` explains.
-  const explain = kind === 'AdhocJob' && isPerAgent(object) ? undefined : report;
   return {
     kind,
     key: group.jobKey,
@@ -168,7 +166,7 @@ export function gatherJob<T extends JobObject>(
     gang,
     fault,
     rejection: options.rejectionOf(group.jobKey),
-    pendingReport: mayWait ? (reportOfHold(hold) ?? explain?.()) : undefined,
+    pendingReport: mayWait ? (reportOfHold(hold) ?? reportOf(kind, object, report)) : undefined,
     pendingSinceMs,
     nowMs: options.nowMs,
     retentionMs: options.retentionMs,
@@ -188,6 +186,10 @@ const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | un
 
 const reportOfHold = (summary: string | undefined): PendingReport | undefined =>
   summary === undefined ? undefined : { fits: false, summary, heldBack: [] };
+
+/** Each instance of an AdhocJob with `perAgent` waits for another agent: see `decideAgentStarts`. */
+const reportOf = (kind: JobKind, job: JobObject, report: () => PendingReport) =>
+  kind === 'AdhocJob' && isPerAgent(job) ? undefined : report();
 
 const withNotes = (report: PendingReport, notes: readonly string[] = []): PendingReport =>
   notes.length === 0 ? report : { ...report, summary: [report.summary, ...notes].join('; ') };
