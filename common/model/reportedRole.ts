@@ -8,5 +8,6 @@ export function reportedRoleOf(job: {
   readonly status?: object | undefined;
 }): string {
   const { role = '*' } = 'jobTemplate' in job.spec ? job.spec.jobTemplate.spec : job.spec;
-  return role === '*' ? ((job.status as WithRole | undefined)?.role ?? role) : role;
+  const status: WithRole = job.status ?? {};
+  return role === '*' ? (status.role ?? role) : role;
 }
