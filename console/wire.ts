@@ -232,6 +232,8 @@ export interface TaskDetails {
   readonly steps: readonly Step[];
   /** The last lines of the task's log, or its termination message; null if there is neither. */
   readonly lastWords: string | null;
+  /** The task's address in the user's log store, if the operator has a template for it. */
+  readonly logUrl?: string | undefined;
 }
 export interface Step {
   readonly state: string;

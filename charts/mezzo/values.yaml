@@ -187,6 +187,10 @@ guests:
       requests: {cpu: 5m, memory: 64Mi}
       limits: {memory: 256Mi}
 
+# The address of a task in your own log store, for the console and mezzo task links. Its placeholders are {namespace}, {pod}, {job},
+# {agent}, {from}, {to}, {fromMs} and {toMs}. Every user of Mezzo can read it.
+logUrl: ""
+
 # What happened to tasks and jobs, and why, long after their Pods are gone: GET /api/journal of every replica. It is kept in
 # one of two places, or nowhere; the notes after an install or upgrade say where.
 journal:

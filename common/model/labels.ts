@@ -19,6 +19,8 @@ export const LABEL = {
   templateHash: 'mezzo.dev/template-hash',
   tier: 'mezzo.dev/tier',
   cronJob: 'mezzo.dev/cron-job',
+  /** On an ended Pod that stays only for its log: how often its job had been retried by then. */
+  kept: 'mezzo.dev/kept',
   /** On the claim of an instance: the name of its entry in `volumeClaimTemplates`. */
   claimTemplate: 'mezzo.dev/claim-template',
   /** On a MaintenanceWindow that drains one agent until it is reactivated. */

@@ -14,6 +14,7 @@ export function configOf(flags: Flags, identity: string): OperatorConfig {
     namespace: flags.namespace,
     offerTimeoutMs: flags.offerTimeoutSeconds * 1000,
     retentionMs: flags.retentionSeconds * 1000,
+    maxKeptPods: flags.keptPods ?? defaultKeptPods(flags),
     sharing: {
       reclaim: flags.reclaim,
       afterMs: flags.reclaimAfterSeconds * 1000,
@@ -57,6 +58,10 @@ export function configOf(flags: Flags, identity: string): OperatorConfig {
     },
   };
 }
+
+/** An administrator who has shortened the retention wants ended Pods to go. */
+const defaultKeptPods = ({ retentionSeconds }: Flags): number =>
+  retentionSeconds * 1000 < DEFAULT_CONFIG.retentionMs ? 0 : DEFAULT_CONFIG.maxKeptPods;
 
 const runnerOf = ({ fetcherImage: image, ...flags }: Flags): OperatorConfig['runner'] =>
   image === undefined

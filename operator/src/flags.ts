@@ -1,4 +1,5 @@
 import { type PriorityClasses, TIERS } from '../../common/model/job.ts';
+import { logUrlFault } from '../../common/model/logUrl.ts';
 import { ok, type Result, refuse } from '../../common/model/result.ts';
 import { GANG_OWNER_KINDS } from '../../common/schema/gangOwner.ts';
 import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
@@ -219,7 +220,16 @@ const FLAGS = {
   'retention-seconds': {
     type: integer(0, DAY),
     default: 120,
-    help: 'How long the Pod of an ended task is kept.',
+    help: 'How long the Pod of an ended task is kept. Some stay longer: see --kept-pods.',
+  },
+  'kept-pods': {
+    type: integer(0, 10_000),
+    fallback: '1000; 0 if --retention-seconds is below 120',
+    help: 'Maximum number of ended Pods in the cluster that stay for their logs.',
+  },
+  'log-url': {
+    type: text('URL'),
+    help: 'Address of a task in your log store, with placeholders such as {namespace} and {pod}.',
   },
   ...SHARING_FLAGS,
   'lost-after-seconds': {
@@ -351,7 +361,8 @@ function conflictIn(flags: Values): string | undefined {
   const serverFlag = flags.journalTokenFile ?? flags.journalCaFile ?? flags.journalTlsName;
   if (serverFlag !== undefined && journal?.kind !== 'http')
     return '--journal-token-file, --journal-ca-file and --journal-tls-name need --journal with the URL of "operator journal serve"';
-  return undefined;
+  const fault = flags.logUrl === undefined ? undefined : logUrlFault(flags.logUrl);
+  return fault && `--log-url (the chart value logUrl) ${fault}`;
 }
 
 function settingsOf({

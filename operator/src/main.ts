@@ -199,6 +199,7 @@ async function listen(
       access,
       journal,
       selfChecks,
+      logUrl: flags.logUrl,
       authenticator: authenticatorOf(flags, { kube, clock, log }, anonymousPrincipal),
       metricsAccess: flags.protectMetrics ? access : undefined,
       version: programVersion(),

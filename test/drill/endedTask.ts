@@ -35,7 +35,7 @@ export function judgeHistory(
   return findings.map((finding) => ({ ...finding, what: `${place}: ${finding.what}` }));
 }
 
-const is = (what: string, seen: string, right: string): Finding => ({
+export const is = (what: string, seen: string, right: string): Finding => ({
   what,
   seen,
   right,

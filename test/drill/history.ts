@@ -13,6 +13,7 @@ import { runMezzo } from '../support/mezzoCommand.ts';
 import { Reader } from '../support/reader.ts';
 import type { Drill, Finding } from './drill.ts';
 import { EXIT_CODE, judgeHistory, LAST_LINES, minutesIn } from './endedTask.ts';
+import { keptLog } from './keptLog.ts';
 
 const MINUTE = 60_000;
 const PATIENCE = { timeoutMs: 10 * MINUTE, pollMs: 500 };
@@ -34,7 +35,7 @@ const JOB = {
 
 export const history: Drill = {
   judges:
-    'a task failed, its job and its Pod are gone, the operator was killed: `mezzo task history` still says when, why, exit code and last lines, from a file and from PostgreSQL (--minutes N later; 1)',
+    'a task failed, its job and its Pod are gone, the operator was killed: `mezzo task history` still says when, why, exit code and last lines, from a file and from PostgreSQL; a run that still exists has its whole log (--minutes N later; 1)',
   async run(say, args = []) {
     const minutes = minutesIn(args);
     const {
@@ -47,6 +48,7 @@ export const history: Drill = {
       const findings = await Promise.all([
         remember('a file', { operatorArgs: [], minutes, say }),
         remember('PostgreSQL', { operatorArgs: ['--journal', url], minutes, say }),
+        keptLog(minutes, say),
       ]);
       return findings.flat();
     } finally {

@@ -58,6 +58,7 @@ test("the journal still has a task's result an hour later, after Pod deletion an
   const first = await start('operator-1');
   createReport();
   await world.clock.advance(3_600_000);
+  world.deletePod(world.pods[0]);
   expect(world.pods).toEqual([]);
   await first.stop();
 

@@ -22,9 +22,11 @@ import type {
 } from '../../operator/src/mesos/state/types.ts';
 import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
 import type { Tracker } from '../../operator/src/runtime/cache.ts';
+import { Cache } from '../../operator/src/runtime/cache.ts';
 import { atOnce } from '../../operator/src/runtime/inSlices.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
+import { judgedLog } from './failures/judgedLog.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
 import { gatherSnapshot } from './gatherSnapshot.ts';
 
@@ -57,6 +59,7 @@ export function clusterOf(
     autoscalers: reader(POD_AUTOSCALERS),
     services: reader(SERVICES),
     pods: reader(PODS),
+    keptPods: new Cache<Pod>({ log: judgedLog(clock) }),
     roles: reader(kinds.ROLES),
     quotas: reader(kinds.QUOTAS),
     reservations: reader(kinds.RESERVATIONS),

@@ -19,7 +19,9 @@ import { AUTOSCALER_CACHE } from '../../operator/src/jobs/sizing/autoscalerBook.
 import { BUDGET_CACHE, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
+import { type Aside, SplitCache } from '../../operator/src/runtime/splitCache.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
+import { isKeptPod, KEPT_POD_INDEXERS } from '../../operator/src/tasks/keptPod.ts';
 import { judgedLog } from './failures/judgedLog.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
@@ -37,9 +39,11 @@ export class OperatorWorld {
   constructor(clock: Clock) {
     this.api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
     this.kube = directClient(this.api);
+    const keptPods = new Cache<Pod>({ log: judgedLog(clock), indexers: KEPT_POD_INDEXERS });
     const pods = this.#cache<Pod>(
       PODS,
       podCacheIn(() => this.world),
+      { cache: keptPods, takes: isKeptPod },
     );
     const nodes = this.#cache<Node>(NODES, { decode: (raw) => poolBook.withPool(raw) });
     const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
@@ -52,6 +56,7 @@ export class OperatorWorld {
       autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),
       services: this.#cache(SERVICES),
       pods,
+      keptPods,
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
       reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
@@ -70,8 +75,10 @@ export class OperatorWorld {
   #cache<T extends KubeObject>(
     ref: ResourceRef,
     options: Omit<CacheOptions<T>, 'log'> = {},
+    aside?: Aside<T>,
   ): Cache<T> {
-    const cache = new Cache<T>({ log: judgedLog(this.api.clock), ...options });
+    const whole = { log: judgedLog(this.api.clock), ...options };
+    const cache = aside ? new SplitCache<T>(whole, aside) : new Cache<T>(whole);
     const all = { resourceVersion: '0', timeoutSeconds: 3_600 };
     this.api.watch(ref, all, (event) => cache.applyWatch(event));
     return cache;

@@ -35,7 +35,7 @@ export interface WholeOperator {
   stop(): Promise<void>;
 }
 
-export interface ServeOptions extends Pick<AppOptions, 'metricsAccess' | 'limits'> {
+export interface ServeOptions extends Pick<AppOptions, 'metricsAccess' | 'limits' | 'logUrl'> {
   /** If absent, every caller has all permissions. */
   readonly access?: AccessReviewer | undefined;
   /** If absent, the journal is disabled. */
@@ -63,6 +63,7 @@ export async function startWholeOperator({
   metricsAccess,
   journal,
   limits,
+  logUrl,
   ...kubelet
 }: WholeOperatorOptions = {}): Promise<WholeOperator> {
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
@@ -88,7 +89,13 @@ export async function startWholeOperator({
   });
   await operator.start();
   while (operator.hub() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
-  const server = await serveOperator(operator, clock, { access, metricsAccess, journal, limits });
+  const server = await serveOperator(operator, clock, {
+    access,
+    metricsAccess,
+    journal,
+    limits,
+    logUrl,
+  });
   const url = `http://127.0.0.1:${server.port}`;
   const names = Array.from({ length: nodes }, (_, index) => `node-${index + 1}`);
   const stopAgents = await startAgentRelays(url, names);

@@ -42,6 +42,8 @@ const OPERATOR_FLAGS = usualFirst(flagsOf(OPERATOR_COMMAND), [
   'half-life-seconds',
   'lost-after-seconds',
   'retention-seconds',
+  'kept-pods',
+  'log-url',
   'offer-timeout-seconds',
   'journal-days',
 ]);

@@ -1,3 +1,4 @@
+import { LABEL } from '../../../common/model/labels.ts';
 import type { Cluster } from '../cluster.ts';
 import type { JobObject, PodObject } from '../objects.ts';
 
@@ -15,9 +16,13 @@ export const inOrder = (pods: readonly PodObject[]): readonly PodObject[] =>
     left.metadata.name.localeCompare(right.metadata.name, 'en', { numeric: true }),
   );
 
+/** False for an ended Pod that stays only for its log. */
+export const isCurrent = ({ metadata }: PodObject): boolean =>
+  metadata.labels?.[LABEL.kept] === undefined;
+
 export const podsOf = async (
   cluster: Cluster,
   job: JobObject,
   instance?: string,
 ): Promise<readonly PodObject[]> =>
-  inOrder(await cluster.list('pods', `--selector=${selectorOf(job, instance)}`));
+  inOrder(await cluster.list('pods', `--selector=${selectorOf(job, instance)}`)).filter(isCurrent);

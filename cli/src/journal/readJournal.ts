@@ -3,6 +3,7 @@ import type { Ask } from '../operator/askOperator.ts';
 
 /** An entry of the journal, as the operator sends it. */
 export interface JournalEntry {
+  readonly id?: string;
   readonly timestamp: string;
   readonly kind?: string;
   readonly namespace?: string;

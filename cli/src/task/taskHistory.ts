@@ -128,7 +128,7 @@ const isAbsent = (cluster: Cluster, name: string): Promise<boolean> =>
   );
 
 /** Returns the ended tasks of a job, or else of a cron job's runs, or else of a Pod. */
-async function endsOfName(
+export async function endsOfName(
   ask: Ask,
   { cluster, namespace, name }: JobRef,
   wanted: HistoryFilter,

@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
 import { onlyOwner, orOwner } from '../guest/orOwner.ts';
 import { findTasks } from '../job/findTarget.ts';
+import { isCurrent } from '../job/podsOf.ts';
 import type { PodObject } from '../objects.ts';
 import { printNote } from '../terminal.ts';
 import { instanceIn } from './instanceIn.ts';
@@ -96,7 +97,8 @@ async function follow(reader: LogReader, flags: readonly string[]): Promise<bool
   };
   for (;;) {
     const pods = await reader.pods();
-    const fresh = pods
+    // Kept Pods have no new lines, and must not count towards the limit.
+    const fresh = (pods.some(isCurrent) ? pods.filter(isCurrent) : pods)
       .flatMap(livesOf)
       .filter(
         ({ id, container }) => !seen.has(id) && container === (reader.container ?? container),

@@ -26,6 +26,8 @@ export interface OperatorHealth {
   readonly journalBehindSeconds?: number | undefined;
   /** Absent in earlier releases. */
   readonly selfChecks?: SelfChecks | undefined;
+  /** The template of `--log-url`. */
+  readonly logUrl?: string | undefined;
 }
 
 /** The latest results of the tests that an operator runs on itself. */

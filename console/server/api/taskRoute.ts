@@ -1,7 +1,9 @@
+import { logUrlOf } from '../../../common/model/logUrl.ts';
 import type { ActivityEntry } from '../../wire.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
 import { Refused, sendJson } from '../http/reply.ts';
 import { entriesAbout } from '../tasks/entriesAbout.ts';
+import { loggedTask } from '../tasks/loggedTask.ts';
 import { decideTaskDetails } from '../tasks/taskDetails.ts';
 import type { ApiContext, Handler } from './context.ts';
 
@@ -24,7 +26,7 @@ export function taskHandler(context: ApiContext): Handler {
     const ask = () => entriesAbout(context.operator, { namespace, pod, row });
     // If the Pod was deleted, only the journal has the task.
     const read = () => (row === undefined ? reads.read(task, ask) : reads.readSoon(task, ask));
-    const entries = maySee ? await read() : undefined;
+    const [entries, health] = await Promise.all([maySee ? read() : undefined, context.health()]);
     const details = decideTaskDetails({
       task,
       row,
@@ -38,6 +40,7 @@ export function taskHandler(context: ApiContext): Handler {
     });
     if (details === undefined)
       throw new Refused(404, `there is no task ${task}, or you may not list Pods in ${namespace}`);
-    await sendJson(request, response, details);
+    const logUrl = logUrlOf(health?.logUrl, loggedTask(task, details, clock.nowMs()));
+    await sendJson(request, response, { ...details, logUrl });
   };
 }

@@ -10,9 +10,13 @@ export interface OwnTasks {
   readonly revision: number;
 }
 
-/** Returns the distinct job names of the given tasks, without the owners of guests. */
+/** Returns the distinct job names of the live tasks, without the owners of guests. */
 export const jobsOf = (tasks: OwnTasks['tasks']): readonly string[] =>
-  [...new Set([...(tasks?.values() ?? [])].flatMap(({ job }) => job ?? []))]
+  [
+    ...new Set(
+      [...(tasks?.values() ?? [])].flatMap(({ job, ended }) => (ended === undefined && job) || []),
+    ),
+  ]
     .filter((job) => !isOwnerKey(job))
     .map(jobName);
 

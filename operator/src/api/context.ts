@@ -105,6 +105,8 @@ export interface AppOptions {
   /** Returns undefined while the waiting tasks are unknown. */
   readonly whatIfAdmit?: (...namespaces: string[]) => Promise<AdmissionPreview> | undefined;
   readonly selfChecks?: SelfChecks | undefined;
+  /** The template of `--log-url`. */
+  readonly logUrl?: string | undefined;
   /** Absent if usage data is not available. */
   readonly usage?: Pick<UsageBoard, 'usedBy'>;
   /** Absent if there is no feed for the console. */

@@ -9,7 +9,14 @@ import type { Operator } from './operator.ts';
 export interface HttpOptions
   extends Pick<
       AppOptions,
-      'clock' | 'log' | 'authenticator' | 'metricsAccess' | 'journal' | 'limits' | 'selfChecks'
+      | 'clock'
+      | 'log'
+      | 'authenticator'
+      | 'metricsAccess'
+      | 'journal'
+      | 'limits'
+      | 'selfChecks'
+      | 'logUrl'
     >,
     Pick<OperatorApiOptions, 'access' | 'impersonate' | 'flags' | 'logLevel'> {
   readonly version: string;
@@ -44,6 +51,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     whatIfReclaim: operator.whatIfReclaim,
     whatIfAdmit: operator.whatIfAdmit,
     selfChecks: http.selfChecks,
+    logUrl: http.logUrl,
     advertisedAddress: joinHostPort(advertised.ip, advertised.port),
     leadership: () => leadershipOf(operator),
     probes: { live: () => probe(operator.liveness()), ready: () => probe(operator.readiness()) },

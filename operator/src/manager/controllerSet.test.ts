@@ -271,6 +271,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'guestSizing',
     'jobDeadline',
     'jobInstances',
+    'keptPods',
     'maintenance',
     'notice',
     'pastUse',

@@ -4,10 +4,7 @@ import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { auditTaskTable } from '../capacity/auditTaskTable.ts';
-import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import { withGuest } from '../guests/guestBook.ts';
 import { hasLostRoom } from '../guests/hasLostRoom.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
@@ -24,11 +21,12 @@ import { VolumeHolds } from '../jobs/state/volumeHolds.ts';
 import { createNoticeController } from '../notices/noticeController.ts';
 import { AllocationLoop } from '../offers/allocationLoop.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
-import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
+import type { LedgerAudit } from '../offers/ledgerAudit.ts';
 import { reportBackOff } from '../offers/reportBackOff.ts';
 import type { Scheduling } from '../offers/types.ts';
 import { createAgentController } from '../platform/agent/agentController.ts';
 import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
+import { KeptPodController } from '../platform/keptPods/keptPodController.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
 import { PastUseController } from '../platform/pastUse/pastUseController.ts';
@@ -41,7 +39,6 @@ import { createVolumeController } from '../reservations/volumes/volumeController
 import type { Cache } from '../runtime/cache.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller, watch } from '../runtime/controller.ts';
-import { inSlices } from '../runtime/inSlices.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import { combineWorkloads } from '../scheduler/combineWorkloads.ts';
@@ -59,6 +56,7 @@ import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts'
 import { StandIns } from '../scheduler/standIns/standIns.ts';
 import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
+import { withYieldingNames } from '../tasks/keptPodWrites.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { withOwnEvictions } from '../tasks/ownEvictions.ts';
 import { Feed } from '../views/feed/feed.ts';
@@ -68,6 +66,7 @@ import type { OperatorConfig } from './operatorConfig.ts';
 import { type Predictions, wireWhatIf } from './predictions.ts';
 import { roleControllers } from './roleControllers.ts';
 import { shownShares } from './shownShares.ts';
+import { wireAudit } from './wireAudit.ts';
 
 export interface ControllerSetOptions
   extends Partial<Pick<PreparationOptions, 'webhook' | 'podLogs'>> {
@@ -126,7 +125,8 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 
 /** Builds the controllers. They know each other only through the values passed here. */
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
-  return wireControllers({ ...options, ...withOwnEvictions(options.kube) });
+  const kube = withYieldingNames(options.kube, options.world.keptPods);
+  return wireControllers({ ...options, ...withOwnEvictions(kube) });
 }
 
 type WiringOptions = ControllerSetOptions & ReturnType<typeof withOwnEvictions>;
@@ -190,6 +190,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
         pace,
         jobChanges,
         retentionMs: config.retentionMs,
+        keepsPods: config.maxKeptPods > 0,
         updateWebhooks: config.updateWebhooks,
       }),
       ...guestControllers(options, { ...parts, ...allocating, standIns }, podSets, workloads),
@@ -206,29 +207,6 @@ function wireControllers(options: WiringOptions): ControllerSet {
     feed: new Feed({ ...options, allocation, shares, sizing, demands }),
     ...wireWhatIf({ world, kube, clock, allocation, preemption, sliceMs, ...podSettings }),
   };
-}
-
-function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerAudit {
-  const { world, kube, clock, log, metrics } = options;
-  const sliceMs = options.config.workSliceMs ?? Number.POSITIVE_INFINITY;
-  return createLedgerAudit({
-    kube,
-    clock,
-    log,
-    metrics,
-    pods: () => world.pods.list(),
-    followPods: (follower) => world.pods.subscribeToChanges(({ object }) => follower(object)),
-    ledgerOf: (pods) =>
-      ledgerOf(
-        pods.map((pod) => withGuest(world, pod)),
-        [],
-      ),
-    allocator: async () => [
-      ...(await loop.audit()),
-      ...(await inSlices(auditTaskTable(world.pods), { clock, sliceMs })),
-    ],
-    relist: options.relistPods,
-  });
 }
 
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
@@ -421,5 +399,6 @@ function platformControllers(
     createVolumeController({ world, kube, log, config: volumes }),
     createStageController({ world, kube, clock, recorder, config: config.stages }),
     createEndRecorder({ world, kube }),
+    new KeptPodController({ world, kube, clock, maxPods: config.maxKeptPods }),
   ];
 }

@@ -11,6 +11,7 @@ import type { OperatorConfig } from './operatorConfig.ts';
 interface MesosSideOptions
   extends Pick<FrameworkHubOptions, 'kube' | 'authorizer' | 'clock' | 'ids' | 'rng' | 'log'> {
   readonly world: World;
+  readonly keepsPods: boolean;
   readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput' | 'frameworks'>;
   readonly config: OperatorConfig['frameworks'];
   readonly onAction: NonNullable<FrameworkHubOptions['onAction']>;
@@ -46,6 +47,7 @@ export class MesosSide {
       onRequest: (framework, tasks) => controllers.frameworks.request(framework, tasks),
       scheduling: controllers.loop.scheduling,
       config: { ...config, epoch },
+      keepsPods: this.#options.keepsPods,
       isBusy: () => controllers.launcher.waiting() > 0,
     });
   }

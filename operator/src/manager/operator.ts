@@ -421,6 +421,7 @@ class OperatorProcess implements Operator {
   #createMesosSide(): MesosSide {
     const { authorizer, clock, ids, rng, log, config } = this.#options;
     return new MesosSide({
+      keepsPods: config.maxKeptPods > 0,
       authorizer,
       clock,
       ids,

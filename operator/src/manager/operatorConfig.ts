@@ -35,6 +35,8 @@ export interface OperatorConfig {
   readonly offerTimeoutMs: number;
   /** How long the Pod of an ended task is kept. */
   readonly retentionMs: number;
+  /** Maximum number of ended Pods that stay longer, for their logs. */
+  readonly maxKeptPods: number;
   /** If a node is not ready for longer than this, its tasks count as lost and are replaced. */
   readonly lostAfterMs: number;
   /** Whether nodes get labels that describe their hardware. */
@@ -104,6 +106,7 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   safetyNetMs: 5_000,
   offerTimeoutMs: 60_000,
   retentionMs: 120_000,
+  maxKeptPods: 1_000,
   lostAfterMs: 300_000,
   labelNodes: false,
   expectsReports: true,

@@ -41,12 +41,14 @@ import { ChangeCauses } from '../runtime/changeCauses.ts';
 import { knownPartFor, readObject, substituteFor } from '../runtime/readObject.ts';
 import { Reflector } from '../runtime/reflector.ts';
 import { createPartSharing } from '../runtime/shareParts.ts';
+import { type Aside, SplitCache } from '../runtime/splitCache.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
 import { STAND_INS, standInKeysOf } from '../scheduler/standIns/standIns.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
 import { withEarlierEnds } from '../tasks/endedFirst.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
+import { isKeptPod, KEPT_POD_INDEXERS } from '../tasks/keptPod.ts';
 import { isUserBudget, USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../tasks/unschedulable.ts';
@@ -215,7 +217,7 @@ export class Watches {
     return new Map(this.#reflectors.map((entry) => [entry.kind, entry.reflector.stalenessMs()]));
   }
 
-  #nodesAndPods(): Pick<World, 'pools' | 'devices'> & {
+  #nodesAndPods(): Pick<World, 'pools' | 'devices' | 'keptPods'> & {
     readonly nodes: Cache<Node>;
     readonly pods: Cache<Pod>;
   } {
@@ -230,15 +232,21 @@ export class Watches {
     });
     const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
     const poolBook: PoolBook = new PoolBook({ nodes, pools });
+    const keptPods = new Cache<Pod>({
+      log,
+      compact: podCache.compact,
+      indexers: KEPT_POD_INDEXERS,
+    });
     const pods = this.#cache<Pod>(PODS, {
       ...podCache,
+      aside: { cache: keptPods, takes: isKeptPod },
       decode(raw, former) {
         const pod = daemons.withAwaitedNode(podCache.decode(raw, former), former);
         return devices?.withCharge(pod) ?? pod;
       },
     });
     const daemons: DaemonBook = new DaemonBook({ nodes, pods, clock });
-    if (Object.keys(byClass).length === 0) return { nodes, pools, pods };
+    if (Object.keys(byClass).length === 0) return { nodes, pools, pods, keptPods };
     devices = new DeviceBook({
       byClass,
       log,
@@ -248,15 +256,15 @@ export class Watches {
       slices: this.#cache<ResourceSlice>(RESOURCE_SLICES, { indexers: SLICE_INDEXERS }),
       claims: this.#cache<ResourceClaim>(RESOURCE_CLAIMS, { indexers: CLAIM_INDEXERS }),
     });
-    return { nodes, pools, pods, devices };
+    return { nodes, pools, pods, keptPods, devices };
   }
 
   #cache<T extends KubeObject>(
     ref: ResourceRef,
-    own: Pick<CacheOptions<T>, 'decode' | 'compact' | 'indexers'> = {},
+    own: Pick<CacheOptions<T>, 'decode' | 'compact' | 'indexers'> & { aside?: Aside<T> } = {},
   ): Cache<T> {
     const log = this.#options.log.child({ kind: ref.kind });
-    const cache = new Cache<T>({
+    const options: CacheOptions<T> = {
       log,
       decode: readObject(ref) as (raw: KubeObject) => T,
       knownPart: knownPartFor(ref) as (raw: KubeObject, error: unknown) => T | undefined,
@@ -270,7 +278,8 @@ export class Watches {
         });
       },
       ...own,
-    });
+    };
+    const cache = own.aside ? new SplitCache(options, own.aside) : new Cache(options);
     this.#caches.set(keyOf(ref), { ref, cache: cache as unknown as Cache<KubeObject> });
     return cache;
   }

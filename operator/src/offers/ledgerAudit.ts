@@ -6,6 +6,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { inSlices } from '../runtime/inSlices.ts';
+import { isKeptPod } from '../tasks/keptPod.ts';
 import {
   confirmedDrifts,
   type Drift,
@@ -145,7 +146,7 @@ class Audit implements LedgerAudit {
         { limit: PAGE, ...(continueToken === undefined ? {} : { continueToken }) },
         this.#stopping.signal,
       );
-      for (const pod of page.items) listed.set(...versionEntry(pod));
+      for (const pod of page.items) if (!isKeptPod(pod)) listed.set(...versionEntry(pod));
       continueToken = page.continueToken;
     } while (continueToken !== undefined && continueToken !== '');
     return await this.#inSlices(driftOfPods(listed, this.#options.pods()));

@@ -39,6 +39,8 @@ export interface World {
   readonly services: CacheReader<Service>;
   /** Indexed by `node` (`agentOfPod`), `jobUid`, and `podSet` for guests. */
   readonly pods: CacheReader<Pod>;
+  /** Ended Pods that stay only for their logs. They are not in `pods`. See `keptPod.ts`. */
+  readonly keptPods: CacheReader<Pod>;
   readonly roles: CacheReader<RoleObject>;
   readonly quotas: CacheReader<QuotaObject>;
   /** Empty if the CRD is missing. A cached Node has its pool in `status.pool`. */

@@ -56,8 +56,8 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
   // It waits as before. The reason is now that its 64 CPUs exceed the limit of its namespace's role.
   /^ServiceJob giant: status\.(conditions\.(Ready|Reconciling)|pending\.(summary|heldBack|position))/,
-  // The Pod of an ended task is deleted after a while.
-  /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0) is gone$/,
+  // The Pod of an ended task is kept for its log.
+  /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0): metadata\.(finalizers: \S+ became nothing|labels\.mezzo\.dev\/kept: nothing became "0")$/,
   ...WITHOUT_MEZZOS_PODS,
   // A job whose victim is stopping gets no advice to raise its Quota.
   /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,

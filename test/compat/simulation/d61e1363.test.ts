@@ -43,8 +43,9 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // It waits as before. The reason is now that its 64 CPUs exceed the limit of its namespace's role.
   /^ServiceJob giant: status\.(conditions\.(Ready|Reconciling)|pending\.(summary|heldBack|position))/,
   /^CronJob \S+: status\.(last\w+Time|nextScheduleTime|conditions\.Ready\.message): /,
-  // A cron job keeps only its newest runs, and the Pod of a finished run is deleted after a while.
+  // A cron job keeps only its newest runs, and the Pod of a finished run is kept for its log.
   /^(AdhocJob|Pod) (tick|report)-\d+\S* is gone$/,
+  /^Pod (tick|report)-\d+\S*: metadata\.(finalizers: \S+ became nothing|labels\.mezzo\.dev\/kept: nothing became "0")$/,
   /^Framework mezzo-1-0000: status\.subscribedAt: /,
   /^Agent \S+: status\.(conditions\.(Ready|Lending)\.\w+|revocablePublished\.cpus): /,
   /^Role \S+: status\.(used|dominantShare): /,

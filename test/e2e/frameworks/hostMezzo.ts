@@ -83,8 +83,9 @@ export class HostMezzo {
   }
 
   /** Pods of frameworks' tasks and executors. */
+  /** Leaves out the failed Pods that are kept for their logs. */
   frameworkPods(): Promise<readonly FrameworkPod[]> {
-    return this.reader.list(PODS, 'mezzo.dev/framework');
+    return this.reader.list(PODS, 'mezzo.dev/framework,!mezzo.dev/kept');
   }
 
   get image(): string {

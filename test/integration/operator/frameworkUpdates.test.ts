@@ -179,6 +179,28 @@ describe('an operator killed with -9', () => {
     );
   }, 120_000);
 
+  test('keeps a failed Pod, does not report it again, and gives its name to the next task with its id', async () => {
+    const fail = async (): Promise<string | undefined> => {
+      framework.launch(task('flaky'));
+      for (const state of ['TASK_STARTING', 'TASK_RUNNING'])
+        await acknowledge(await update('flaky', state));
+      const pod = await eventually('its Pod', () => podOf('flaky'));
+      await end(pod, 3);
+      await acknowledge(await update('flaky', 'TASK_FAILED'));
+      await eventually(
+        'the Pod to be kept',
+        async () => (await podOf('flaky'))?.metadata.labels?.['mezzo.dev/kept'],
+      );
+      return pod.metadata.uid;
+    };
+    const first = await fail();
+    await killAndRestart();
+    expect((await podOf('flaky'))?.metadata.uid).toBe(first);
+    expect(await fail()).not.toBe(first);
+    const ends = framework.statusesOf('flaky').filter(({ state }) => state === 'TASK_FAILED');
+    expect(new Set(ends.map(({ uuid }) => uuid)).size).toBe(1);
+  }, 120_000);
+
   test('removes all Pods of a framework torn down before the crash, even Pods with unacknowledged updates', async () => {
     framework.launch(task('left-1'), task('left-2'));
     await update('left-1', 'TASK_STARTING');

@@ -116,6 +116,22 @@ spec:
             - --fetcher-pull-secrets
             - {{ join "," . | quote }}
             {{- end }}
+            {{- with .Values.logUrl }}
+            {{- /* The operator checks the same, but a refusal by Helm leaves the release as it is. */}}
+            {{- if not (regexMatch "^https?://[^/?#@{ ]+([/?#]|$)" .) }}
+            {{- fail "logUrl must begin with http:// or https:// and a host, without a placeholder, user name or password" }}
+            {{- end }}
+            {{- $known := list "{namespace}" "{pod}" "{job}" "{agent}" "{from}" "{to}" "{fromMs}" "{toMs}" }}
+            {{- range regexFindAll "[{][A-Za-z0-9_.-]+[}]" . -1 }}
+            {{- if not (has . $known) }}
+            {{- fail (printf "logUrl has the unknown placeholder %s; use %s" . (join ", " $known)) }}
+            {{- end }}
+            {{- else }}
+            {{- fail (printf "logUrl has no placeholder; use %s" (join ", " $known)) }}
+            {{- end }}
+            - --log-url
+            - {{ replace "$" "$$" . | quote }}
+            {{- end }}
             - --framework-namespace
             - {{ .Values.operator.frameworkNamespace | quote }}
             - --audience

@@ -29,6 +29,11 @@ test("shows one block per instance, based on the instance's newest task", () => 
   expect(kinds(5, tasks)).toEqual(['0 new', '1 starting', '2 old', '3 failed', '4 stopping']);
 });
 
+test('shows no block for the kept Pod of an instance that was removed', () => {
+  const failed = [1, 5].map((instance) => ({ ...task(instance, 'FAILED'), ended: 1 }));
+  expect(kinds(2, [task(0, 'RUNNING'), ...failed])).toEqual(['0 old', '1 failed']);
+});
+
 test('shows instances without a task as waiting, even if the instance numbers have gaps', () => {
   expect(kinds(3, [task(7, 'RUNNING')], { waiting: '9' })).toEqual([
     '0 waiting',

@@ -67,7 +67,13 @@ export function decideBlocks(
   const without = [update.waiting, update.replaced, update.behind].flatMap((text) => [
     ...rangesOf(text),
   ]);
-  const numbers = new Set([...newest.keys(), ...without]);
+  const live = [...newest].flatMap(([instance, { ended }]) =>
+    ended === undefined ? [instance] : [],
+  );
+  const numbers = new Set([...live, ...without]);
+  // A Pod that is kept for its log may be of an instance that the job no longer has.
+  for (const number of [...newest.keys()].toSorted((left, right) => left - right))
+    if (numbers.size < instances) numbers.add(number);
   for (let number = 0; numbers.size < instances; number += 1) numbers.add(number);
   return [...numbers]
     .toSorted((left, right) => left - right)

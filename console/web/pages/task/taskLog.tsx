@@ -71,11 +71,18 @@ export const LastWords = ({ text }: { readonly text: string | null }) => (
   <Block title="Last output">
     {text === null ? (
       <Empty title="Its Pod was deleted, with its log">
-        An ended Pod is kept for two minutes. Collect logs, or raise{' '}
-        <code>--retention-seconds</code>.
+        Mezzo keeps only a limited number of ended Pods. The chart value <code>logUrl</code> links
+        each task to your own log store.
       </Empty>
     ) : (
       <pre class="words">{drawnText(text)}</pre>
     )}
   </Block>
 );
+
+export const LogStoreLink = ({ url }: { readonly url: string | undefined }) =>
+  url === undefined ? null : (
+    <a class="link" href={url} target="_blank" rel="noopener noreferrer">
+      Log store
+    </a>
+  );

@@ -34,7 +34,7 @@ import { missingWithout } from './missing.ts';
 import { Processes } from './processes.tsx';
 import { RunBlock } from './run/runBlock.tsx';
 import { isRunOpen, RunButton } from './run/runButton.tsx';
-import { LastWords, Log } from './taskLog.tsx';
+import { LastWords, Log, LogStoreLink } from './taskLog.tsx';
 import { taskPath } from './taskPath.ts';
 import { UsedFacts } from './usedFacts.tsx';
 
@@ -148,6 +148,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
             <ReplaceButton row={row} uid={pod.data?.metadata.uid} />
           </>
         )}
+        <LogStoreLink url={details.logUrl} />
       </Head>
       {message ? (
         <p class="said">

@@ -34,5 +34,6 @@ function healthOf(context: RouteContext): OperatorHealth {
     quarantineSeconds,
     journalBehindSeconds,
     selfChecks: context.selfChecks,
+    logUrl: context.logUrl,
   };
 }

@@ -72,6 +72,7 @@ export function decideCommon<Spec, Status>(
     others: facts.part?.others,
     nowMs: facts.nowMs,
     retentionMs: facts.retentionMs,
+    keptInstances: facts.keptInstances,
     coming: facts.coming,
     previousLeaderWritesUntilMs: facts.previousLeaderWritesUntilMs,
     restart: options.restart,
@@ -86,12 +87,8 @@ export function decideCommon<Spec, Status>(
     const task = byUid().get(pod.uid);
     return task === undefined ? [] : [task];
   };
-  const job = {
-    name: facts.name,
-    uidHash: facts.uidHash,
-    group: facts.group,
-    sinceMs: facts.pendingSinceMs,
-  };
+  const { name, uidHash, group, pendingSinceMs: sinceMs } = facts;
+  const job = { name, uidHash, group, sinceMs };
   const reprieved = interruptedScaling(facts);
   const kills = slots.kill.flatMap(({ pod, why }) =>
     viewOf(pod)

@@ -169,10 +169,17 @@ export function gatherJob<T extends JobObject>(
     pendingReport: mayWait ? (reportOfHold(hold) ?? reportOf(kind, object, report)) : undefined,
     pendingSinceMs,
     nowMs: options.nowMs,
-    retentionMs: options.retentionMs,
+    ...retentionOf(options, object),
     ...late,
   };
 }
+
+const retentionOf = ({ world, retentionMs }: GatherOptions, { metadata }: JobObject) => ({
+  retentionMs,
+  keptInstances: world.keptPods
+    .byIndex('owner', `${metadata.namespace}/${metadata.uid}`)
+    .map((pod) => taskViewOf(pod).instance),
+});
 
 /** Adds the tasks that are being created, unless the cache already shows them. */
 function withComing(tasks: readonly TaskView[], coming: readonly TaskView[]): readonly TaskView[] {

@@ -31,6 +31,8 @@ export interface JobContext {
   readonly snapshot: GatherOptions['snapshot'];
   readonly currentSnapshot: GatherOptions['snapshot'];
   readonly retentionMs: number;
+  /** Whether ended Pods may stay for their logs. */
+  readonly keepsPods: boolean;
   readonly lateCreates: GatherOptions['lateCreates'];
   readonly pace: StatusPace;
   /**

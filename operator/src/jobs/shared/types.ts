@@ -77,6 +77,8 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly pendingSinceMs: number;
   readonly nowMs: number;
   readonly retentionMs: number;
+  /** The instances that have Pods which are kept for their logs. */
+  readonly keptInstances?: readonly number[] | undefined;
   /** Pods of this job that are being created. */
   readonly coming: readonly ComingPod[];
   /**

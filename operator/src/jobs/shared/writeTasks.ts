@@ -6,6 +6,8 @@ import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
 import { isStoppedByDeadline } from '../../tasks/containerFacts.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
 import { handOver } from '../../tasks/handOver.ts';
+import { isWorthKeeping } from '../../tasks/keptPod.ts';
+import { keepPod } from '../../tasks/keptPodWrites.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { isLingering } from '../../tasks/program.ts';
 import { isEndingSlowerThan, type TaskView } from '../../tasks/taskView.ts';
@@ -67,7 +69,7 @@ export async function writeTasks<T extends JobObject>(
     ...(plan.relabels ?? []).map(
       (task) => () => relabelTask(options.kube, task.pod, facts.templateHash),
     ),
-    ...plan.releases.map((task) => () => releaseTask(options.kube, task.pod)),
+    ...plan.releases.map((task) => () => keepOrDelete(options, object, task)),
     ...binding.handOvers.map((task) => () => handOver(options.kube, task.pod)),
   ];
   const phases = [
@@ -82,6 +84,16 @@ export async function writeTasks<T extends JobObject>(
   ];
   await tryEach(phases, (phase) => phase());
   return binding.wakeAtMs;
+}
+
+function keepOrDelete(
+  { kube, keepsPods }: JobContext,
+  { metadata, status = {} }: JobObject,
+  { pod }: TaskView,
+): Promise<void> {
+  if (!keepsPods || metadata.deletionTimestamp !== undefined || !isWorthKeeping(pod))
+    return releaseTask(kube, pod);
+  return keepPod(kube, pod, 'retry' in status ? (status.retry?.count ?? 0) : 0);
 }
 
 /** After this time a stop no longer delays other stops, such as when a webhook hangs. */

@@ -163,6 +163,8 @@ export interface FrameworkHubOptions {
    * Default: never busy.
    */
   readonly isBusy?: () => boolean;
+  /** Whether failed Pods may stay for their logs. */
+  readonly keepsPods?: boolean | undefined;
 }
 
 /** A message between a framework and one of its executors. Delivery is not guaranteed. */

@@ -30,8 +30,9 @@ export function wireTasks(
   registry: Registry,
   operations: OperationStatuses,
 ): TaskParts {
-  const { kube, clock, ids, rng, log, config, counts, isBusy, scheduling, world } = options;
-  const writer = new PodWriter({ kube, clock, rng, log, isBusy, pods: world.pods });
+  const { kube, clock, ids, rng, log, config, counts, isBusy, keepsPods, scheduling, world } =
+    options;
+  const writer = new PodWriter({ kube, clock, rng, log, isBusy, keepsPods, pods: world.pods });
   const reach: ReachabilityOptions = {
     clock,
     writer,

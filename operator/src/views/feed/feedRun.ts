@@ -81,7 +81,7 @@ export class FeedRun {
     this.#options = options;
     this.#onChanges = onChanges;
     this.id = `${epoch()}.${clock.nowMs().toString(36)}`;
-    const tasks = new TaskRows({ pods: world.pods, tables, ownerOf });
+    const tasks = new TaskRows({ world, tables, ownerOf });
     const lostAt = (agent: string): number | undefined => {
       const node = world.nodes.get({ name: agent });
       const sinceMs = node && notReadySinceMs(node);

@@ -9,7 +9,7 @@ import type { FeedTables } from './feedTables.ts';
 import { readMarked } from './readMarked.ts';
 
 interface TaskRowsOptions {
-  readonly pods: World['pods'];
+  readonly world: Pick<World, 'pods' | 'keptPods'>;
   readonly tables: FeedTables;
   /** The principal of a framework. */
   readonly ownerOf: (framework: string) => string | undefined;
@@ -32,9 +32,14 @@ export class TaskRows {
    * not marked, because marking them all in one step would take too long.
    */
   follow(): () => void {
-    const { pods } = this.#options;
-    this.#unread = pods.list().values();
-    return pods.subscribeToChanges(({ object }) => this.#mark(object));
+    const { pods, keptPods } = this.#options.world;
+    this.#unread = pods.list().concat(keptPods.list()).values();
+    const stops = [pods, keptPods].map((cache) =>
+      cache.subscribeToChanges(({ object }) => this.#mark(object)),
+    );
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
   #mark(pod: Pod): void {
@@ -51,9 +56,9 @@ export class TaskRows {
   }
 
   #read(of: ObjectKey): void {
-    const { pods, tables, ownerOf } = this.#options;
+    const { world, tables, ownerOf } = this.#options;
     const key = cacheKey(of);
-    const pod = pods.get(of);
+    const pod = world.pods.get(of) ?? world.keptPods.get(of);
     const task = pod && chargedTaskOf(pod);
     if (task === undefined) return tables.delete('tasks', key);
     const access = { ref: PODS, namespace: of.namespace, owner: ownerOf(task.framework) };

@@ -26,7 +26,7 @@ export const forgedRecord = (uid = ''): string =>
 export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('role role-path', of('other', '*', 'default', 'unknown')),
   ...each('tier', of('production', 'revocable')),
-  ...each('priority flaps failures generation instance epoch', of('0', '1000000')),
+  ...each('priority flaps failures generation instance epoch kept', of('0', '1000000')),
   ...each('movable', of('true', 'false')),
   ...each('gang-size gang-timeout-seconds children', of('1', '2')),
   ...each('pools pool', of('default', 'unknown')),

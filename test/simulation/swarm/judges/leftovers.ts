@@ -1,4 +1,4 @@
-import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
+import { LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -44,6 +44,21 @@ function isHeld(facts: Facts, { pod, owner, endedMs }: PodRecord): boolean {
 const aheadMs = ({ metadata, status }: Pod): number =>
   Date.parse(status?.startTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') || 0;
 
+const isKept = ({ metadata }: KubeObject): boolean => metadata.labels?.[LABEL.kept] !== undefined;
+
+/** Source: docs/guide/logs.md. */
+function isKeptWrongly({ api }: Facts, { pod }: PodRecord): boolean {
+  const [owner] = pod.metadata.ownerReferences ?? [];
+  if (!isKept(pod) || owner === undefined) return false;
+  const { length } = [...api.all(PODS)].filter(
+    (other) => isKept(other) && other.metadata.ownerReferences?.[0]?.uid === owner.uid,
+  );
+  const [bound, phases] =
+    owner.kind === 'AdhocJob' ? [100, ['Failed', 'Succeeded']] : [5, ['Failed']];
+  const hasFinalizer = pod.metadata.finalizers?.includes(TASK_FINALIZER) === true;
+  return hasFinalizer || length > bound || !phases.includes(pod.status?.phase ?? '');
+}
+
 const isStray = (facts: Facts, record: PodRecord): boolean =>
   isActive(record) &&
   facts.jobs.has(record.owner ?? '') &&
@@ -81,6 +96,7 @@ function hasWrongResult(facts: Facts, job: AdhocJobObject): boolean {
 const LEFTOVERS: readonly (readonly [Oracle, string, (facts: Facts) => readonly KubeObject[]])[] = [
   ['finalizers', 'an ended Pod keeps its finalizer', pods(isHeld)],
   ['finalizers', 'a deleted job without Pods stays', (facts) => jobs(facts).filter((job) => job.metadata.deletionTimestamp && podsOf(facts, job).every(({ endedMs }) => endedMs))],
+  ['convergence', 'a Pod is kept for its log against the rule', pods(isKeptWrongly)],
   ['convergence', 'a task outlives its job', pods(isStray)],
   ['convergence', 'a spec is not observed', (facts) => jobs(facts).filter(({ metadata, status }) => !metadata.deletionTimestamp && status?.observedGeneration !== metadata.generation)],
   ['convergence', 'a service runs the wrong image', (facts) => services(facts).filter((job) => runsWrongImage(facts, job))],

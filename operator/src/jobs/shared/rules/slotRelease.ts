@@ -8,6 +8,9 @@ import {
   type SlotsInput,
 } from './slots.ts';
 
+/** Time that a successor needs to be created if it has room. */
+const SUCCESSOR_MS = 10_000;
+
 /**
  * Returns when a terminated Pod may be deleted and its finalizer removed, or undefined if an event
  * must happen first.
@@ -23,6 +26,8 @@ import {
  *   new leader which room to hold.
  * - A Pod with another finalizer would not disappear, so its slot cannot wait for that. It stays
  *   until it has a successor or needs none, so that every leader gives the successor the same name.
+ * - A deleted Pod waits briefly for its successor if the instance has kept Pods. Otherwise the
+ *   generations would start again at 0, and the kept Pods would have to yield their names.
  * - A Pod of a deleted job stays only while its successor runs.
  * - Sidecars that outlive the program get their grace period.
  * - No other deletion waits longer than `retentionMs`.
@@ -93,7 +98,9 @@ function deletedUntilMs(
   const hasToWait =
     pod.mayStillRun === true || recordsHold || (isNeeded && !isSuperseded(pod, slot));
   const readyMs = hasToWait ? afterItsEndMs(input, pod) : input.nowMs;
-  return Math.max(readyMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
+  const guardsLogs = isAwaiting && input.keptInstances?.includes(pod.instance) === true;
+  const guardedMs = guardsLogs ? (pod.terminalAtMs ?? 0) + SUCCESSOR_MS : 0;
+  return Math.max(readyMs, guardedMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
 }
 
 /** True if the next attempt must read the failure count from this Pod. */

@@ -69,6 +69,8 @@ export interface SlotsInput {
   readonly nowMs: number;
   /** How long a dead Pod's name stays taken; longer than any API request can be in flight. */
   readonly retentionMs: number;
+  /** The instances that have Pods which are kept for their logs. */
+  readonly keptInstances?: readonly number[] | undefined;
   readonly restart: RestartPolicy;
   readonly backoff: BackoffPolicy;
   /**

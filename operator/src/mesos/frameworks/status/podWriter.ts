@@ -1,5 +1,5 @@
 import { parseKey } from '../../../../../common/model/keys.ts';
-import { ANNOTATION, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
@@ -10,6 +10,8 @@ import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { annotationOf, hasEnded, hasPodEnded } from '../../../tasks/containerFacts.ts';
+import { isKeptPod, isWorthKeeping } from '../../../tasks/keptPod.ts';
+import { isRefusal } from '../../../tasks/keptPodWrites.ts';
 import { UNTRACKED } from '../../../tasks/taskWrites.ts';
 import { podTasks } from '../pod/podMetadata.ts';
 import { writeQueue } from '../writeQueue.ts';
@@ -38,9 +40,10 @@ export type PodWrite =
 
 /**
  * Returns the next write towards the desired state. Annotations and the finalizer are written
- * first, and then the Pod is deleted.
+ * first, and then the Pod is deleted, unless it stays for its log.
  */
-export function nextPodWrite(pod: Pod, desired: DesiredPod): PodWrite {
+export function nextPodWrite(pod: Pod, desired: DesiredPod, mayKeep = false): PodWrite {
+  if (isKeptPod(pod)) return { kind: 'none' };
   const annotations = annotationsToWrite(pod, desired);
   const isReleased = desired.release === true && hasTaskFinalizer(pod);
   if (!isReleased && Object.keys(annotations).length === 0) return deletionOf(pod, desired);
@@ -51,6 +54,7 @@ export function nextPodWrite(pod: Pod, desired: DesiredPod): PodWrite {
     resourceVersion,
     annotations,
     ...(isReleased ? { finalizers: left, managedFields: UNTRACKED } : {}),
+    ...(isReleased && mayKeep && isWorthKeeping(pod) ? { labels: { [LABEL.kept]: '0' } } : {}),
   };
   return { kind: 'patch', body: { metadata } };
 }
@@ -115,6 +119,8 @@ export interface PodWriterOptions {
    * acknowledgements are then delayed. Default: never busy.
    */
   readonly isBusy?: (() => boolean) | undefined;
+  /** Whether failed Pods may stay for their logs. */
+  readonly keepsPods?: boolean | undefined;
 }
 
 /** Maximum number of concurrent writes to task Pods. */
@@ -178,6 +184,7 @@ export class PodWriter {
     const { namespace, name } = parseKey(key);
     const where: ObjectKey = { namespace, name };
     let pod = pods.get(where);
+    let mayKeep = this.#options.keepsPods === true;
     for (let writes = 0; writes < MAX_WRITES_PER_RUN; writes += 1) {
       const desired = this.#desired.get(key);
       if (desired === undefined) return;
@@ -186,7 +193,7 @@ export class PodWriter {
         this.#finish(key, desired);
         return;
       }
-      const write = nextPodWrite(pod, desired);
+      const write = nextPodWrite(pod, desired, mayKeep);
       if (write.kind === 'none') {
         if (this.#finish(key, desired)) return;
         continue;
@@ -197,7 +204,9 @@ export class PodWriter {
           if (this.#finish(key, desired)) return;
         } else pod = await kube.patch<Pod>(PODS, where, 'merge', write.body);
       } catch (error) {
-        if (!isKubeError(error, 'conflict', 'notFound')) throw error;
+        // A policy may refuse only the label.
+        if (mayKeep && isRefusal(error) && isWorthKeeping(pod)) mayKeep = false;
+        else if (!isKubeError(error, 'conflict', 'notFound')) throw error;
         pod = await this.#read(where);
       }
     }
