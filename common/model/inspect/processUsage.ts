@@ -61,8 +61,8 @@ const pairsIn = (text: string, pattern: RegExp): ReadonlyMap<string, string> =>
  * Measures the running processes of a task, which takes a second. Nothing is measured or stored
  * while no user asks. Errors: `InspectionError`.
  */
-export async function measureProcesses(exec: Exec, dir = RUNNER_DIR): Promise<ProcessUsage> {
-  const output = await runScript(exec, SCRIPT, [`${dir}/${RUNNER_FILES.runs}`]);
+export async function measureProcesses(exec: Exec): Promise<ProcessUsage> {
+  const output = await runScript(exec, SCRIPT, [`${RUNNER_DIR}/${RUNNER_FILES.runs}`]);
   const [listed = '', first = '', second = '', memory] = byteString(output).split('\0', 4);
   if (memory === undefined)
     throw new InspectionError(
