@@ -10,6 +10,8 @@ const PLACES: Readonly<Record<string, RegExp>> = {
   'charts/mezzo/Chart.yaml': /(?<=^(?:version|appVersion): ).+/gm,
   Dockerfile: /(?<=^ARG VERSION=).+/gm,
   'charts/mezzo/README.md': IMAGE_TAG,
+  'README.md': IMAGE_TAG,
+  'docs/guide/first-hour.md': IMAGE_TAG,
   'docs/guide/install.md': IMAGE_TAG,
 };
 
