@@ -29,7 +29,7 @@ import { secondDay } from './secondDay/secondDay.ts';
 import { soak } from './soak/soak.ts';
 import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
-import { CASSANDRA, KAFKA } from './stores/stores.ts';
+import { CASSANDRA, KAFKA, OPENSEARCH } from './stores/stores.ts';
 import { isWorker, supervise } from './supervise.ts';
 import { training } from './training/training.ts';
 import { unchanged } from './unchanged/unchanged.ts';
@@ -53,6 +53,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   kill,
   kueue,
   move,
+  opensearch: storeDrill(OPENSEARCH),
   package: installed,
   platforms,
   postgres,

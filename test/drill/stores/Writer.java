@@ -20,10 +20,13 @@ abstract class Writer {
   /** Opens a connection, and closes the previous one. */
   abstract void connect() throws Exception;
 
-  /** Creates the topic or table with three replicas, unless it exists. */
+  /** Creates the topic, table or index with three replicas, unless it exists. */
   abstract void create() throws Exception;
 
   abstract Future<?> write(int number, String value);
+
+  /** Sends the records that `write` has only collected. Throws unless all are acknowledged. */
+  void flush() throws Exception {}
 
   abstract void readAll(BiConsumer<Integer, String> found) throws Exception;
 
@@ -67,6 +70,7 @@ abstract class Writer {
   private Void writeBatch(int first) throws Exception {
     final List<Future<?>> answers = new ArrayList<>();
     for (int number = first; number < first + BATCH; number++) answers.add(write(number, valueOf(number)));
+    flush();
     for (Future<?> answer : answers) answer.get(30, TimeUnit.SECONDS);
     return null;
   }

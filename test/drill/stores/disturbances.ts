@@ -9,7 +9,7 @@ import { updateAll } from '../updateAll.ts';
 import type { WriterPod } from './writerPod.ts';
 
 const PATIENCE_MS = 10 * 60_000;
-/** Records that the two other instances must take while the preempted one has no room. */
+/** Records that the two other instances must take while the third has no room. */
 const RECORDS_WITHOUT_VICTIM = 1_000;
 
 interface Scene {
@@ -44,9 +44,24 @@ export const DISTURBANCES: readonly Disturbance[] = [
       cluster.kubectl(['delete', 'pod', '--wait=false', ...victims.map(nameOf)]),
   },
   { name: 'preemption', instances: [1], cause: preempt },
+  { name: 'drain', instances: [2], cause: drain },
 ];
 
 const nameOf = ({ metadata }: Pod): string => metadata.name;
+
+/** Empties the victim's node with a maintenance window. Its local volume makes it wait for the end. */
+async function drain({ cluster, writer, victims }: Scene): Promise<void> {
+  const agents = victims.map(({ spec }) => spec.nodeName);
+  const spec = { agents, mode: 'Drain', start: new Date().toISOString(), durationSeconds: 3_600 };
+  const [kind, name] = ['MaintenanceWindow', 'repair'];
+  await cluster.apply(JSON.stringify({ apiVersion: API_VERSION, kind, metadata: { name }, spec }));
+  const ready = 'jsonpath={.status.conditions[?(@.type=="Ready")].status}';
+  const isDrained = async (): Promise<boolean> =>
+    (await cluster.kubectl(['get', kind, name, '-o', ready])) === 'True';
+  await until(`the drain of ${agents.join()}`, isDrained, PATIENCE_MS);
+  await writer.untilAcknowledged((await writer.acknowledged()) + RECORDS_WITHOUT_VICTIM);
+  await cluster.kubectl(['delete', kind, name]);
+}
 
 /** Runs a job with a higher priority that needs almost all CPUs of the victim's node. */
 async function preempt({ cluster, job, writer, victims }: Scene): Promise<void> {

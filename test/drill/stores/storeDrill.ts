@@ -19,7 +19,7 @@ type Say = (line: string) => void;
 const FIRST_RECORDS = 500;
 
 export const storeDrill = (store: Store): Drill => ({
-  judges: `examples/jobs/${store.name}.yaml takes ${RECORDS} acknowledged records through a rolling update, a deleted Pod and a preemption: none is lost, and each instance returns to its own data`,
+  judges: `examples/jobs/${store.name}.yaml takes ${RECORDS} acknowledged records through a rolling update, a deleted Pod, a preemption and a drain: none is lost, and each instance returns to its own data`,
   async run(say) {
     say(`building a stand-in for the image ${store.image}, unless it is cached`);
     const image = await storeImage(store);
@@ -47,7 +47,7 @@ async function writeThroughDisturbances(
   say: Say,
 ): Promise<readonly Finding[]> {
   const example = await readFile(join(REPOSITORY, 'examples/jobs', `${store.name}.yaml`), 'utf8');
-  await cluster.kubectl(['apply', '--filename=-'], example);
+  await cluster.kubectl(['apply', '--filename=-'], store.adapt?.(example) ?? example);
   const instances = new Instances(cluster, store);
   await instances.untilAllReady();
   say(`${INSTANCES} instances are ready; a Pod writes records from now on`);

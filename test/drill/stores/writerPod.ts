@@ -5,7 +5,7 @@ import { WRITER_CLASSES } from './storeImage.ts';
 import type { Store } from './stores.ts';
 
 const NAME = 'writer';
-const PATIENCE = { timeoutMs: 5 * 60_000, pollMs: 2_000 };
+const PATIENCE = { timeoutMs: 10 * 60_000, pollMs: 2_000 };
 
 /** The last line of Writer.java. */
 export interface WriterResult {
