@@ -13,6 +13,7 @@ import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/ho
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { Reader } from '../support/reader.ts';
+import { blueGreenSuite } from './localCluster/blueGreen.ts';
 import { exampleJobsSuite } from './localCluster/exampleJobs.ts';
 import { ROUTED_BY_ENDPOINTS, startMetricsServer } from './localCluster/metricsServer.ts';
 import { taskFilesSuite } from './localCluster/taskFiles.ts';
@@ -299,6 +300,7 @@ realNodesSuite('a local cluster', () => {
   );
 
   exampleJobsSuite(() => ({ cluster, reader }), web);
+  blueGreenSuite(() => cluster);
 });
 
 const autoscaler = ({ most, percent }: { most: number; percent: number }): object => ({
