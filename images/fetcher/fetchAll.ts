@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { createGunzip } from 'node:zlib';
@@ -16,14 +17,17 @@ const TIMEOUT_MS = 30 * 60_000;
 export async function fetchAll(spec: FetchSpec, log: (line: string) => void): Promise<void> {
   const sandbox = new Sandbox(spec.sandbox, spec.maxBytes);
   for (const item of spec.items) {
+    // Messages reach statuses and webhooks, and a query may hold a signature.
+    const shown = item.url.replace(/\?.*/, '');
     try {
       await download(item, spec, sandbox);
+      await verify(item, sandbox);
       if (item.executable) await sandbox.makeExecutable(item.output);
       if (item.extract) await extract(item, sandbox);
     } catch (error) {
-      throw new Error(`${item.url}: ${messageOf(error)}`, { cause: error });
+      throw new Error(`${shown}: ${messageOf(error)}`, { cause: error });
     }
-    log(`fetched ${item.url} as ${item.output}`);
+    log(`fetched ${shown} as ${item.output}`);
   }
 }
 
@@ -55,6 +59,16 @@ async function download(item: FetchItem, spec: FetchSpec, sandbox: Sandbox): Pro
     return;
   }
   throw new Error(`more than ${MAX_REDIRECTIONS} redirections`);
+}
+
+async function verify({ output, checksum }: FetchItem, sandbox: Sandbox): Promise<void> {
+  if (checksum === undefined) return;
+  const [algorithm = ''] = checksum.split(':');
+  const hash = createHash(algorithm);
+  for await (const chunk of createReadStream(join(sandbox.root, output)))
+    hash.update(chunk as Buffer);
+  const found = `${algorithm}:${hash.digest('hex')}`;
+  if (found !== checksum) throw new Error(`its checksum is ${found}, not ${checksum}`);
 }
 
 async function* emptyBody(): AsyncGenerator<Uint8Array> {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 /**
  * The fetcher's input, as JSON in `MEZZO_FETCH`. The operator writes it; see the operator's
- * `uris.ts`.
+ * `fetcherContainer.ts`.
  */
 const FetchSpec = z.object({
   sandbox: z.string().startsWith('/'),
@@ -16,6 +16,8 @@ const FetchSpec = z.object({
       output: z.string(),
       extract: z.boolean(),
       executable: z.boolean(),
+      /** `ALGORITHM:HEX` */
+      checksum: z.string().optional(),
     }),
   ),
 });

@@ -277,3 +277,14 @@ describe('unpacking archives', () => {
     await expect(fetchItems([item(path)], { maxBytes: 100_000 })).rejects.toThrow('more than');
   });
 });
+
+test.each([
+  'md5:900150983cd24fb0d6963f7d28e17f72',
+  'sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
+])('accepts only the file with the checksum %s, and reports no query', async (checksum) => {
+  files = { '/right': Buffer.from('abc'), '/wrong?key=1': Buffer.from('abd') };
+  await fetchItems([item('/right', { checksum })]);
+  await expect(fetchItems([item('/wrong?key=1', { checksum })])).rejects.toThrow(
+    '/wrong: its checksum is',
+  );
+});

@@ -2,7 +2,7 @@ import type { Flags } from './flags.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
 import { placeholderConfigOf } from './manager/placeholderFlags.ts';
 import { stageConfigOf } from './manager/stageFlags.ts';
-import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
+import type { FetcherConfig } from './tasks/fetcherContainer.ts';
 import { DEFAULT_USER } from './tasks/shortTemplate.ts';
 
 /** Derives the operator's settings from its flags. */
@@ -63,10 +63,10 @@ export function configOf(flags: Flags, identity: string): OperatorConfig {
 const defaultKeptPods = ({ retentionSeconds }: Flags): number =>
   retentionSeconds * 1000 < DEFAULT_CONFIG.retentionMs ? 0 : DEFAULT_CONFIG.maxKeptPods;
 
-const runnerOf = ({ fetcherImage: image, ...flags }: Flags): OperatorConfig['runner'] =>
-  image === undefined
+const runnerOf = (flags: Flags): OperatorConfig['runner'] =>
+  flags.fetcherImage === undefined
     ? undefined
-    : { image, pullSecrets: flags.fetcherPullSecrets, volume: flags.runnerVolume };
+    : { ...fetcherOf(flags.fetcherImage, flags), volume: flags.runnerVolume };
 
 const fetcherOf = (
   image: string,

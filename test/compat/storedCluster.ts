@@ -103,7 +103,7 @@ export async function openStoredCluster(
     });
   const operator = await startOperatorIn(api, clock, {
     ...(buffer && { journal: buffer }),
-    config: { runner: { image: 'mezzo:today', pullSecrets: [], volume: 'copy' }, ...config },
+    config: { runner: { image: 'mezzo:today', maxBytes: 2 ** 30, volume: 'copy' }, ...config },
     metrics: { ...NO_METRICS, illegalTransition: (from, to) => illegal.push(`${from} to ${to}`) },
   });
   return {

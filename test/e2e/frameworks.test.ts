@@ -1,5 +1,6 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { executorsSuite } from './frameworks/executors.ts';
+import { fetchingJobsSuite } from './frameworks/fetchingJobs.ts';
 import { HostMezzo } from './frameworks/hostMezzo.ts';
 import { npmClientSuite } from './frameworks/mesosFramework.ts';
 import { mesosGoSuite } from './frameworks/mesosGo.ts';
@@ -22,4 +23,5 @@ realNodesSuite('frameworks on a real kubelet', () => {
   executorsSuite(mezzo);
   mesosGoSuite(mezzo);
   volumesSuite(mezzo);
+  fetchingJobsSuite(mezzo);
 });

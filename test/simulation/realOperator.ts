@@ -26,7 +26,7 @@ export function startRealOperator(
     // Fewer, larger cycles make the same decisions in less time.
     batchMs: 200,
     safetyNetMs: 20_000,
-    runner: { image: 'mezzo:1', pullSecrets: [], volume: 'copy' },
+    runner: { image: 'mezzo:1', maxBytes: 2 ** 30, volume: 'copy' },
     updateWebhooks: ['https://gate.test'],
     noticeWebhooks: ['https://gate.test'],
   };

@@ -1,7 +1,7 @@
 import { ALERTS, noteRest, type UnsupportedFields } from './advice.ts';
 import { afterParents, onDemand, type Parent, type Trigger } from './chronosParents.ts';
 import { dependencyOrder } from './dependencyOrder.ts';
-import { noteFetched } from './fetched.ts';
+import { urisOf } from './fetched.ts';
 import { Fields, textsIn } from './fields.ts';
 import { marathonConstraint } from './marathonConstraint.ts';
 import { dockerOptions, noteHostFolders } from './mesosContainer.ts';
@@ -78,7 +78,6 @@ function convert(job: Fields, context: Context): readonly Converted[] {
   const findings = new Findings();
   const { kind, parts, times } = triggerOf(job, context, findings);
   noteUser(job.text('runAsUser'), findings);
-  noteFetched([...job.list('uris'), ...job.list('fetch')], findings);
   const run = adhocSpecOf(job, context.choices, findings);
   const common = kind === 'CronJob' ? cronFieldsOf(job, run, findings) : run;
   noteRest([job], KNOWN, findings);
@@ -169,6 +168,7 @@ function adhocSpecOf(job: Fields, choices: Choices, findings: Findings): JobMani
         imagePullPolicy: container.isTrue('forcePullImage') ? 'Always' : undefined,
         command: hasShell && command !== '' ? shell([command, ...words].join(' ')) : undefined,
         args: hasShell && command !== '' ? undefined : [...(command.match(/\S+/g) ?? []), ...words],
+        fetch: urisOf(job, findings),
         env: envOf(
           { ...dockerOptions(container, findings), ...Object.fromEntries(variables) },
           findings,
@@ -181,6 +181,7 @@ function adhocSpecOf(job: Fields, choices: Choices, findings: Findings): JobMani
         }),
       },
       findings,
+      container,
     ),
   });
 }

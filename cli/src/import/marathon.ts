@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { forAll, LOST_AGENT, noteRest, RESTART_BACKOFF, type UnsupportedFields } from './advice.ts';
-import { noteFetched } from './fetched.ts';
+import { urisOf } from './fetched.ts';
 import { Fields, isObject, textOf, textsIn } from './fields.ts';
 import { marathonConstraint } from './marathonConstraint.ts';
 import { type App, dependenciesOf, type Member } from './marathonDependencies.ts';
@@ -93,8 +93,9 @@ function convertApp(
   choices: Choices,
 ): Converted {
   if (app.has('containers')) {
+    const hasArtifacts = app.objects('containers').some((container) => container.has('artifacts'));
     findings.problem(
-      `it is a pod of ${app.list('containers').length} containers; write it as the spec.podTemplate of a ServiceJob`,
+      `it is a pod of ${app.list('containers').length} containers; write it as the spec.podTemplate of a ServiceJob${hasArtifacts ? ', with an init container that downloads its artifacts' : ''}`,
     );
     return { source: path, problems: findings.problems, notes: [] };
   }
@@ -129,6 +130,7 @@ function specOf(app: Fields, choices: Choices, findings: Findings): JobManifest[
         image: imageOf(docker.text('image'), choices.image, findings),
         imagePullPolicy: docker.isTrue('forcePullImage') ? 'Always' : undefined,
         ...commandOf(app),
+        fetch: urisOf(app, findings),
         env: envOf(variables, findings),
         ports,
         resources: resourcesOf({
@@ -143,6 +145,7 @@ function specOf(app: Fields, choices: Choices, findings: Findings): JobManifest[
         killGraceSeconds: app.number('taskKillGracePeriodSeconds'),
       },
       findings,
+      container,
     ),
     volumeClaimTemplates: claims,
     constraints: app
@@ -195,12 +198,8 @@ function updateOf(
   });
 }
 
-/** Adds notes about the app's fetched files, network and user. */
+/** Adds notes about the app's network and user. */
 function noteSurroundings(app: Fields, findings: Findings): void {
-  noteFetched(
-    ['uris', 'fetch', 'storeUrls'].flatMap((field) => app.list(field)),
-    findings,
-  );
   const networks = app.objects('networks').map((network) => network.text('mode'));
   if (networks.includes('host')) findings.note(HOST_NETWORK);
   noteUser(app.text('user'), findings);

@@ -1,10 +1,9 @@
+import { SANDBOX } from '../../../common/model/fetchItem.ts';
 import type { Fields } from './fields.ts';
 import { noteHostFolders } from './mesosContainer.ts';
 import type { Findings } from './types.ts';
 import { dashed } from './values.ts';
 
-/** The path of the Mesos sandbox in a container that has an image. */
-const SANDBOX = '/mnt/mesos/sandbox';
 /** The group of the user that tasks run as. It must own a new volume to write to it. */
 const TASK_GROUP = 65_534;
 const MAX_VOLUME_NAME = 40;
@@ -79,7 +78,7 @@ function mountOf(volume: Fields, aliases: readonly Fields[], findings: Findings)
   const mountPath = `/${parts.filter((part) => part !== '' && part !== '.').join('/')}`;
   if (isRelative)
     findings.note(
-      `volume ${path} is mounted at ${mountPath}, which is not below the working directory: use that path in the program`,
+      `volume ${path} is mounted at ${mountPath}, which may not be below the working directory: use that path in the program`,
     );
   if (others.length > 0)
     findings.note(

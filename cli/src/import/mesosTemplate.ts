@@ -1,6 +1,8 @@
+import { SANDBOX_VARIABLE, type WantedFile } from '../../../common/model/fetchItem.ts';
 import type { ProcessTemplate } from '../../../common/model/processes/plan.ts';
 import { Fields } from './fields.ts';
 import { compact, type Findings } from './types.ts';
+import { shell } from './values.ts';
 
 interface Variable {
   readonly name: string;
@@ -13,6 +15,7 @@ interface Template extends ProcessTemplate {
   readonly imagePullPolicy?: string | undefined;
   readonly command?: readonly string[] | undefined;
   readonly args?: readonly string[] | undefined;
+  readonly fetch?: readonly WantedFile[];
   readonly env?: readonly Variable[] | undefined;
   readonly resources?: { readonly [name: string]: string };
   readonly labels?: { readonly [name: string]: string };
@@ -31,16 +34,49 @@ const ADDRESS_WITH_PASSWORD = /:\/\/[^/\s:@]*:[^/\s@]+@/;
 
 /**
  * Builds the `template` for a job imported from Mesos, and adds notes about the job's variables.
+ * `container` is the job's container in the source file, if the job can have fetched files.
  */
-export function mesosTemplate(template: Template, findings: Findings): object {
+export function mesosTemplate(template: Template, findings: Findings, container?: Fields): object {
   noteLostVariables(template, findings);
   noteSecrets(template, findings);
   notePlaceholders(template, findings);
-  return compact(template);
+  const fetches = container !== undefined && (template.fetch ?? []).length > 0;
+  return compact(fetches ? withWorkingDirectory(template, container, findings) : template);
+}
+
+/**
+ * Mesos started a task without an image in its sandbox, and any other in the image's directory.
+ * Source: Mesos `docs/container-image.md`, `docs/docker-containerizer.md`.
+ */
+function withWorkingDirectory(template: Template, container: Fields, findings: Findings): Template {
+  if (container.has('image') || container.at('docker').has('image')) {
+    if (container.text('type')?.toUpperCase() === 'MESOS')
+      findings.note(
+        `if the image has no WORKDIR, Mesos started the command in the sandbox: begin it with cd $${SANDBOX_VARIABLE}`,
+      );
+    return template;
+  }
+  const { command = [], args = [], health } = template;
+  const check = new Fields(health).texts('command');
+  return {
+    ...template,
+    command: inSandbox([...command, ...args]),
+    args: undefined,
+    health: check.length === 0 ? health : { ...health, command: inSandbox(check) },
+  };
+}
+
+function inSandbox(words: readonly string[]): readonly string[] {
+  if (words.length === 0) return words;
+  const enter = `cd "$${SANDBOX_VARIABLE}" || exit;`;
+  const [program, flag, line, ...rest] = words;
+  return program === '/bin/sh' && flag === '-c' && line !== undefined
+    ? [...shell(`${enter} ${line}`), ...rest]
+    : [...shell(`${enter} exec "$@"`), 'sh', ...words];
 }
 
 function noteLostVariables(
-  { command = [], args = [], processes = [], env = [], health }: Template,
+  { command = [], args = [], processes = [], env = [], fetch = [], health }: Template,
   findings: Findings,
 ): void {
   const lines = processes.flatMap((process) => process.command ?? process.shell ?? []);
@@ -49,6 +85,7 @@ function noteLostVariables(
   );
   const assigned = program.match(/\b\w+(?==)/g) ?? [];
   const known = new Set([...env.map(({ name }) => name), ...assigned]);
+  if (fetch.length > 0) known.add(SANDBOX_VARIABLE);
   const lost = namesIn(program).filter((name) => MESOS_VARIABLE.test(name) && !known.has(name));
   if (lost.includes('INSTANCE_NO'))
     findings.note('$INSTANCE_NO counted from 1, and $MEZZO_INSTANCE counts from 0');

@@ -1,4 +1,4 @@
-import { noteFetched } from './fetched.ts';
+import { artifactsOf, urisOf } from './fetched.ts';
 import type { Fields } from './fields.ts';
 import { dockerOptions, noteHostFolders } from './mesosContainer.ts';
 import { mesosTemplate } from './mesosTemplate.ts';
@@ -39,11 +39,6 @@ export function templateOf(
   const executor = deploy.at('executorData');
   const ports = readPorts(docker, resources.number('numPorts') ?? 0, findings);
   noteHostFolders(container.objects('volumes'), findings);
-  const artifacts = ['embeddedArtifacts', 'externalArtifacts', 's3Artifacts'];
-  noteFetched(
-    [...deploy.list('uris'), ...artifacts.flatMap((field) => executor.list(field))],
-    findings,
-  );
   noteUser(executor.text('user') ?? deploy.text('user'), findings);
   const variables = {
     ...portVariables(ports),
@@ -56,6 +51,7 @@ export function templateOf(
       imagePullPolicy: docker.isTrue('forcePullImage') ? 'Always' : undefined,
       command,
       args,
+      fetch: [...urisOf(deploy, findings), ...artifactsOf(executor, findings)],
       env: envOf(variables, findings),
       ports,
       resources: resourcesOf({
@@ -68,6 +64,7 @@ export function templateOf(
       killGraceSeconds: secondsOf(executor.number('sigKillProcessesAfterMillis')),
     },
     findings,
+    container,
   );
 }
 

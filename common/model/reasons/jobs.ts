@@ -121,7 +121,8 @@ export const JOB_REASONS = [
       UnknownPort: 'A probe names a port that its container does not define.',
       PerAgentConflict:
         '`spec.perAgent` is combined with a field that needs instance numbers without gaps. Remove one of them.',
-      RunnerNotConfigured: 'Processes need the runner. Start the operator with `--fetcher-image`.',
+      RunnerNotConfigured:
+        "`processes` and `fetch` need Mezzo's image. Start the operator with `--fetcher-image`.",
       Forbidden:
         'The API server denies a request of the operator. Show the message to an administrator.',
       PodInvalid: 'The template gives an invalid or unsupported Pod. Correct it.',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { agentAmounts, ResourceAmounts } from './amounts.ts';
+import { Fetch } from './fetch.ts';
 import { count, labels, objectName, patterned, seconds, text, time } from './fields.ts';
 import { imageReference } from './image.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
@@ -168,6 +169,7 @@ export const TaskTemplate = z
     args: words('Arguments after the command.'),
     processes: Processes,
     runner: Runner,
+    fetch: Fetch,
     env: TaskEnv,
     envFrom: TaskEnvFrom,
     ports: z

@@ -188,7 +188,7 @@ export const Runner = z
     ),
     workingDir: patterned(
       { maxLength: 1024, pattern: /^\//, must: 'must be an absolute path' },
-      'Directory in which the processes start. The default is the sandbox, an empty directory that they share.',
+      'Directory in which the processes start. The default is the sandbox, a directory that they share.',
     ).optional(),
     shutdown: Shutdown.optional(),
   })

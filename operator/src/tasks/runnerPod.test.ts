@@ -47,7 +47,8 @@ test("Mezzo's image comes with its pull secrets, and as a volume on request", ()
     spec: specOf({ imagePullSecrets: [{ name: 'own' }] }),
   } as Pod;
   expect(
-    withRunnerImage(pod, { image: 'mezzo:1', pullSecrets: ['mezzo'], volume: 'image' }).spec,
+    withRunnerImage(pod, { image: 'mezzo:1', pullSecrets: ['mezzo'], volume: 'image', maxBytes: 1 })
+      .spec,
   ).toMatchObject({
     imagePullSecrets: [{ name: 'own' }, { name: 'mezzo' }],
     initContainers: [{ image: 'mezzo:1', args: ['/.mezzo-image'] }],

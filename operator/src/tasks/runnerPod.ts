@@ -20,13 +20,12 @@ import type { Container, Pod, PodTemplateSpec } from '../../../common/schema/kub
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import { RESTRICTED_CONTAINER } from './buildTaskPod.ts';
 import { TASK_CONTAINER } from './containerFacts.ts';
+import type { FetcherConfig } from './fetcherContainer.ts';
+import { completeFetcher, FETCHER_NAME } from './fetchingPod.ts';
 import { literal } from './literal.ts';
 
-/** How the runner gets into the Pods of this installation. */
-export interface RunnerSource {
-  /** Mezzo's own image. */
-  readonly image: string;
-  readonly pullSecrets: readonly string[];
+/** How the runner and the fetcher get into the Pods of this installation's jobs. */
+export interface RunnerSource extends FetcherConfig {
   readonly volume: 'copy' | 'image';
 }
 
@@ -143,24 +142,28 @@ function withJudgedHealth(pod: Pod, probation: Plan['probation']): Pod {
 }
 
 export const lacksRunnerImage = ({ spec }: Pod): boolean =>
-  spec.initContainers?.[0]?.name === RUNNER_NAME && spec.initContainers[0].image === '';
+  spec.initContainers?.[0]?.image === '' &&
+  [RUNNER_NAME, FETCHER_NAME].includes(spec.initContainers[0].name);
 
-/** Completes a Pod from `withRunner`. Returns any other Pod unchanged. */
+/** Completes a Pod from `withRunner` or `withFetcher`. Returns any other Pod unchanged. */
 export function withRunnerImage(
   pod: Pod,
   source: RunnerSource | undefined,
   probation?: Plan['probation'],
 ): Pod {
   if (source === undefined || !lacksRunnerImage(pod)) return pod;
-  const { image, pullSecrets, volume } = source;
+  const { image, pullSecrets = [], volume } = source;
   const { initContainers = [], imagePullSecrets = [] } = pod.spec;
   const secrets = new Set([...imagePullSecrets.map(({ name }) => name), ...pullSecrets]);
   const spec = {
     ...pod.spec,
-    // The installer is Node too, so the job's parameters must not reach it.
-    initContainers: initContainers.map(({ env: _env, ...installer }) => ({ ...installer, image })),
+    // Both programs are Node, so the job's parameters must not reach them.
+    initContainers: initContainers.map(({ env: _env, ...init }) =>
+      init.name === FETCHER_NAME ? completeFetcher(init, source) : { ...init, image },
+    ),
     ...(secrets.size === 0 ? {} : { imagePullSecrets: [...secrets].map((name) => ({ name })) }),
   };
+  if (initContainers[0]?.name !== RUNNER_NAME) return { ...pod, spec };
   const completed = { ...pod, spec: volume === 'image' ? withImageVolume(spec, image) : spec };
   return withJudgedHealth(completed, probation);
 }
@@ -173,10 +176,9 @@ function withImageVolume(spec: Pod['spec'], reference: string): Pod['spec'] {
       ...volumes,
       { name: IMAGE_VOLUME.name, image: { reference, pullPolicy: 'IfNotPresent' } },
     ],
-    initContainers: initContainers.map((installer) => ({
-      ...installer,
-      args: [IMAGE_VOLUME.mountPath],
-    })),
+    initContainers: initContainers.map((init) =>
+      init.name === RUNNER_NAME ? { ...init, args: [IMAGE_VOLUME.mountPath] } : init,
+    ),
     containers: containers.map((task) => ({
       ...task,
       volumeMounts: [...(task.volumeMounts ?? []), IMAGE_VOLUME],

@@ -7,6 +7,7 @@ import { parseResources } from '../../../common/schema/quantity.ts';
 import { containerResources, RESTRICTED_CONTAINER, RESTRICTED_POD } from './buildTaskPod.ts';
 import { TASK_CONTAINER } from './containerFacts.ts';
 import { withDeviceTolerations } from './deviceTolerations.ts';
+import { withFetcher } from './fetchingPod.ts';
 import { literal } from './literal.ts';
 import { runnerResources, withRunner } from './runnerPod.ts';
 import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskInputs.ts';
@@ -43,7 +44,7 @@ export function podOfShortTemplate(template: Template, tier: Tier | undefined): 
       ...(template.volumes === undefined ? {} : { volumes: template.volumes.map(podVolume) }),
     }),
   };
-  return template.processes === undefined ? pod : withRunner(pod, template);
+  return withFetcher(template.processes === undefined ? pod : withRunner(pod, template), template);
 }
 
 /**

@@ -48,7 +48,7 @@ export async function startDemoCluster(story: Story): Promise<DemoCluster> {
   const operator = await startWholeOperator({
     nodes: 0,
     clock,
-    config: { ...CONFIG, runner: { image: 'mezzo:1', pullSecrets: [], volume: 'copy' } },
+    config: { ...CONFIG, runner: { image: 'mezzo:1', maxBytes: 2 ** 30, volume: 'copy' } },
     journal,
     startMs: 2_000,
     stepsOf,

@@ -377,8 +377,8 @@ spec:
                           maximum: 86400
                         workingDir:
                           description: >-
-                            Directory in which the processes start. The default is the sandbox, an empty
-                            directory that they share.
+                            Directory in which the processes start. The default is the sandbox, a directory
+                            that they share.
                           type: string
                           minLength: 1
                           maxLength: 1024
@@ -428,6 +428,53 @@ spec:
                               maximum: 3600
                           x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-preserve-unknown-fields: true
+                    fetch:
+                      description: >-
+                        Files that each task downloads into its sandbox before it starts. The sandbox is
+                        /mnt/mesos/sandbox, which the variable MESOS_SANDBOX names.
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        required:
+                          - uri
+                        properties:
+                          uri:
+                            description: Address of the file, with http or https.
+                            type: string
+                            minLength: 1
+                            maxLength: 2048
+                            x-kubernetes-validations:
+                              - rule: self.matches('^https?:\\/\\/[^/@]+(\\/|$)')
+                                message: must be an http or https URL without a user or password
+                          outputFile:
+                            description: >-
+                              Path of the file below the sandbox; the last part of the URL's path when left
+                              out.
+                            type: string
+                            maxLength: 1024
+                          extract:
+                            description: >-
+                              Unless this is false, a .tar, .tar.gz, .tgz, .gz or .zip file is also unpacked
+                              into the sandbox.
+                            type: boolean
+                          executable:
+                            description: If true, the file is made executable, and is not unpacked.
+                            type: boolean
+                          checksum:
+                            description: >-
+                              Digest of the download, as sha256:HEX or md5:HEX. The task fails if the file has
+                              another.
+                            type: string
+                            minLength: 1
+                            maxLength: 71
+                            x-kubernetes-validations:
+                              - rule: self.matches('^(sha256:[0-9a-f]{64}|md5:[0-9a-f]{32})$')
+                                message: >-
+                                  must be sha256: or md5:, followed by the digest in lower-case hexadecimal
+                                  digits
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
                     env:
                       description: Environment of the program, besides MEZZO_INSTANCE and MEZZO_JOB.
                       type: array

@@ -59,22 +59,25 @@ variables:
       'volumeClaimTemplates', 'persistentVolumeClaimRetentionPolicy', 'podManagementPolicy', 'after',
       'constraints', 'pools', 'movable', 'gang', 'spread', 'update', 'sla', 'discovery', 'notify']), 'spec.' +
       k + '\n').join(), 'template' in o.spec ? [o.spec['template'].map(k, !(k in ['image', 'command', 'args',
-      'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels', 'health',
-      'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy', 'imagePullSecrets',
-      'killGraceSeconds']), 'spec.template.' + k + '\n').join(), 'processes' in o.spec['template'] ?
-      o.spec['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command', 'shell', 'after', 'daemon',
-      'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']), 'spec.template.processes[].' + k +
-      '\n').join()).join() : '', 'runner' in o.spec['template'] ? [o.spec['template']['runner'].map(k, !(k in
-      ['maxFailures', 'maxConcurrency', 'finalizationSeconds', 'workingDir', 'shutdown']),
-      'spec.template.runner.' + k + '\n').join(), 'shutdown' in o.spec['template']['runner'] ?
-      o.spec['template']['runner']['shutdown'].map(k, !(k in ['port', 'quitPath', 'quitSeconds', 'abortPath',
-      'abortSeconds']), 'spec.template.runner.shutdown.' + k + '\n').join() : ''].join() : '', 'env' in
-      o.spec['template'] ? o.spec['template']['env'].map(e0, [e0.map(k, !(k in ['name', 'value',
-      'valueFrom']), 'spec.template.env[].' + k + '\n').join(), 'valueFrom' in e0 ? [e0['valueFrom'].map(k,
-      !(k in ['secretKeyRef', 'configMapKeyRef']), 'spec.template.env[].valueFrom.' + k + '\n').join(),
-      'secretKeyRef' in e0['valueFrom'] ? e0['valueFrom']['secretKeyRef'].map(k, !(k in ['name', 'key',
-      'optional']), 'spec.template.env[].valueFrom.secretKeyRef.' + k + '\n').join() : '', 'configMapKeyRef'
-      in e0['valueFrom'] ? e0['valueFrom']['configMapKeyRef'].map(k, !(k in ['name', 'key', 'optional']),
+      'processes', 'runner', 'fetch', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels',
+      'health', 'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy',
+      'imagePullSecrets', 'killGraceSeconds']), 'spec.template.' + k + '\n').join(), 'processes' in
+      o.spec['template'] ? o.spec['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command',
+      'shell', 'after', 'daemon', 'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']),
+      'spec.template.processes[].' + k + '\n').join()).join() : '', 'runner' in o.spec['template'] ?
+      [o.spec['template']['runner'].map(k, !(k in ['maxFailures', 'maxConcurrency', 'finalizationSeconds',
+      'workingDir', 'shutdown']), 'spec.template.runner.' + k + '\n').join(), 'shutdown' in
+      o.spec['template']['runner'] ? o.spec['template']['runner']['shutdown'].map(k, !(k in ['port',
+      'quitPath', 'quitSeconds', 'abortPath', 'abortSeconds']), 'spec.template.runner.shutdown.' + k +
+      '\n').join() : ''].join() : '', 'fetch' in o.spec['template'] ? o.spec['template']['fetch'].map(e0,
+      e0.map(k, !(k in ['uri', 'outputFile', 'extract', 'executable', 'checksum']), 'spec.template.fetch[].' +
+      k + '\n').join()).join() : '', 'env' in o.spec['template'] ? o.spec['template']['env'].map(e0,
+      [e0.map(k, !(k in ['name', 'value', 'valueFrom']), 'spec.template.env[].' + k + '\n').join(),
+      'valueFrom' in e0 ? [e0['valueFrom'].map(k, !(k in ['secretKeyRef', 'configMapKeyRef']),
+      'spec.template.env[].valueFrom.' + k + '\n').join(), 'secretKeyRef' in e0['valueFrom'] ?
+      e0['valueFrom']['secretKeyRef'].map(k, !(k in ['name', 'key', 'optional']),
+      'spec.template.env[].valueFrom.secretKeyRef.' + k + '\n').join() : '', 'configMapKeyRef' in
+      e0['valueFrom'] ? e0['valueFrom']['configMapKeyRef'].map(k, !(k in ['name', 'key', 'optional']),
       'spec.template.env[].valueFrom.configMapKeyRef.' + k + '\n').join() : ''].join() : ''].join()).join() :
       '', 'envFrom' in o.spec['template'] ? o.spec['template']['envFrom'].map(e0, [e0.map(k, !(k in ['prefix',
       'secretRef', 'configMapRef']), 'spec.template.envFrom[].' + k + '\n').join(), 'secretRef' in e0 ?
@@ -152,10 +155,10 @@ variables:
       'pools', 'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
       'ttlSecondsAfterFinished']), 'spec.jobTemplate.spec.' + k + '\n').join(), 'template' in
       o.spec['jobTemplate']['spec'] ? [o.spec['jobTemplate']['spec']['template'].map(k, !(k in ['image',
-      'command', 'args', 'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory',
-      'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy',
-      'imagePullSecrets', 'killGraceSeconds']), 'spec.jobTemplate.spec.template.' + k + '\n').join(),
-      'processes' in o.spec['jobTemplate']['spec']['template'] ?
+      'command', 'args', 'processes', 'runner', 'fetch', 'env', 'envFrom', 'ports', 'resources',
+      'borrowsMemory', 'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser',
+      'imagePullPolicy', 'imagePullSecrets', 'killGraceSeconds']), 'spec.jobTemplate.spec.template.' + k +
+      '\n').join(), 'processes' in o.spec['jobTemplate']['spec']['template'] ?
       o.spec['jobTemplate']['spec']['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command',
       'shell', 'after', 'daemon', 'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']),
       'spec.jobTemplate.spec.template.processes[].' + k + '\n').join()).join() : '', 'runner' in
@@ -165,7 +168,10 @@ variables:
       o.spec['jobTemplate']['spec']['template']['runner'] ?
       o.spec['jobTemplate']['spec']['template']['runner']['shutdown'].map(k, !(k in ['port', 'quitPath',
       'quitSeconds', 'abortPath', 'abortSeconds']), 'spec.jobTemplate.spec.template.runner.shutdown.' + k +
-      '\n').join() : ''].join() : '', 'env' in o.spec['jobTemplate']['spec']['template'] ?
+      '\n').join() : ''].join() : '', 'fetch' in o.spec['jobTemplate']['spec']['template'] ?
+      o.spec['jobTemplate']['spec']['template']['fetch'].map(e0, e0.map(k, !(k in ['uri', 'outputFile',
+      'extract', 'executable', 'checksum']), 'spec.jobTemplate.spec.template.fetch[].' + k +
+      '\n').join()).join() : '', 'env' in o.spec['jobTemplate']['spec']['template'] ?
       o.spec['jobTemplate']['spec']['template']['env'].map(e0, [e0.map(k, !(k in ['name', 'value',
       'valueFrom']), 'spec.jobTemplate.spec.template.env[].' + k + '\n').join(), 'valueFrom' in e0 ?
       [e0['valueFrom'].map(k, !(k in ['secretKeyRef', 'configMapKeyRef']),
@@ -232,23 +238,25 @@ variables:
       'instances', 'perAgent', 'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after',
       'constraints', 'pools', 'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters',
       'maxRunSeconds', 'ttlSecondsAfterFinished']), 'spec.' + k + '\n').join(), 'template' in o.spec ?
-      [o.spec['template'].map(k, !(k in ['image', 'command', 'args', 'processes', 'runner', 'env', 'envFrom',
-      'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName',
-      'runAsUser', 'imagePullPolicy', 'imagePullSecrets', 'killGraceSeconds']), 'spec.template.' + k +
-      '\n').join(), 'processes' in o.spec['template'] ? o.spec['template']['processes'].map(e0, e0.map(k, !(k
-      in ['name', 'command', 'shell', 'after', 'daemon', 'ephemeral', 'final', 'maxFailures',
-      'minDurationSeconds']), 'spec.template.processes[].' + k + '\n').join()).join() : '', 'runner' in
-      o.spec['template'] ? [o.spec['template']['runner'].map(k, !(k in ['maxFailures', 'maxConcurrency',
-      'finalizationSeconds', 'workingDir', 'shutdown']), 'spec.template.runner.' + k + '\n').join(),
-      'shutdown' in o.spec['template']['runner'] ? o.spec['template']['runner']['shutdown'].map(k, !(k in
-      ['port', 'quitPath', 'quitSeconds', 'abortPath', 'abortSeconds']), 'spec.template.runner.shutdown.' + k
-      + '\n').join() : ''].join() : '', 'env' in o.spec['template'] ? o.spec['template']['env'].map(e0,
-      [e0.map(k, !(k in ['name', 'value', 'valueFrom']), 'spec.template.env[].' + k + '\n').join(),
-      'valueFrom' in e0 ? [e0['valueFrom'].map(k, !(k in ['secretKeyRef', 'configMapKeyRef']),
-      'spec.template.env[].valueFrom.' + k + '\n').join(), 'secretKeyRef' in e0['valueFrom'] ?
-      e0['valueFrom']['secretKeyRef'].map(k, !(k in ['name', 'key', 'optional']),
-      'spec.template.env[].valueFrom.secretKeyRef.' + k + '\n').join() : '', 'configMapKeyRef' in
-      e0['valueFrom'] ? e0['valueFrom']['configMapKeyRef'].map(k, !(k in ['name', 'key', 'optional']),
+      [o.spec['template'].map(k, !(k in ['image', 'command', 'args', 'processes', 'runner', 'fetch', 'env',
+      'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes', 'fsGroup',
+      'serviceAccountName', 'runAsUser', 'imagePullPolicy', 'imagePullSecrets', 'killGraceSeconds']),
+      'spec.template.' + k + '\n').join(), 'processes' in o.spec['template'] ?
+      o.spec['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command', 'shell', 'after', 'daemon',
+      'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']), 'spec.template.processes[].' + k +
+      '\n').join()).join() : '', 'runner' in o.spec['template'] ? [o.spec['template']['runner'].map(k, !(k in
+      ['maxFailures', 'maxConcurrency', 'finalizationSeconds', 'workingDir', 'shutdown']),
+      'spec.template.runner.' + k + '\n').join(), 'shutdown' in o.spec['template']['runner'] ?
+      o.spec['template']['runner']['shutdown'].map(k, !(k in ['port', 'quitPath', 'quitSeconds', 'abortPath',
+      'abortSeconds']), 'spec.template.runner.shutdown.' + k + '\n').join() : ''].join() : '', 'fetch' in
+      o.spec['template'] ? o.spec['template']['fetch'].map(e0, e0.map(k, !(k in ['uri', 'outputFile',
+      'extract', 'executable', 'checksum']), 'spec.template.fetch[].' + k + '\n').join()).join() : '', 'env'
+      in o.spec['template'] ? o.spec['template']['env'].map(e0, [e0.map(k, !(k in ['name', 'value',
+      'valueFrom']), 'spec.template.env[].' + k + '\n').join(), 'valueFrom' in e0 ? [e0['valueFrom'].map(k,
+      !(k in ['secretKeyRef', 'configMapKeyRef']), 'spec.template.env[].valueFrom.' + k + '\n').join(),
+      'secretKeyRef' in e0['valueFrom'] ? e0['valueFrom']['secretKeyRef'].map(k, !(k in ['name', 'key',
+      'optional']), 'spec.template.env[].valueFrom.secretKeyRef.' + k + '\n').join() : '', 'configMapKeyRef'
+      in e0['valueFrom'] ? e0['valueFrom']['configMapKeyRef'].map(k, !(k in ['name', 'key', 'optional']),
       'spec.template.env[].valueFrom.configMapKeyRef.' + k + '\n').join() : ''].join() : ''].join()).join() :
       '', 'envFrom' in o.spec['template'] ? o.spec['template']['envFrom'].map(e0, [e0.map(k, !(k in ['prefix',
       'secretRef', 'configMapRef']), 'spec.template.envFrom[].' + k + '\n').join(), 'secretRef' in e0 ?

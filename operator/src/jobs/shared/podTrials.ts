@@ -79,7 +79,7 @@ const NO_GROUPS =
   'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; set spec.gang instead, or use a Deployment';
 
 const NO_RUNNER =
-  "spec.template.processes needs the runner from Mezzo's image; start the operator with --fetcher-image";
+  "spec.template.processes and spec.template.fetch need Mezzo's image; start the operator with --fetcher-image";
 
 interface PodTrialsOptions {
   readonly kube: KubeApi;

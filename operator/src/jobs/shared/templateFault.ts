@@ -1,3 +1,4 @@
+import { fetchItemOf, type WantedFile } from '../../../../common/model/fetchItem.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { processFaults } from '../../../../common/model/processes/processFaults.ts';
 import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
@@ -17,8 +18,19 @@ export function templateFault(fields: JobTemplateFields): JobFault | undefined {
     unpullable('spec.template.image', template.image) ??
     unreadable('spec.template.resources', template.resources) ??
     invalidProcesses(template) ??
+    unfetchable(template.fetch) ??
     (hasGpuConflict(template.resources) ? GPU_CONFLICT : undefined)
   );
+}
+
+function unfetchable(files: readonly WantedFile[] = []): JobFault | undefined {
+  for (const [index, file] of files.entries()) {
+    const item = fetchItemOf(file);
+    if (item.ok) continue;
+    const { field, message } = item.refusal;
+    return { reason: 'PodInvalid', message: `spec.template.fetch[${index}].${field}: ${message}` };
+  }
+  return undefined;
 }
 
 function invalidProcesses(

@@ -17,7 +17,8 @@ import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../reservations/planVolume.ts';
 import type { World } from '../../runtime/world.ts';
 import type { RequestedTask } from '../../scheduler/frameworks/needs.ts';
-import type { FetcherConfig, PortRange } from './pod/podConfig.ts';
+import type { FetcherConfig } from '../../tasks/fetcherContainer.ts';
+import type { PortRange } from './pod/podConfig.ts';
 import type { OfferRules } from './registration/offerRules.ts';
 
 /** The open stream of one subscribed framework. Methods never throw and never block. */

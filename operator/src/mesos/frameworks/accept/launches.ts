@@ -24,12 +24,12 @@ import type { OperationResult } from '../../../reservations/frameworkReservation
 import type { ReservationOperation } from '../../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../../reservations/planVolume.ts';
 import { withDeviceTolerations } from '../../../tasks/deviceTolerations.ts';
+import type { FetcherConfig } from '../../../tasks/fetcherContainer.ts';
 import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import type { ExecutorLaunches } from '../executor/executorLaunches.ts';
 import { withOverhead } from '../pod/divideResources.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';
 import { templateNameOf } from '../pod/namedTemplate.ts';
-import type { FetcherConfig } from '../pod/podConfig.ts';
 import type { PodContext } from '../pod/podContext.ts';
 import type { Privileges } from '../pod/privileges.ts';
 import { taskToPod } from '../pod/taskToPod.ts';

@@ -1,14 +1,17 @@
 import { createHash } from 'node:crypto';
+import { SANDBOX } from '../../../../../common/model/fetchItem.ts';
 import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
+import { isEmpty } from '../../../../../common/model/resources.ts';
 import { ok } from '../../../../../common/model/result.ts';
 import type { Container, EnvVar, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import { FETCHER_MEMORY } from '../../../tasks/fetcherContainer.ts';
 import { literal } from '../../../tasks/literal.ts';
 import { taskPodName } from '../names.ts';
-import { type PodContext, SANDBOX, type Translated } from '../pod/podContext.ts';
+import { type PodContext, type Translated } from '../pod/podContext.ts';
 import { metadataOf } from '../pod/podMetadata.ts';
 import { partsOf, type TaskParts } from '../pod/taskParts.ts';
 import { podBase, type TranslatedTask } from '../pod/taskToPod.ts';
@@ -56,7 +59,9 @@ export function executorToPod(
     spec: {
       ...podBase(context, wished),
       terminationGracePeriodSeconds: shutdownGraceSeconds(executor),
-      ...(fetcher === undefined ? {} : { initContainers: [fetcher] }),
+      ...(fetcher === undefined
+        ? {}
+        : { initContainers: [isEmpty(amounts.revocable) ? withoutRequests(fetcher) : fetcher] }),
       volumes,
       containers: [
         {
@@ -68,6 +73,12 @@ export function executorToPod(
   };
   return ok({ task, pod, ...amounts, ...(persistent.length === 0 ? {} : { volumes: persistent }) });
 }
+
+/** An executor's Pod shrinks when a task ends, but never below the requests of an init container. */
+const withoutRequests = (fetcher: Container): Container => ({
+  ...fetcher,
+  resources: { limits: { memory: FETCHER_MEMORY }, requests: { cpu: '0', memory: '0' } },
+});
 
 /**
  * On the host network, the container lists only the executor's own ports. Other ports belong to a

@@ -3,13 +3,14 @@ import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Pod, ResourceRequirements } from '../../../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../../../common/schema/podRequests.ts';
 import { formatQuantity, resourcesFromKube } from '../../../../../common/schema/quantity.ts';
+import { isFetcher } from '../../../tasks/fetcherContainer.ts';
 import type { Translated } from './podContext.ts';
 
 /** The resources that a task shares with the other parts of its Pod, with their names in Mesos. */
 export const DIVIDED = { cpu: 'cpus', memory: 'mem', 'ephemeral-storage': 'disk' } as const;
 
 /**
- * Takes what sidecars and overhead request from the task's container.
+ * Takes what sidecars and overhead request from the task's container, and from its fetcher.
  * Guarantees: the Pod requests at most `whole`, which is what the task took from its offer.
  */
 export function divideResources(pod: Pod, whole: Resources): Translated<Pod> {
@@ -18,6 +19,14 @@ export function divideResources(pod: Pod, whole: Resources): Translated<Pod> {
   const excess = subtract(requestsAsked({ ...pod.spec, initContainers: sidecars }), whole);
   const spec = {
     ...pod.spec,
+    initContainers: initContainers.map((init) =>
+      isFetcher(init)
+        ? {
+            ...init,
+            resources: { ...init.resources, requests: less(init.resources?.requests, excess) },
+          }
+        : init,
+    ),
     containers: containers.map(({ resources, ...container }) => ({
       ...container,
       resources: {
@@ -32,7 +41,11 @@ export function divideResources(pod: Pod, whole: Resources): Translated<Pod> {
     Object.keys(excess).find((name) => amountOf(left, name) === 0) ??
     Object.keys(subtract(requestsAsked(spec), whole))[0];
   if (lacking === undefined) return ok({ ...pod, spec });
-  const needed = amountOf(requestsAsked({ ...spec, containers: [] }), lacking);
+  const ofTemplate = initContainers.filter((init) => !isFetcher(init));
+  const needed = amountOf(
+    requestsAsked({ ...spec, containers: [], initContainers: ofTemplate }),
+    lacking,
+  );
   return refuse(
     `resources: the template's init containers, sidecars and overhead take ${formatQuantity(lacking, needed)} ${lacking}; give the task more than that, and no revocable resources`,
   );

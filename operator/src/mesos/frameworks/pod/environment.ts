@@ -1,9 +1,10 @@
+import { SANDBOX } from '../../../../../common/model/fetchItem.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { EnvVar } from '../../../../../common/schema/kubeObjects.ts';
 import type { EnvironmentVariable, Secret } from '../../../../../common/schema/mesos/command.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { literal } from '../../../tasks/literal.ts';
-import { type PodContext, SANDBOX, type Translated } from './podContext.ts';
+import { type PodContext, type Translated } from './podContext.ts';
 
 const MAX_ENV = 1_000;
 /** Names of environment variables that Kubernetes accepts: printable ASCII without `=`. */

@@ -1,8 +1,9 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
 import type { Result } from '../../../../../common/model/result.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { FetcherConfig } from '../../../tasks/fetcherContainer.ts';
 import type { FrameworkPlace } from '../types.ts';
-import type { FetcherConfig, HeldVolume, PortRange } from './podConfig.ts';
+import type { HeldVolume, PortRange } from './podConfig.ts';
 import type { Privileges } from './privileges.ts';
 
 /**
@@ -37,12 +38,6 @@ export interface PodContext {
  * and REASON_TASK_INVALID.
  */
 export type Translated<T> = Result<T, string>;
-
-/**
- * Path of the sandbox in a task's container. Source: Mesos `src/slave/flags.cpp`,
- * `sandbox_directory`.
- */
-export const SANDBOX = '/mnt/mesos/sandbox';
 
 /** A name that is a DNS label. */
 export const DNS_LABEL = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;

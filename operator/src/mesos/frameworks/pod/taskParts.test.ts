@@ -7,6 +7,7 @@ import {
   translatedPod,
   withPorts,
 } from '../../../../../test/support/taskPods.ts';
+import { withOverhead } from './divideResources.ts';
 
 const variables = (...list: readonly object[]): object => ({
   command: { value: 'x', environment: { variables: list } },
@@ -312,6 +313,15 @@ describe('URIs', () => {
       { resources: { limits: nothing, requests: nothing } },
       { resources: { limits: wanted, requests: wanted } },
     ]);
+  });
+
+  test('the fetcher requests what its task does, also after an overhead is taken from that', () => {
+    const divided = withOverhead(translatedPod(uris({ value: 'http://files.test/a' })), {
+      cpu: '10m',
+    });
+    if (!divided.ok) throw new Error(divided.refusal);
+    const { initContainers, containers } = divided.value.spec;
+    expect(initContainers?.[0]?.resources?.requests).toEqual(containers[0]?.resources?.requests);
   });
 
   test("the operator's pull Secrets are added only to Pods that use the fetcher", () => {

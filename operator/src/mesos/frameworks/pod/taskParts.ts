@@ -1,4 +1,5 @@
-import { amountOf, isEmpty } from '../../../../../common/model/resources.ts';
+import { SANDBOX } from '../../../../../common/model/fetchItem.ts';
+import { amountOf } from '../../../../../common/model/resources.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container, Pod, PodVolume } from '../../../../../common/schema/kubeObjects.ts';
 import type { TaskAmounts } from '../../../../../common/schema/mesos/resource.ts';
@@ -9,7 +10,7 @@ import { commandOf } from './command.ts';
 import { extrasOf, imageOf } from './containerInfo.ts';
 import { environmentOf } from './environment.ts';
 import { persistentVolumesOf } from './persistentVolumes.ts';
-import { type PodContext, SANDBOX, type Translated } from './podContext.ts';
+import { type PodContext, type Translated } from './podContext.ts';
 import { portsOf } from './ports.ts';
 import { pullSecretsOf } from './pullSecrets.ts';
 import { amountsOf, requirementsOf } from './taskResources.ts';
@@ -63,10 +64,12 @@ export function partsOf(
   if (!argv.ok) return argv;
   const env = environmentOf(info, extras.value.parameters.env, context);
   if (!env.ok) return env;
+  const requirements = requirementsOf(info, amounts.value);
+  if (!requirements.ok) return requirements;
   const fetcher = fetcherOf(info, context, {
     container: names.fetcher,
     sandbox: names.sandbox,
-    borrows: !isEmpty(amounts.value.revocable),
+    resources: requirements.value,
   });
   if (!fetcher.ok) return fetcher;
   const persistent = persistentVolumesOf(info, context);
@@ -80,8 +83,6 @@ export function partsOf(
     return refuse(`container.volumes: '${twice.mountPath}' is already used by a persistent volume`);
   const ports = portsOf(info, context);
   if (!ports.ok) return ports;
-  const requirements = requirementsOf(info, amounts.value);
-  if (!requirements.ok) return requirements;
   const { own, docker: _docker, pullSecret, ...imageFields } = image.value;
   const { entrypoint, workingDir = own ? undefined : SANDBOX } = extras.value.parameters;
   const forFetcher = fetcher.value === undefined ? [] : (context.fetcher?.pullSecrets ?? []);

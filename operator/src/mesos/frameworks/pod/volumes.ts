@@ -1,11 +1,11 @@
+import { pathFault, SANDBOX } from '../../../../../common/model/fetchItem.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
 import type { Volume } from '../../../../../common/schema/mesos/container.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { secretKeyOf } from './environment.ts';
-import { type PodContext, SANDBOX, type Translated } from './podContext.ts';
+import { type PodContext, type Translated } from './podContext.ts';
 import { privilegeFault } from './privileges.ts';
-import { pathFault } from './uris.ts';
 
 export interface TaskVolumes {
   readonly volumes: readonly PodVolume[];
