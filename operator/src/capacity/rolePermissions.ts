@@ -24,6 +24,9 @@ export function namespaceFault(
   };
 }
 
+export const allowsTier = (role: RoleObject | undefined, tier: Tier): boolean =>
+  !role?.spec.tiers?.length || role.spec.tiers.includes(tier);
+
 /** Returns why work of the role may not have the tier. `source` names where the tier comes from. */
 export function tierFault(
   role: RoleObject | undefined,
@@ -31,7 +34,7 @@ export function tierFault(
   source: string,
 ): JobFault | undefined {
   const { path, tiers: allowed = [] } = role?.spec ?? {};
-  if (allowed.length === 0 || allowed.includes(tier)) return undefined;
+  if (allowsTier(role, tier)) return undefined;
   return {
     reason: 'TierNotAllowed',
     message: `${source} \`${tier}\` is not allowed in role \`${path}\`; its spec.tiers allows: ${allowed.join(', ')}`,

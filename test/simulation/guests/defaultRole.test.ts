@@ -336,3 +336,20 @@ describe('the role that pays for a Pod', () => {
     expect(tasks()).toHaveLength(3);
   });
 });
+
+test('running tasks get a higher tier from their job only once their role allows it', async () => {
+  const { world, close, make, tasks } = await start([2]);
+  const urgent = specOf(1, { role: 'other', tier: 'production' });
+  world.role('team', { tiers: ['preemptible'] });
+  await close();
+  make(SERVICE_JOBS, 'web', specOf(2));
+  await world.until(() => tasks('web').length === 2);
+  world.editService('web', { tier: 'production' });
+  make(SERVICE_JOBS, 'first', urgent);
+  await world.until(() => tasks('first').length === 1, 60);
+  world.role('team', { tiers: ['preemptible', 'production'] });
+  await world.pass(1);
+  make(SERVICE_JOBS, 'second', urgent);
+  await world.pass(60);
+  expect([tasks('web').length, tasks('second').length]).toEqual([1, 0]);
+});

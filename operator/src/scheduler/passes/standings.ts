@@ -1,6 +1,8 @@
 import { isPodSetKey } from '../../../../common/model/guest.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
+import { allowsTier } from '../../capacity/rolePermissions.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { gangOfMember } from '../../placement/gangParts.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
@@ -29,7 +31,7 @@ export interface IndexSources {
 /**
  * Returns a function that reads a task's current tier and priority from the task's workload. A
  * change to the workload therefore applies immediately, even to running tasks. However, a running
- * task never moves into or out of the tier `revocable`.
+ * task never moves into or out of the tier `revocable`, or into a tier that its job's role forbids.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
@@ -64,9 +66,13 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
         priority,
         dependants: pod.guest.ownsPods ? dependantsOf(world, key) : 0,
       };
-    const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
-    const isLent = tier === 'revocable' || job.tier === 'revocable';
-    return isSame ? job : { ...job, role, tier: isLent ? tier : job.tier };
+    const keepsTier =
+      job.tier === tier ||
+      tier === 'revocable' ||
+      job.tier === 'revocable' ||
+      !allowsTier(gatherRoles(world).get(job.role), job.tier);
+    const present = keepsTier ? tier : job.tier;
+    return job.role === role && job.tier === present ? job : { ...job, role, tier: present };
   };
 }
 
