@@ -6,6 +6,8 @@ const LONGEST = [
   'e2e/chart',
   'e2e/localCluster',
   'e2e/frameworks',
+  'e2e/fullUpgrade',
+  'e2e/install',
   'e2e/jobs',
   'e2e/oldestVersion',
   'chart/tenant',
