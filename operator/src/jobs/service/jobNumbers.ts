@@ -1,4 +1,5 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { firstNumbers } from '../shared/rules/slots.ts';
 import { hasWorked, isStopped, ownUpdate } from './currentUpdate.ts';
@@ -54,7 +55,9 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
   const known = kept ?? before;
   const onProbation = instancesOnProbation(facts);
   const own =
-    known.size === desired ? known : afterScaling(facts, { known, live, onProbation, verified });
+    known.size === desired
+      ? withPreemptingExtras(facts, known, input)
+      : afterScaling(facts, { known, live, onProbation, verified });
   const stuck = givenUp(facts);
   const usable = [...own].filter((instance) => !stuck.has(instance));
   const surge = surgeOf(facts, own);
@@ -81,6 +84,29 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
     live,
   });
   return { own, surge, instances: [...usable, ...extras].toSorted((left, right) => left - right) };
+}
+
+/**
+ * An extra instance becomes needless if a missing instance switches to the new template. If it is
+ * preempting by then, it replaces the missing instance, so that its victims do not stop in vain.
+ */
+function withPreemptingExtras(
+  facts: ServiceJobFacts,
+  own: ReadonlySet<number>,
+  { live, before }: UpdateNumbers,
+): ReadonlySet<number> {
+  const open = facts.status.preemptions?.filter(isOpen) ?? [];
+  if (open.length === 0) return own;
+  const placed = new Set(live.map(({ instance }) => instance));
+  const preempting = new Set(open.map(({ instance }) => instance));
+  const extras = [...before].filter((instance) => !own.has(instance));
+  const needless = extras
+    .filter((instance) => preempting.has(instance) && !placed.has(instance))
+    .slice(0, Math.max(0, extras.length - surgeOf(facts, own)));
+  const isMissing = (instance: number) => !placed.has(instance) && !preempting.has(instance);
+  return new Set(
+    Array.from(own, (instance) => (isMissing(instance) ? (needless.pop() ?? instance) : instance)),
+  );
 }
 
 /** The numbers of working instances that must stay beside the job's own. */

@@ -1,6 +1,5 @@
 name: an extra instance is not withdrawn while it preempts
 seed: '8000350'
-failsWith: 'preemption: a task is stopped in vain'
 policy: {reclaim: Guarantee, afterSeconds: 2, minRunSeconds: 0, halfLifeSeconds: 60}
 lagMs: 200
 actions:
