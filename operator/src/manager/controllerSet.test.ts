@@ -269,6 +269,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'agent',
     'cronJob',
     'guestSizing',
+    'interruptedEviction',
     'jobDeadline',
     'jobInstances',
     'keptPods',

@@ -56,6 +56,7 @@ import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts'
 import { StandIns } from '../scheduler/standIns/standIns.ts';
 import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
+import { interruptedEvictions } from '../tasks/interruptedEvictions.ts';
 import { withYieldingNames } from '../tasks/keptPodWrites.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { withOwnEvictions } from '../tasks/ownEvictions.ts';
@@ -196,6 +197,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
       ...guestControllers(options, { ...parts, ...allocating, standIns }, podSets, workloads),
       ...platformControllers(options, parts, shares, bindings),
       noticeController(options),
+      interruptedEvictions({ world, kube, clock }),
       createGuestSizingStore({ guests: sizing.guests, kube, log, namespace: config.namespace }),
       preemption,
       pastUse,
