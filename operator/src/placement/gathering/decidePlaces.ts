@@ -5,7 +5,7 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type AgentObstacle, obstacleOn } from '../preemption/agentObstacle.ts';
-import { isReachable } from '../preemption/candidates.ts';
+import { isReachable } from '../preemption/isReachable.ts';
 import type { Forecast, Placed } from '../preemption/forecast.ts';
 import { domainsBeside } from '../preemption/partDomains.ts';
 import { inRounds } from './inRounds.ts';

@@ -27,6 +27,7 @@ import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
+import { isReachable } from './isReachable.ts';
 import type { Rights } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
@@ -70,12 +71,6 @@ const MIN_PER_GROUP = 16;
 const MAX_FREE_FAILURES = 32;
 
 const OF_PODS = checksReading('podCount', 'otherPods');
-
-/** Whether the agent's node responds, so that an evicted task will really end. */
-export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
-  agent !== undefined &&
-  agent.unschedulableReason !== 'NodeNotReady' &&
-  agent.unschedulableReason !== 'AgentSuspect';
 
 /** Yields the agents of `rest` in batches. The first batch also has all agents of `first`. */
 function* batchesOf({ first, rest }: Screening): Generator<readonly AllocatorAgent[]> {

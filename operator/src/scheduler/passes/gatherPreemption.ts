@@ -9,12 +9,12 @@ import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { Budgets, type EvictionRefusals } from '../../placement/preemption/budgets.ts';
-import { isReachable } from '../../placement/preemption/candidates.ts';
 import {
   Forecast,
   type ForecastInput,
   type RescindableOffer,
 } from '../../placement/preemption/forecast.ts';
+import { isReachable } from '../../placement/preemption/isReachable.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { expectEnd, type PreemptionState } from '../../placement/preemption/state.ts';
 import { MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder.ts';

@@ -2,13 +2,13 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { isReachable } from '../../placement/preemption/candidates.ts';
 import {
   type Decision,
   decidePreemption,
   type PreemptionPlan,
 } from '../../placement/preemption/decidePreemption.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
+import { isReachable } from '../../placement/preemption/isReachable.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
