@@ -177,6 +177,8 @@ export interface TurnOptions extends RunOptions {
   readonly ask: (role: RolePath, claim: Resources | undefined) => 'placed' | 'none' | 'stop';
   /** True while the scheduler wants no turn in the role beyond its guarantee. Never true for all. */
   readonly defers: (role: RolePath) => boolean;
+  /** Returns the roles whose external frameworks get offers before the scheduler has such a turn. */
+  readonly yieldsTo?: (role: RolePath) => readonly RolePath[];
   /** Returns `part` if the turn took only a part of the offer, so that the next one may take more. */
   readonly onOffer: (offer: PlannedOffer) => 'part' | undefined;
   /**

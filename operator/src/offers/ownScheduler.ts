@@ -38,7 +38,9 @@ export interface Round {
   readonly limits: LimitUse;
   /** Returns the promises that the charged tasks have not used. */
   readonly ledger: () => QuotaLedger;
-  readonly takeTurns: (own: Pick<TurnOptions, 'pool' | 'roles' | 'ask' | 'defers'>) => boolean;
+  readonly takeTurns: (
+    own: Pick<TurnOptions, 'pool' | 'roles' | 'ask' | 'defers' | 'yieldsTo'>,
+  ) => boolean;
   /** Charges a placed task to its role. The task must be launched before the round ends. */
   readonly charge: (placement: Placement) => void;
   readonly launch: Operations['start'];

@@ -53,21 +53,30 @@ export function takeTurns(core: Core, options: TurnOptions): boolean {
   return isComplete;
 }
 
-interface Clients extends Pick<TurnOptions, 'ask' | 'defers'> {
+interface Clients extends Pick<TurnOptions, 'ask' | 'defers' | 'yieldsTo'> {
   /** The clients of the scheduler that have tasks left to try. */
   readonly own: Set<number>;
   readonly pool: PoolSums | undefined;
   readonly offerTo: (client: number) => boolean;
 }
 
-function serve(core: Core, stage: Stage, { own, offerTo, ask, defers, pool }: Clients): boolean {
+function serve(core: Core, stage: Stage, clients: Clients): boolean {
+  const { own, offerTo, ask, defers, yieldsTo, pool } = clients;
   const { cycle, ledger } = core;
   const passed = new Set<number>();
   const roleOf = (client: number) => ledger.clients.paths[client] as RolePath;
   const isCandidate = (client: number): boolean =>
     !passed.has(client) && !(stage === 'rest' && own.has(client) && defers(roleOf(client)));
+  const next = (): number => {
+    const first = cycle.first(stage, isCandidate);
+    const roles = (stage === 'rest' && own.has(first) && yieldsTo?.(roleOf(first))) || [];
+    const goesBefore = (client: number): boolean =>
+      !own.has(client) && !passed.has(client) && roles.includes(roleOf(client));
+    const framework = roles.length === 0 ? NONE : cycle.first(stage, goesBefore);
+    return framework === NONE ? first : framework;
+  };
   while (own.size > 0) {
-    const client = cycle.first(stage, isCandidate);
+    const client = next();
     if (client === NONE) break;
     if (!own.has(client)) {
       if (!offerTo(client)) passed.add(client);

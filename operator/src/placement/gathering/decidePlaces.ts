@@ -5,8 +5,8 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type AgentObstacle, obstacleOn } from '../preemption/agentObstacle.ts';
-import { isReachable } from '../preemption/isReachable.ts';
 import type { Forecast, Placed } from '../preemption/forecast.ts';
+import { isReachable } from '../preemption/isReachable.ts';
 import { domainsBeside } from '../preemption/partDomains.ts';
 import { inRounds } from './inRounds.ts';
 
@@ -25,7 +25,7 @@ export interface PlacesInput {
    */
   readonly hasEnding: (agent: AllocatorAgent) => boolean;
   /** Whether an instance that is placed in the forecast would lose its room again. */
-  readonly wouldBeReclaimed: (instance: Placed) => boolean;
+  readonly wouldBeReclaimed: (instance: Placed, mayEndFirst: () => readonly TaskView[]) => boolean;
 }
 
 /**
@@ -175,12 +175,23 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
     awaited.push(...(tasks ?? []));
     return tasks !== undefined;
   });
-  for (let last = placed.at(-1); last && input.wouldBeReclaimed(last); last = placed.at(-1)) {
+  const isInVain = (instance: Placed): boolean =>
+    input.wouldBeReclaimed(instance, () => endingNoLater(input, instance.agent, awaited));
+  for (let last = placed.at(-1); last && isInVain(last); last = placed.at(-1)) {
     forecast.unplace(last);
     placed.pop();
   }
   forecast.forget(group);
   return { placed, awaited };
+}
+
+/** Returns the agent's remaining tasks that may end before one of the `awaited`, and fill the hold instead. */
+function endingNoLater(input: PlacesInput, { id }: AllocatorAgent, awaited: readonly TaskView[]) {
+  const ends = awaited.flatMap((task) => (task.agent === id ? expectedEnd(input, task) : []));
+  const lastMs = Math.max(...ends);
+  return byEnd(input, input.forecast.tasksOn(id)).filter(
+    (task) => expectedEnd(input, task) <= lastMs,
+  );
 }
 
 /** Undoes the changes of the trials to the forecast, and returns their places. */

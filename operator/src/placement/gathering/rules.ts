@@ -1,11 +1,13 @@
 import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import { boundAfter, countCovered } from '../../sharing/taskClasses.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from '../preemption/forecast.ts';
 import { booksFor, Rights } from '../preemption/rights.ts';
 import { ruleFor } from '../preemption/rules.ts';
@@ -202,13 +204,18 @@ export interface Reclaimers {
 
 /**
  * Whether the instance would only borrow its room, and waiting work of another role could reclaim it.
- * Room that is gathered for it would stay idle for nothing.
+ * Room that is gathered for it would stay idle for nothing. That role is judged without its tasks
+ * in `mayEndFirst`, because the instance may get their room.
  * Assumes: the forecast shows the instance, and not the tasks whose end it awaits.
  */
 export function wouldBeReclaimed(
   state: PreemptionState,
   instance: Placed,
-  { groups, hasBurst }: Reclaimers,
+  {
+    groups,
+    hasBurst,
+    mayEndFirst,
+  }: Reclaimers & { readonly mayEndFirst: () => readonly TaskView[] },
 ): boolean {
   const { forecast } = state;
   const { group, agent } = instance;
@@ -219,14 +226,15 @@ export function wouldBeReclaimed(
   const books = group.tier === 'preemptible' ? forecast.shares : undefined;
   const pool = poolOf(agent).name;
   if (!books?.in(pool).exceeds(books.classOfWaiting(group), 'entitled')) return false;
+  const ending = lazy(mayEndFirst);
   return groups().some((rival) => {
     if (rival.role === role) return false;
     forecast.visits += 1;
+    const ended = ending().filter((task) => task.role === rival.role);
+    for (const task of ended) forecast.toggle(task);
     const rights = rightsAsWhole(state, rival, { pool });
-    return (
-      rights.taker !== undefined &&
-      rights.mayDisplace(instance, hasBurst) &&
-      forecast.agentsFor(rival).some(({ id }) => id === agent.id)
-    );
+    const mayReclaim = rights.taker !== undefined && rights.mayDisplace(instance, hasBurst);
+    for (const _task of ended) forecast.undo();
+    return mayReclaim && forecast.agentsFor(rival).some(({ id }) => id === agent.id);
   });
 }

@@ -157,6 +157,7 @@ class Placing {
       roles: this.#queues.rolesIn(pool),
       ask: (role, claim) => this.#answer(role, claim, { pool, isOver }),
       defers: (role) => this.#defers(role, pool),
+      yieldsTo: (role) => this.#frameworksBefore(role, pool),
     });
   }
 
@@ -180,6 +181,13 @@ class Placing {
     };
     if (!isEntitled(this.#entitled)) this.#entitled = this.#queues.rolesIn(pool).find(isEntitled);
     return this.#entitled !== undefined;
+  }
+
+  /** Like `#yieldsToEntitled`, for the tasks of external frameworks. Returns their roles. */
+  #frameworksBefore(role: RolePath, pool: string): readonly RolePath[] {
+    const { borrowing } = this.#input;
+    const own = this.#queues.of(pool, role).at(-1)?.task.group;
+    return own && borrowing?.borrowsAgain(own, pool) ? borrowing.rolesOwedOffers(pool) : [];
   }
 
   #answer(

@@ -1,10 +1,12 @@
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import { quotaUseOf } from '../../placement/quotaUse.ts';
+import { frameworkKey } from '../frameworks/needs.ts';
 import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
 import { StartTimes } from './startTimes.ts';
 import {
@@ -50,6 +52,10 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     shareTree: (pool) => allocation.shareTree(pool),
     onSync: options.onSync,
     shares: options.shares,
+    frameworks: () =>
+      world.frameworks.list().flatMap((object) => options.takers.get(frameworkKey(object)) ?? []),
+    offersIn: (pool) =>
+      allocation.offers().filter(({ agent }) => poolOfAgentOrDefault(world.nodes, agent) === pool),
     isDrained: options.isDrained,
     decided: options.decided,
     jobUse: allocation.jobUse(),

@@ -1,6 +1,5 @@
 name: a task beyond its share does not start again and again in room that a slow framework reclaims
 seed: '15'
-failsWith: 'loops: a job is stopped again and again'
 policy: {reclaim: FairShare, afterSeconds: 2, minRunSeconds: 0}
 strays: [small13, large16, rival17]
 reference: pools

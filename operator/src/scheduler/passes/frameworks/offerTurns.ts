@@ -25,6 +25,7 @@ import { ruleFor } from '../../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../../placement/roleOrder.ts';
 import { copiesIn } from '../../../placement/roomWhenEmpty.ts';
 import { runningOf } from '../../frameworks/gatherAssumed.ts';
+import { gatherBorrowing } from '../../queue/gatherBorrowing.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 
@@ -36,6 +37,7 @@ import type { GatheredState } from '../gatherPreemption.ts';
  * 1. The framework is unlikely to use the offer (`FrameworkDemand.taskSizeFor`).
  * 2. The task could preempt what the offer would become.
  * 3. By guarantees and shares, its role would have a turn while the offer still had room for it.
+ *    A reclaimed workload that would borrow again has no turn before an entitled task.
  */
 
 /** An offer, and the tasks that it would become. */
@@ -121,10 +123,20 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
     own === undefined
       ? []
       : all.filter((offer) => offer.framework === own && fits(group.resources, offer.resources));
+  const borrowing = gatherBorrowing({
+    workloads: tools.workloads,
+    shareTree: (pool) => tools.allocation.shareTree(pool),
+    shares: () => tools.shares.now(),
+  });
   for (const { name, offered, turns } of pools.filter((pool) => pool.turns.length > 0)) {
     const tree = tools.allocation.shareTree(name);
     const order = new RoleOrder(withClients(tools, tree, group), group.resources);
     for (const [role, resources] of offered) order.credit(role, resources);
+    const offeredTo = new Map(offered);
+    const yieldsTo = ({ role }: Offer, resources: Resources) =>
+      role !== group.role &&
+      borrowing?.borrowsAgain(group, name) &&
+      borrowing.isEntitled({ role, resources }, name, offeredTo.get(role));
     // Within the group's role, the frameworks are compared instead.
     const holderOf = ({ role, framework }: Offer) =>
       role === group.role ? clientPath(framework) : role;
@@ -137,7 +149,7 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
       ];
       const displaced = displacedBy(tools, group, { offer, size, total });
       order.credit(holder, displaced);
-      const isFirst = order.compare(waiter, holder) < 0;
+      const isFirst = order.compare(waiter, holder) < 0 && !yieldsTo(offer, size);
       order.charge(holder, displaced);
       const mayTake =
         isFirst || ruleFor(group, { role: offer.role, tier, priority: 0 }) !== undefined;

@@ -95,7 +95,8 @@ export function placesInput(
   return {
     forecast,
     hasEnding: ({ id }) => hasVictims()(id) || endingAmong(index.stockOn(id).tasks).length > 0,
-    wouldBeReclaimed: (instance) => wouldBeReclaimed(state, instance, reclaimers),
+    wouldBeReclaimed: (instance, mayEndFirst) =>
+      wouldBeReclaimed(state, instance, { ...reclaimers, mayEndFirst }),
     group,
     nowMs,
     endOf: (task) =>
