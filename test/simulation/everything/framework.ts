@@ -9,6 +9,7 @@ import { type Offer, PretendFramework } from '../../support/pretendFramework.ts'
 import { JOB_ANNOTATION } from '../frameworkJobs.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { isTerminal, podsIn } from '../podFacts.ts';
+import { type Amounts, readAmounts } from '../safety/facts/amounts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import { buildJobSpec, buildPodTemplate, type JobPlan } from '../untidy/changes.ts';
 
@@ -136,8 +137,16 @@ export class StoryFramework extends PretendFramework {
     return this.#killed.has(taskId);
   }
 
-  hasOfferOn(node: string): boolean {
-    return [...this.#offers.values()].some(({ hostname }) => hostname === node);
+  /** Returns the parts of its unanswered offers on a node, without lent resources. */
+  offeredOn(node: string): readonly { amounts: Amounts; isReserved: boolean }[] {
+    return [...this.#offers.values()]
+      .flatMap(({ hostname, resources }) => (hostname === node ? resources : []))
+      .filter((part) => 'scalar' in part)
+      .filter(({ revocable }) => !revocable)
+      .map(({ name, scalar: { value }, reservations = [] }) => ({
+        amounts: readAmounts({ [name]: name === 'mem' ? `${value}Mi` : value }),
+        isReserved: reservations.length > 0,
+      }));
   }
 
   protected override answer(offer: Offer): void {

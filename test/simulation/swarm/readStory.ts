@@ -16,7 +16,7 @@ const CHOICES = { kind: ACTIONS, of: KINDS, moment: MOMENTS, until: MOMENTS };
 type FieldOf<Union> = Union extends unknown ? keyof Union : never;
 // biome-ignore format: a list
 const SETTINGS: Record<keyof StoredStory, 0> = {
-  name: 0, seed: 0, failsWith: 0, policy: 0, moves: 0, hasLevels: 0, hasReceivers: 0, lagMs: 0, failureRate: 0,
+  name: 0, seed: 0, policy: 0, moves: 0, hasLevels: 0, hasReceivers: 0, lagMs: 0, failureRate: 0,
   roughness: 0, hasStandby: 0, hasSkew: 0, delaysStatuses: 0, keepsNominations: 0, strays: 0, namesTier: 0, reference: 0, actions: 0,
 };
 // biome-ignore format: a list

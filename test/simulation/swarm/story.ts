@@ -100,8 +100,6 @@ export interface StoredStory extends Story {
   readonly name: string;
   /** Decides what the story leaves open, such as how long a Pod needs to start. */
   readonly seed: string;
-  /** Set while the product has this fault: the kind of finding with which the story must fail. */
-  readonly failsWith?: string;
 }
 
 export const parseStory = (text: string): StoredStory => load(text) as StoredStory;

@@ -150,6 +150,14 @@
   replacement: 'this.#hasCome(times.sinceMs + minRunMs)'
   scenario: sharing
 
+- name: spareStartsFirst
+  bug: free room goes to an older spare task before a service at 0
+  file: placement/jobOrder.ts
+  text: "Number(right.isEssential) - Number(left.isEssential) ||"
+  replacement: ""
+  scenario: swarm
+  caughtBy: essential
+
 - name: essentialTakesNoSpare
   bug: a service at 0 waits behind the spare tasks of its role
   file: placement/preemption/rights.ts

@@ -10,6 +10,7 @@ import {
   heldPlaces,
   ownerOf,
   policyBetween,
+  type Scene,
 } from '../../sharing/scene.ts';
 import { isOpen, type Job, type LivePod, readPod, waitingCount } from '../../untidy/cluster.ts';
 import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
@@ -239,6 +240,26 @@ function pausesAfterFailures({ facts, scene }: Rest, job: Job): boolean {
   return pausing.length >= waitingCount(scene, job);
 }
 
+/** Shows the unanswered offers on a node as tasks. */
+function withOffersOn({ frameworks }: Run, scene: Scene, node: string): Scene {
+  const offered = [...frameworks.values()].flatMap((framework) =>
+    framework.offeredOn(node).map(
+      ({ amounts, isReserved }): LivePod => ({
+        name: 'offer',
+        node,
+        task: { job: framework.plan.name, role: framework.plan.role, tier: 'preemptible' },
+        state: 'starting',
+        labels: {},
+        ports: [],
+        antiAffinity: [],
+        amounts,
+        reserved: isReserved ? amounts : {},
+      }),
+    ),
+  );
+  return { ...scene, pods: [...scene.pods, ...offered] };
+}
+
 /** A spare task without held room does not start in the last place for an essential peer that has been waiting. */
 function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
   const { run, facts, scene } = rest;
@@ -263,7 +284,7 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
       'a framework has turns of its own': taker.framework,
       'it needs more than the spare task, and the rest is offered':
         copiesIn(taker.amounts, job.amounts) === 0 &&
-        [...run.frameworks.values()].some((each) => each.hasOfferOn(node)),
+        !canStart(rest, demand, withOffersOn(run, before, node), ({ name }) => name === node),
       'room is held': [job, taker].some(
         (each) => each.status.gathering ?? heldPlaces(each).length > 0,
       ),
