@@ -4,6 +4,7 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from '../runtime/cache.ts';
+import { overriding } from '../runtime/overriding.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import { ownerKeyOf } from './keptPod.ts';
@@ -50,8 +51,7 @@ export async function deleteKeptPod(kube: Pick<KubeApi, 'delete'>, pod: Pod): Pr
  * names: anybody may delete a kept Pod, so two leaders could choose different names for one task.
  */
 export function withYieldingNames(kube: KubeApi, keptPods: CacheReader<Pod>): KubeApi {
-  return {
-    ...kube,
+  return overriding(kube, {
     create(ref, object, options) {
       const blocking = ref === PODS ? podsInTheWay(keptPods, object as unknown as Pod) : [];
       if (blocking.length === 0) return kube.create(ref, object, options);
@@ -62,7 +62,7 @@ export function withYieldingNames(kube: KubeApi, keptPods: CacheReader<Pod>): Ku
       const deleted = tryEach(blocking, (pod) => deleteKeptPod(kube, pod));
       return deleted.then(() => kube.create(ref, object, options));
     },
-  };
+  });
 }
 
 /**

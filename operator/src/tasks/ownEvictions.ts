@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { overriding } from '../runtime/overriding.ts';
 
 const MAX_PODS = 10_000;
 
@@ -27,11 +28,8 @@ export function withOwnEvictions(api: KubeApi) {
       unanswered.delete(uid);
     }
   };
-  const kube = new Proxy(api, {
-    get: (_api, name: keyof KubeApi) => (name === 'evict' ? evict : api[name]?.bind(api)),
-  });
   return {
-    kube,
+    kube: overriding(api, { evict }),
     hasEvicted: (uid: string): boolean => uids.has(uid),
     isEvicting: (uid: string): boolean => unanswered.has(uid),
   };
