@@ -60,6 +60,7 @@ function readsOf(programs: readonly string[]): ReadonlySet<unknown> {
 const ACCESSORS = [
   'common/schema/instanceClaims.ts',
   'common/schema/poolTable.ts',
+  'common/model/fetchItem.ts',
   'common/model/runParameters.ts',
   'common/model/processes/plan.ts',
   'common/model/stages/planStage.ts',

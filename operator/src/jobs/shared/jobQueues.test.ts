@@ -15,10 +15,15 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { ControllerQueues } from '../../manager/controllerQueues.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
+import { isKeptPod } from '../../tasks/keptPod.ts';
 import { JobQueues } from './jobQueues.ts';
 
 const SPEC = { role: '*', template: { image: 'app:1', resources: { cpus: '10m', mem: '16Mi' } } };
 const KEY = { namespace: 'apps', name: 'shop' };
+
+/** Leaves out the Pods that stay only for their logs. */
+const unreleasedIn = ({ api }: OperatorWorld) =>
+  [...api.all(PODS)].filter((pod) => !isKeptPod(pod));
 
 /** Runs the controllers of jobs. The test plays the kubelet. */
 function jobWorld(seed: (all: OperatorWorld) => unknown) {
@@ -73,9 +78,9 @@ test('an instance is replaced, reported and released without a decision about it
     await world.reportEach('Pending', RUNNING);
     expect(counts()).toMatchObject({ running: 50, assigned: 0 });
   }
-  expect([...all.api.all(PODS)]).toHaveLength(60);
+  expect(unreleasedIn(all)).toHaveLength(60);
   await clock.advance(120_000);
-  expect([...all.api.all(PODS)]).toHaveLength(50);
+  expect(unreleasedIn(all)).toHaveLength(50);
   expect(world.decided()).toEqual([]);
 });
 
@@ -140,7 +145,7 @@ test.each([
     expect(world.decisions.mock.calls.length).toBeLessThan(maxDecisions);
     expect(statuses).toBeLessThan(10);
     await clock.advance(120_000);
-    expect([...all.api.all(PODS)]).toHaveLength(running);
+    expect(unreleasedIn(all)).toHaveLength(running);
     expect(world.decided()).toEqual([]);
   },
 );
