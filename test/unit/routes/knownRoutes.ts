@@ -189,6 +189,9 @@ export function consoleRoutes({ task, uid, framework }: HiddenNames): KnownRoute
       { body: whatIf({ role: 'finance' }, 'payroll'), status: 403 },
     ],
     'POST /exec': [{ body: { pod: task, command: 'true' }, status: 403 }],
+    'GET /files': [{ path: `/files?pod=${task}`, status: 403 }],
+    'GET /download': [{ path: `/download?pod=${task}&path=data`, status: 403 }],
+    'GET /process-usage': [{ path: `/process-usage?pod=${task}`, status: 403 }],
     'ALL /kube/*path': [
       {
         path: `/kube/api/v1/namespaces/${task.replace('/', '/pods/')}`,
