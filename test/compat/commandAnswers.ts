@@ -172,6 +172,11 @@ const PREPARATIONS: { readonly [line: string]: (served: ServedCluster) => void }
     };
     api.create(ADHOC_JOBS, job);
   },
+  // Only some findings have details, and the stored objects cause none of them.
+  doctor: ({ api }) => {
+    const annotations = { 'mezzo.dev/rol': 'sim' };
+    api.patch(NAMESPACES, { name: 'sim' }, 'merge', { metadata: { annotations } });
+  },
   // A plan needs a namespace that has Pods and no role.
   'survey --plan': ({ api }) => {
     api.patch(NAMESPACES, { name: 'sim' }, 'merge', {
