@@ -173,7 +173,7 @@ test.each<[string, (shop: Shop, pod: Pod) => unknown]>([
   ['nothing else happens', () => undefined],
   ['its Pod is deleted', (shop, pod) => shop.deletePod(pod)],
   ['the operator is killed', (shop) => shop.replaceOperator('two')],
-])('in a busy cluster, a failure is recorded before its Pod is gone if %s', async (_what, act) => {
+])('in a busy cluster, a failure is recorded before its release if %s', async (_what, act) => {
   const { shop, writes } = await busyCluster(4);
   const pod = shop.live[2] as Pod;
   const { name } = pod.metadata;
@@ -183,7 +183,10 @@ test.each<[string, (shop: Shop, pod: Pod) => unknown]>([
   expect(shop.job.status?.recentFailures).toBeUndefined();
   expect(writes.filter((what) => what.startsWith('create events'))).toHaveLength(1);
   act(shop, pod);
-  await shop.until('released', () => shop.api.peek(PODS, pod.metadata) === undefined);
+  await shop.until(
+    'released',
+    () => !shop.api.peek(PODS, pod.metadata)?.metadata.finalizers?.length,
+  );
   expect(shop.job.status?.recentFailures).toMatchObject([{ pod: name }]);
 });
 
