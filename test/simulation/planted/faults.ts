@@ -13,6 +13,8 @@ export interface Fault {
   readonly replacement: string;
   /** The scenario that catches the fault soonest. */
   readonly scenario: ScenarioName;
+  /** A seed that is known to catch the fault, and is therefore tried before the others. */
+  readonly seed?: number;
   /** If set, only a finding counts whose `oracle: kind` begins with this text. */
   readonly caughtBy?: string;
 }

@@ -54,10 +54,12 @@ export async function huntFault(
 
 const storyFileOf = ({ name }: Fault): URL => new URL(`stories/${name}.yaml`, import.meta.url);
 
+/** The run that caught the fault before: its story, or else the seed in its row. */
 function storedRun(fault: Fault): readonly RunRequest[] {
-  if (!existsSync(storyFileOf(fault))) return [];
+  const { scenario, seed } = fault;
+  if (!existsSync(storyFileOf(fault))) return seed === undefined ? [] : [{ scenario, seed }];
   const story = parseStory(readFileSync(storyFileOf(fault), 'utf8'));
-  return [{ scenario: fault.scenario, seed: Number(story.seed), story }];
+  return [{ scenario, seed: Number(story.seed), story }];
 }
 
 /** Stores the shortest form of the seed's story that fails with the fault, and passes without it. */

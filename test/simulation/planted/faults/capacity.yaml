@@ -27,6 +27,7 @@
   text: if (isRecounted) known?.
   replacement: if (isRecounted && after) known?.
   scenario: faults
+  seed: 19
 
 - name: resizesAreNotSummed
   bug: the sums of the task table miss the resize of a Pod
@@ -83,6 +84,7 @@
   text: (spec.taints ?? []).map(
   replacement: '[].map('
   scenario: untidy
+  seed: 57
   caughtBy: 'preemption: the victims do not suffice'
 
 - name: smallNodes

@@ -40,6 +40,7 @@
   text: having('Arriving', 'Replaced')
   replacement: having('Replaced')
   scenario: owner
+  seed: 1
 
 - name: healthyAgentsAreBlamed
   bug: an update blames the agent of an instance that is not ready, without a look at its Node
@@ -54,6 +55,7 @@
   text: new Set(input.needed)
   replacement: new Set()
   scenario: owner
+  seed: 18
 
 - name: unprovenTemplateSpreads
   bug: lost and added instances get an unproven template beyond the batch
@@ -61,6 +63,7 @@
   text: '!batch.excluded.has(instance)'
   replacement: 'true'
   scenario: owner
+  seed: 13
 
 - name: misplacedInstancesStay
   bug: new constraints do not move the instances that break them
@@ -99,6 +102,7 @@
   text: last.result === 'Succeeded' && !hasLiveTasks
   replacement: 'true'
   scenario: pipelines
+  seed: 5
 
 - name: cleanUpRunsOnce
   bug: a clean-up does not follow a retry
@@ -106,6 +110,7 @@
   text: state !== 'Met' || !isCleanUp(job)
   replacement: 'true'
   scenario: pipelines
+  seed: 5
 
 - name: deletedRunIsForgotten
   bug: no clean-up follows a run that was deleted
@@ -113,6 +118,7 @@
   text: '!leadsToCleanUp(cron, jobs)'
   replacement: 'true'
   scenario: pipelines
+  seed: 6
 
 - name: poolListIgnored
   bug: a job's own list of pools has no effect
@@ -182,6 +188,7 @@
   text: '''update'' in spec ? spec.update?.restart : undefined'
   replacement: undefined
   scenario: owner
+  seed: 6
   caughtBy: 'status: Ready before a restart is over'
 
 - name: noWatch
@@ -206,6 +213,7 @@
   text: spec.update?.followConfig === true
   replacement: 'false'
   scenario: owner
+  seed: 17
   caughtBy: 'outcome: Ready, and a rotation is lost'
 
 - name: firstStaysGood
@@ -214,6 +222,7 @@
   text: ...(isGood ? { good
   replacement: ...(entry.revision === 1 ? { good
   scenario: owner
+  seed: 12
   caughtBy: 'outcome: RolledBack, but not to the last good'
 
 - name: allHaveWorked
@@ -222,6 +231,7 @@
   text: isGood || hasWorked(facts, entry.hash)
   replacement: 'true'
   scenario: owner
+  seed: 13
   caughtBy: 'availability'
 
 - name: oneTooMany
@@ -246,6 +256,7 @@
   text: if (only === undefined) return ports;
   replacement: if (only === undefined) return ports.slice(0, 1);
   scenario: owner
+  seed: 3
   caughtBy: ports
 
 - name: noSla
@@ -254,6 +265,7 @@
   text: const least = sla?.minAvailable ?? 0;
   replacement: const least = 0;
   scenario: owner
+  seed: 82
   caughtBy: 'availability: a stop breaks sla.minAvailable'
 - name: gangForgetsFinishedMembers
   bug: finished members do not count towards a gang's minimum, so the others are stopped at the time-out

@@ -11,6 +11,7 @@
   text: this.#parts.updater.clearRefusals(framework, revived);
   replacement: ''
   scenario: wakes
+  seed: 4
 
 - name: reviveChangesNothing
   bug: a framework that has suppressed its offers gets none after it revives

@@ -39,6 +39,7 @@
   text: drafts.length < 2 || worstFirst.length < 2
   replacement: drafts.length > 0
   scenario: wakes
+  seed: 2
 
 - name: neverOvertaken
   bug: a large task never gathers room, however often small tasks overtake it
@@ -84,6 +85,7 @@
   text: ' + this.#own'
   replacement: ''
   scenario: wakes
+  seed: 6
 
 - name: skewIsTooStrict
   bug: a spread constraint counts from zero although every domain has a Pod
@@ -91,6 +93,7 @@
   text: this.#domains < this.#rule.minDomains
   replacement: 'true'
   scenario: wakes
+  seed: 3
 
 - name: podsStayInFormerDomain
   bug: the Pods of a relabelled or removed node count in its former domain
@@ -98,6 +101,7 @@
   text: name)) pods.put(pod);
   replacement: name)) void pod;
   scenario: wakes
+  seed: 1
 
 - name: domainsAreCountedOnce
   bug: the number of domains misses the changes of nodes
@@ -105,6 +109,7 @@
   text: shared.domains.clear();
   replacement: ''
   scenario: wakes
+  seed: 1
 
 - name: sampleCountsRefusals
   bug: a sample of a large cluster fills up with agents that a rule forbids
@@ -112,6 +117,7 @@
   text: else if (!isLastChoice
   replacement: if (!isLastChoice
   scenario: wakes
+  seed: 83
 
 - name: holdsEvenOutTheSkew
   bug: a task keeps its spread constraint only thanks to tasks that still wait for their victims
@@ -119,6 +125,7 @@
   text: '!this.#isTooEarly(task, host.agent.id) &&'
   replacement: ''
   scenario: wakes
+  seed: 6
 
 - name: hostPortsAreShared
   bug: two tasks with the same host port may share an agent

@@ -32,6 +32,7 @@
   text: needsHold = isWhole ||
   replacement: needsHold =
   scenario: wakes
+  seed: 22
 
 - name: gangIgnoresItsHolds
   bug: the holds of a gang never become usable
@@ -39,6 +40,7 @@
   text: open.length < places.length
   replacement: open.length < 0
   scenario: wakes
+  seed: 22
 
 - name: offerStopsWakes
   bug: no task wakes while an offer is outstanding
@@ -46,6 +48,7 @@
   text: this.#queue.lines.wakeOn(
   replacement: if (this.#options.loop.state.offers().length === 0) this.#queue.lines.wakeOn(
   scenario: wakes
+  seed: 12
 
 - name: launchStopsWakes
   bug: no task wakes while a launch is in flight
@@ -53,6 +56,7 @@
   text: this.#queue.lines.wakeOn(
   replacement: if (this.#launches.inFlight.size === 0) this.#queue.lines.wakeOn(
   scenario: wakes
+  seed: 14
 
 - name: holdStopsWakes
   bug: no task wakes while room is held
@@ -60,6 +64,7 @@
   text: this.#queue.lines.wakeOn(
   replacement: if (news.holds.size === 0) this.#queue.lines.wakeOn(
   scenario: wakes
+  seed: 2
 
 - name: reportBlamesTheRole
   bug: a pending report says that a role may not preempt although it may
@@ -75,6 +80,7 @@
   text: line.among.add(agent)
   replacement: void agent
   scenario: wakes
+  seed: 12
 
 - name: linesIgnoreQuota
   bug: a task that found no place is not tried when the quotas allow more
@@ -82,6 +88,7 @@
   text: hasMoreQuota ||
   replacement: ''
   scenario: wakes
+  seed: 14
 
 - name: linesIgnoreRules
   bug: a task that a rule about Pods keeps out is not tried when these Pods change
@@ -89,6 +96,7 @@
   text: this.ruled.add(line)
   replacement: void line
   scenario: wakes
+  seed: 9
 
 - name: agentsWakeNothing
   bug: a task that no agent can take sleeps on when a known agent changes
@@ -96,6 +104,7 @@
   text: if (isOther) this.agents.set
   replacement: if (!before || !agent) this.agents.set
   scenario: wakes
+  seed: 10
 
 - name: roomWakesNothing
   bug: a task sleeps on when enough room becomes free
@@ -117,6 +126,7 @@
   text: '[counts, cluster.domains, countedValues(context, live)]'
   replacement: '[]'
   scenario: wakes
+  seed: 16
 
 - name: quotaWakesNothing
   bug: a task sleeps on when a guarantee no longer needs the free room
@@ -124,6 +134,7 @@
   text: '[...allowed].join()'
   replacement: '0'
   scenario: wakes
+  seed: 18
 
 - name: tasksWakeNothing
   bug: a hopeless task does not preempt when the tasks in its way have gone
@@ -131,6 +142,7 @@
   text: this.tasks.get(agent.id)?.stock !== stock
   replacement: '!this.tasks.get(agent.id)'
   scenario: wakes
+  seed: 12
 
 - name: sharesIgnorePools
   bug: entitlements are computed over the whole cluster

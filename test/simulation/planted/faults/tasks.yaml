@@ -12,6 +12,7 @@
   text: "      ...versionOf(current),\n"
   replacement: ''
   scenario: faults
+  seed: 1
 
 - name: guestIsNotPinned
   bug: the release of a guest lets kube-scheduler bind it in any pool
@@ -113,6 +114,7 @@
   text: const isStopped = wasPodStopped(pod, state, why);
   replacement: const isStopped = wasPodStopped(pod, state, why) && pod.metadata.deletionGracePeriodSeconds !== 0;
   scenario: faults
+  seed: 1
   caughtBy: 'crash: the operator logged: error "illegal task transition"'
 
 - name: namedTierIsNoConsent
