@@ -247,6 +247,7 @@ interface JestResult {
     readonly assertionResults: readonly {
       readonly status: string;
       readonly fullName: string;
+      readonly duration?: number | null;
       readonly failureMessages: readonly string[];
     }[];
   }[];
@@ -279,9 +280,21 @@ async function countJest(ended: Ended, resultFile: string): Promise<Counted> {
     skipped: result.numPendingTests,
     skipReasons,
     failures,
-    files: result.testResults.map(({ name, startTime, endTime }) => ({
-      path: relative(process.cwd(), name),
-      tookMs: endTime - startTime,
-    })),
+    files: result.testResults.flatMap(timedFiles),
   };
+}
+
+/** A part in test/together runs many files, and begins the name of each test with its file. */
+function timedFiles(suite: JestResult['testResults'][number]): readonly TimedFile[] {
+  const path = relative(process.cwd(), suite.name);
+  if (!path.startsWith('test/together/'))
+    return [{ path, tookMs: suite.endTime - suite.startTime }];
+  const byFile = Map.groupBy(
+    suite.assertionResults,
+    ({ fullName }) => fullName.split(':')[0] ?? path,
+  );
+  return [...byFile].map(([file, tests]) => ({
+    path: file,
+    tookMs: tests.reduce((sum, { duration }) => sum + (duration ?? 0), 0),
+  }));
 }

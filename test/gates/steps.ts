@@ -64,7 +64,7 @@ const SOURCES = [
  * Timeout for `compute` steps and for each of their tests. It is long because these steps may get
  * no CPU until all other steps have ended.
  */
-const PATIENT_MINUTES = 45;
+const PATIENT_MINUTES = 90;
 
 const gate = (name: string, ...command: string[]): Step => ({
   tier: 'gates',
