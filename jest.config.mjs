@@ -2,16 +2,13 @@ import { projectOf, TEST_FILES } from './test/gates/testFiles.ts';
 
 const project = (displayName, paths) => ({
   displayName,
+  // Jest names its caches after the id, so all projects share them.
+  id: 'mezzo',
   testMatch: paths.map((path) => `<rootDir>/${path}`),
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/test/gates/environment.mjs',
   setupFilesAfterEnv: ['<rootDir>/test/support/failures/afterEachTest.ts'],
   extensionsToTreatAsEsm: ['.ts'],
-  transform: {
-    '^.+\\.ts$': [
-      '@swc/jest',
-      { jsc: { parser: { syntax: 'typescript' }, target: 'es2024' }, module: { type: 'es6' } },
-    ],
-  },
+  transform: { '^.+\\.ts$': '<rootDir>/test/gates/transformer.mjs' },
   moduleFileExtensions: ['ts', 'mjs', 'js', 'json', 'node'],
   modulePathIgnorePatterns: ['<rootDir>/dist'],
 });
