@@ -19,7 +19,10 @@ export const ROLLOUT_HASH = 'rollouts-pod-template-hash';
 /** The kinds that name their ReplicaSets after themselves and the hash in this label. */
 const HASH_LABELS = { Deployment: 'pod-template-hash', Rollout: ROLLOUT_HASH } as const;
 
-function ownerOfReplicaSet(pod: Pod, owner: keyof typeof HASH_LABELS): GuestOwner | undefined {
+export function ownerOfReplicaSet(
+  pod: Pod,
+  owner: keyof typeof HASH_LABELS,
+): GuestOwner | undefined {
   const { kind, name = '' } = controllerOf(pod) ?? {};
   const suffix = `-${pod.metadata.labels?.[HASH_LABELS[owner]]}`;
   return kind === 'ReplicaSet' && name.endsWith(suffix)

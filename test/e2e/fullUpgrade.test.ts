@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
@@ -13,17 +14,20 @@ import {
   startChartCluster,
 } from './chart/cluster.ts';
 import { LastingJobs } from './chart/lastingJobs.ts';
-import { listOf, sleepers } from './chart/manifests.ts';
+import { listOf, roleOf, sleepers } from './chart/manifests.ts';
 import { installRelease, WAITING } from './chart/upgrade.ts';
 import { realNodesSuite } from './realNodes.ts';
 
-// No node has room for another operator, and smaller tasks wait for any room that an old one leaves.
+// No node has room for another operator or console, and smaller tasks wait for any room that an old one leaves.
 
 const FROM = '12068233';
 const STEP_MS = 10 * 60_000;
 const BACKLOG = { name: 'backlog', role: 'lasting', tier: 'preemptible', cpus: '170m' };
 /** Takes most of both nodes, so that few Pods are needed. */
 const LARGE = { ...BACKLOG, name: 'large', instances: 2, cpus: '1200m' };
+const ENDED = { name: 'ended', role: 'ended', cpus: '10m', seconds: 0 };
+const CONSOLE = '--set=console.enabled=true,console.resources.requests.cpu=190m';
+const KEEP_SOON = '--set=operator.extraArgs={--retention-seconds=1,--kept-pods=10}';
 const UPGRADE = ['upgrade', RELEASE, CHART, '--reuse-values'];
 
 let cluster: ChartCluster;
@@ -70,7 +74,12 @@ async function expectNoRestart(tag: string, change: () => Promise<unknown>): Pro
 realNodesSuite('on a full cluster with a backlog', () => {
   beforeAll(async () => {
     cluster = await startChartCluster();
-    await installRelease(cluster, FROM);
+    // The cluster has no DNS.
+    const url = cluster.values
+      .find((flag) => flag.includes('operatorUrl'))
+      ?.split('=')
+      .at(-1);
+    await installRelease(cluster, FROM, `${CONSOLE},console.extraArgs={--operator-url,${url}}`);
     await jobs.start();
     await cluster.apply(listOf(sleepers('ServiceJob', LARGE)));
     await jobs.expectRunning(4);
@@ -79,7 +88,7 @@ realNodesSuite('on a full cluster with a backlog', () => {
   afterAll(() => cluster?.stop(), STEP_MS);
 
   const upgrade = () =>
-    cluster.helm('helm', ...UPGRADE, ...WAITING, `--set=image.tag=${MEZZO_IMAGE.tag}`);
+    cluster.helm('helm', ...UPGRADE, ...WAITING, KEEP_SOON, `--set=image.tag=${MEZZO_IMAGE.tag}`);
 
   test(
     'the upgrade from 0.4.0 restarts no task',
@@ -88,19 +97,31 @@ realNodesSuite('on a full cluster with a backlog', () => {
   );
 
   test(
-    'the rollback to 0.4.0, as the manual describes it, restarts no task',
-    () =>
-      expectNoRestart(FROM, async () => {
-        await kubectl('delete', 'deployment', 'mezzo-operator', '--cascade=foreground');
-        await cluster.helm('helm', 'rollback', RELEASE, '1', ...WAITING);
-      }),
+    'a plain rollback to 0.4.0 restarts no task, and does not repeat a run whose Pod is kept',
+    async () => {
+      await cluster.apply(listOf(roleOf(ENDED.role), sleepers('AdhocJob', ENDED)));
+      const uids = async (selector: string) =>
+        (await cluster.reader.list<Pod>(PODS, selector)).map(({ metadata }) => metadata.uid);
+      await eventually(
+        'a kept Pod',
+        60_000,
+        async () => (await uids('mezzo.dev/kept')).length > 0 || 'none',
+      );
+      const kept = await uids('mezzo.dev/kept');
+      await expectNoRestart(FROM, () => cluster.helm('helm', 'rollback', RELEASE, ...WAITING));
+      expect([kept, []]).toContainEqual(await uids(`mezzo.dev/role=${ENDED.role}`));
+    },
     STEP_MS,
   );
 
   test(
     'the upgrade of an only replica restarts no task',
     async () => {
-      const single = ['--reuse-values', '--set=operator.replicas=1', ...WAITING];
+      const single = [
+        '--reuse-values',
+        '--set=operator.replicas=1,console.enabled=false',
+        ...WAITING,
+      ];
       await cluster.helm('helm', 'upgrade', RELEASE, releasedChart(FROM), ...single);
       await eventually(
         'one operator to be left',
@@ -123,6 +144,21 @@ realNodesSuite('on a full cluster with a backlog', () => {
       });
       const rollout = kubectl('rollout', 'status', 'deployment/mezzo-watchdog', '--timeout=5s');
       await expect(rollout).rejects.toThrow('timed out');
+    },
+    STEP_MS,
+  );
+
+  test(
+    'an uninstall removes the permissions that were kept for a rollback',
+    async () => {
+      const names = () => kubectl('get', 'roles.rbac.authorization.k8s.io,rolebindings', '-o=name');
+      expect(await names()).toContain('mezzo-rollback');
+      await cluster.helm('helm', 'uninstall', RELEASE, '-n', NAMESPACE, '--no-hooks');
+      await eventually(
+        'them to go',
+        60_000,
+        async () => !(await names()).includes('mezzo-rollback') || 'they exist',
+      );
     },
     STEP_MS,
   );

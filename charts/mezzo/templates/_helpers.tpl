@@ -30,6 +30,11 @@
 {{- printf "%s-own-pods" (include "mezzo.clusterName" .) -}}
 {{- end -}}
 
+{{/* The default PriorityClass of the watchdog and the console. */}}
+{{- define "mezzo.lowerOwnClass" -}}
+{{- printf "%s-lower" (include "mezzo.ownClass" .) -}}
+{{- end -}}
+
 {{/* The default PriorityClass of revocable tasks. */}}
 {{- define "mezzo.revocableClass" -}}
 {{- printf "%s-revocable" (include "mezzo.clusterName" .) -}}

@@ -12,6 +12,21 @@ image: {{ .image | quote }}
 {{- end -}}
 {{- end -}}
 
+{{/* Not empty in an upgrade from 0.1.0 to 0.4.0, which all call themselves 0.1.0. */}}
+{{- define "mezzo.former.isEarly" -}}
+{{- if eq (get (include "mezzo.former" . | fromYaml) "version") "0.1.0" -}}true{{- end -}}
+{{- end -}}
+
+{{- define "mezzo.rolloutRules" -}}
+# To stop the old Pods of Mezzo's own Deployments if a new one finds no room beside them.
+- apiGroups: [apps]
+  resources: [replicasets]
+  verbs: [get]
+- apiGroups: [apps]
+  resources: [replicasets/scale]
+  verbs: [patch]
+{{- end -}}
+
 {{/* Not empty unless the user has accepted the image. The value names a version, so it does not hold for the next upgrade. */}}
 {{- define "mezzo.image.isChecked" -}}
 {{- if ne (.Values.image.acceptFor | default "") .Chart.AppVersion -}}true{{- end -}}

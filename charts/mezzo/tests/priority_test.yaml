@@ -33,11 +33,15 @@ tests:
     asserts:
       - equal: {path: value, value: 1000000000}
       - equal: {path: preemptionPolicy, value: Never}
-  - it: gives that class to each component
-    templates: [templates/operator/deployment.yaml, templates/guests/watchdog.yaml, templates/agent/daemonset.yaml, templates/console/deployment.yaml]
-    set: {console.enabled: true}
+  - it: gives that class to the operator and the node agent
+    templates: [templates/operator/deployment.yaml, templates/agent/daemonset.yaml]
     asserts:
       - equal: {path: spec.template.spec.priorityClassName, value: mezzo-system-mezzo-own-pods}
+  - it: ranks the watchdog and the console below them
+    templates: [templates/guests/watchdog.yaml, templates/console/deployment.yaml]
+    set: {console.enabled: true}
+    asserts:
+      - equal: {path: spec.template.spec.priorityClassName, value: mezzo-system-mezzo-own-pods-lower}
   - it: upgrades two operators without further room
     template: templates/operator/deployment.yaml
     asserts:

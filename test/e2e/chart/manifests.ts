@@ -28,12 +28,14 @@ interface Sleepers {
   /** CPU per instance. Defaults to 20m. */
   readonly cpus?: string;
   readonly tier?: string;
+  /** How long a task sleeps. Defaults to a day. */
+  readonly seconds?: number;
 }
 
 /** A job whose tasks sleep until they are stopped. */
 export const sleepers = (
   kind: 'ServiceJob' | 'AdhocJob',
-  { name, role, instances, cpus = '20m', tier }: Sleepers,
+  { name, role, instances, cpus = '20m', tier, seconds = 86_400 }: Sleepers,
 ): object => ({
   apiVersion: API_VERSION,
   kind,
@@ -45,7 +47,7 @@ export const sleepers = (
     template: {
       image: BUSYBOX_IMAGE,
       imagePullPolicy: 'Never',
-      command: ['sleep', '86400'],
+      command: ['sleep', `${seconds}`],
       killGraceSeconds: 1,
       resources: { cpus, mem: '32Mi' },
     },

@@ -25,7 +25,11 @@ function chosenRelease(): Release {
 }
 
 /** Installs the chart and the image of an earlier release. The image's tag is the release's commit. */
-export async function installRelease(cluster: ChartCluster, release: Release): Promise<void> {
+export async function installRelease(
+  cluster: ChartCluster,
+  release: Release,
+  ...flags: readonly string[]
+): Promise<void> {
   const reference = `${MEZZO_IMAGE.repository}:${release}`;
   const image = await buildMezzoImage(join(cluster.scratch, 'release.tar'), reference, {
     version: SHARED_VERSION,
@@ -33,7 +37,13 @@ export async function installRelease(cluster: ChartCluster, release: Release): P
   });
   await cluster.realNodes?.importImage(image.path);
   const install = ['install', NAME, releasedChart(release), '--create-namespace', ...WAITING];
-  await cluster.helm('helm', ...install, ...cluster.values, `--set-string=image.tag=${release}`);
+  await cluster.helm(
+    'helm',
+    ...install,
+    ...cluster.values,
+    ...flags,
+    `--set-string=image.tag=${release}`,
+  );
 }
 
 /**

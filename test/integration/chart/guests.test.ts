@@ -174,15 +174,18 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-test("only Pods in Mezzo's namespace may have the PriorityClass of its own Pods", async () => {
-  const spec = { priorityClassName: `${SYSTEM}-mezzo-own-pods` };
-  const createIn = (namespace: string) => verdict(tryExempt({ namespace, spec }));
-  await eventually(async () =>
-    expect(await createIn('team')).toMatch(/only for the Pods of Mezzo/),
-  );
-  expect(await createIn('plain')).toMatch(/only for the Pods of Mezzo/);
-  expect(await createIn(SYSTEM)).toBe(ALLOWED);
-});
+test.each(['own-pods', 'own-pods-lower'])(
+  "only Pods in Mezzo's namespace may have the PriorityClass %s",
+  async (name) => {
+    const spec = { priorityClassName: `${SYSTEM}-mezzo-${name}` };
+    const createIn = (namespace: string) => verdict(tryExempt({ namespace, spec }));
+    await eventually(async () =>
+      expect(await createIn('team')).toMatch(/only for the Pods of Mezzo/),
+    );
+    expect(await createIn('plain')).toMatch(/only for the Pods of Mezzo/);
+    expect(await createIn(SYSTEM)).toBe(ALLOWED);
+  },
+);
 
 describe('the admission policies', () => {
   /** Policies come into effect one by one, and read the Pods for evictions from a cache. */

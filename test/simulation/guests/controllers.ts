@@ -28,8 +28,8 @@ const DAEMON_SETS = kindIn('apps', 'DaemonSet');
 
 /** Adds the kinds of the owners, the gate policy and kube-scheduler to a cluster. */
 export function hostGuests(api: FakeApiServer, schedulingMs?: number): KubeScheduler {
-  for (const ref of [DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS])
-    api.register({ ref });
+  for (const ref of [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS]) api.register({ ref });
+  api.register({ ref: REPLICA_SETS, scale: { specField: 'replicas', statusField: 'replicas' } });
   for (const kind of ['Database', 'Workflow']) api.register({ ref: kindIn('example.com', kind) });
   api.clearsNominations = true;
   api.admissions.add(gatePolicy(api));
@@ -88,6 +88,16 @@ export class Deployment extends RollingOwner {
     );
   }
 
+  /** From now on, obeys others who scale its ReplicaSets. */
+  watchReplicaSets(): void {
+    this.api.onCommit(({ change: { object } }) => {
+      const set = this.#sets.find(({ hash }) => object.metadata.name === `${this.name}-${hash}`);
+      if (set === undefined) return;
+      set.wanted = (object as { spec?: { replicas?: number } }).spec?.replicas ?? set.wanted;
+      this.syncSoon();
+    });
+  }
+
   /** Returns to the former template. Its ReplicaSet and the Pods that it still has are kept. */
   undo(): void {
     const former = this.#sets.toSorted((left, right) => left.revision - right.revision).at(-2);
@@ -109,7 +119,13 @@ export class Deployment extends RollingOwner {
     if (!this.#sets.includes(current)) this.#sets.push(current);
     if (current.revision < latest) current.revision = latest + 1;
     const revisionOf = ({ revision }: ReplicaSet) => ({
-      metadata: { annotations: { [REVISION]: `${revision}` } },
+      metadata: {
+        annotations: {
+          [REVISION]: `${revision}`,
+          'deployment.kubernetes.io/desired-replicas': `${replicas}`,
+          'deployment.kubernetes.io/max-replicas': `${this.#withSurge(replicas)}`,
+        },
+      },
     });
     const replicaSet = this.ownerObject(REPLICA_SETS, `${this.name}-${hash}`, revisionOf(current));
     if (replicaSet.metadata.annotations?.[REVISION] !== `${current.revision}`)

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, DaemonSet, Deployment } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -60,6 +61,11 @@ test('a replaced operator takes the room of its predecessor, and evicts nothing'
 
 test.each([
   { pod: 'in another namespace', path: 'plain/own', plan: {} },
+  {
+    pod: 'of a chart up to 0.4.0',
+    path: 'mezzo-system/own',
+    plan: { labels: { ...component('operator').labels, 'app.kubernetes.io/version': '0.1.0' } },
+  },
   { pod: 'that fits on no node', path: 'mezzo-system/own', plan: { cpus: 5 } },
   {
     pod: 'that selects no node',
@@ -95,4 +101,67 @@ test('room that is being gathered for a large Pod costs no further victim', asyn
   const own = world.run(Deployment, 'mezzo-system/own', 1, { ...component('operator'), cpus: 2 });
   await world.pass(60);
   expect([own.running.length, backlog.created - before]).toEqual([1, 2 - free]);
+});
+
+/** Two operators, a console and two Pods of a backlog fill one node. */
+async function beforeRollout() {
+  const world = await GuestWorld.start({ nodes: [7] });
+  const operator = await world.deploy('mezzo-system/own', 2, { ...component('operator'), cpus: 2 });
+  const web = await world.deploy('mezzo-system/web', 1, {
+    ...component('console'),
+    stopSeconds: 10,
+  });
+  const backlog = world.run(Deployment, 'batch/backlog', 6);
+  await world.until(() => backlog.running.length === 2);
+  for (const own of [operator, web]) {
+    own.strategy = { maxSurge: 1, maxUnavailable: 0 };
+    own.watchReplicaSets();
+  }
+  const change = (spec: Partial<Pod['spec']>) =>
+    operator.rollOut({ ...operator.template, spec: { ...operator.template.spec, ...spec } });
+  return { world, operator, web, backlog, change };
+}
+
+const requesting = (cpu: string) => ({
+  containers: [{ name: 'main', image: 'mezzo', resources: { requests: { cpu } } }],
+});
+
+test('the extra Pods of a rollout take the room of the old ones, the operators last', async () => {
+  const { world, operator, web, backlog } = await beforeRollout();
+  for (const own of [operator, web]) own.rollOut();
+  await world.until(() => operator.running.length === 0, 60);
+  expect(web.pods).toHaveLength(1);
+  await world.pass(60);
+  expect([operator.renewed.length, web.renewed.length, backlog.created]).toEqual([2, 1, 6]);
+});
+
+test.each([
+  { that: 'is too large', spec: requesting('8') },
+  { that: 'selects no node', spec: { nodeSelector: { disk: 'ssd' } } },
+])('no operator stops for a new one that $that', async ({ spec }) => {
+  const { world, operator, backlog, change } = await beforeRollout();
+  change(spec);
+  await world.pass(60);
+  expect([operator.running.length, backlog.created]).toEqual([2, 6]);
+});
+
+test('a rollout without an extra Pod keeps one operator running', async () => {
+  const { world, operator } = await beforeRollout();
+  operator.strategy = { maxSurge: 0, maxUnavailable: 1 };
+  operator.rollOut();
+  await world.until(() => operator.renewed.length === 2 || operator.running.length === 0, 90);
+  expect(operator.renewed).toHaveLength(2);
+});
+
+test('a rollout waits, and stops nothing, while a Pod outside Mezzo could take the room', async () => {
+  const { world, operator, backlog } = await beforeRollout();
+  const rival = world.run(Deployment, 'plain/rival', 1);
+  world.run(Deployment, 'plain/too-large', 1, { cpus: 8 });
+  await world.pass(5);
+  operator.rollOut();
+  await world.pass(60);
+  expect([operator.running.length, operator.renewed.length, backlog.created]).toEqual([2, 0, 6]);
+  rival.remove();
+  await world.pass(60);
+  expect([operator.renewed.length, backlog.created]).toEqual([2, 6]);
 });

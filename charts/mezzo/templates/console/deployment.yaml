@@ -32,7 +32,7 @@ spec:
       {{- with .Values.console.runtimeClassName }}
       runtimeClassName: {{ . }}
       {{- end }}
-      priorityClassName: {{ .Values.console.priorityClassName | default (include "mezzo.ownClass" $) }}
+      priorityClassName: {{ .Values.console.priorityClassName | default (include "mezzo.lowerOwnClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}

@@ -26,7 +26,7 @@ spec:
       enableServiceLinks: false
       # Time to remove the last gates when Mezzo is deleted.
       terminationGracePeriodSeconds: 20
-      priorityClassName: {{ .Values.operator.priorityClassName | default (include "mezzo.ownClass" $) }}
+      priorityClassName: {{ .Values.operator.priorityClassName | default (include "mezzo.lowerOwnClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}
@@ -53,7 +53,8 @@ spec:
                     {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 20 }}
         {{- end }}
       {{- if include "mezzo.image.isChecked" . }}
-      # An image of another version fails this rollout, which Helm, Flux and Argo CD report. The former watchdog and the operators go on.
+      # An image of another version fails this rollout, which Helm, Flux and Argo CD report. The operators go on, and so
+      # does the former watchdog unless this Pod needed its room.
       initContainers:
         - name: check-image
           image: {{ include "mezzo.image" . }}

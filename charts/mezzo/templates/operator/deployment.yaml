@@ -18,7 +18,7 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      {{- if eq (get (include "mezzo.former" . | fromYaml) "version") "0.1.0" }}
+      {{- if include "mezzo.former.isEarly" . }}
       # A leader of 0.1.0 to 0.4.0 makes no room for a new replica, and gives that of an old one to waiting tasks. So all stop together.
       maxSurge: 0
       maxUnavailable: 100%

@@ -9,3 +9,14 @@ metadata:
 value: 1000000000
 preemptionPolicy: Never
 description: Only for the Pods of Mezzo itself.
+---
+# A new watchdog or console must not take the room that an old operator leaves for its successor.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: {{ include "mezzo.lowerOwnClass" . }}
+  labels:
+    {{- include "mezzo.labels" (dict "root" . "component" "operator") | nindent 4 }}
+value: 999999999
+preemptionPolicy: Never
+description: Only for the Pods of Mezzo itself.

@@ -415,6 +415,7 @@ rules:
     resources: [configmaps]
     resourceNames: [mezzo-past-use]
     verbs: [get, create, patch]
+  {{- include "mezzo.rolloutRules" . | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -17,6 +17,7 @@ import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { Evictions } from './evictVictims.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
+import { componentOf, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
 
 export interface OwnPodOptions {
   /** The namespace of the release. No tenant may create Pods there. */
@@ -51,9 +52,21 @@ export class OwnPods {
     const waiting = this.#ownAmong(UNSCHEDULABLE).toSorted((left, right) =>
       left.metadata.name < right.metadata.name ? -1 : 1,
     );
+    const rollouts = await stepOwnRollouts(this.#tools, waiting);
+    if (isReplacing(rollouts)) {
+      // Nothing is evicted meanwhile: the room of the old Pods may be enough for all that wait.
+      for (const pod of waiting) {
+        const rollout = rollouts.get(pod.metadata.name);
+        if (rollout?.kind === 'inherit') this.#charge(pod, rollout.from.pod.spec.nodeName);
+        else this.#charge(pod, pod.awaitedNode ?? this.#nodeOfPredecessor(pod));
+      }
+      return;
+    }
     const from = this.#next < waiting.length ? this.#next : 0;
     this.#next = from + MAX_PODS_PER_PASS;
-    await tryEach(waiting.slice(from, this.#next), (pod) => this.#makeRoom(pod));
+    await tryEach(waiting.slice(from, this.#next), (pod) =>
+      this.#makeRoom(pod, !rollouts.has(pod.metadata.name) && !isOfEarlyChart(pod)),
+    );
   }
 
   #ownAmong(index: typeof UNSCHEDULABLE | typeof TERMINATING): readonly Pod[] {
@@ -63,14 +76,14 @@ export class OwnPods {
       .filter((pod) => COMPONENTS.has(componentOf(pod)));
   }
 
-  async #makeRoom(listed: Pod): Promise<void> {
+  async #makeRoom(listed: Pod, mayEvict: boolean): Promise<void> {
     const tools = this.#tools;
     const claims = await this.#options.readClaims(listed);
     const pod = tools.world.pods.get(keyOf(listed));
     if (pod === undefined || !isUnschedulable(pod)) return;
     // `DaemonBook` has chosen the node of a DaemonSet's Pod.
     const isDaemon = daemonSetOf(pod) !== undefined;
-    const inherited = isDaemon ? undefined : this.#nodeOfPredecessor(pod);
+    const inherited = this.#nodeOfPredecessor(pod);
     const fallback = isDaemon ? pod.awaitedNode : inherited;
     if (inherited || !claims || hasOtherObstacle(pod)) return this.#charge(pod, fallback);
     this.#charge(pod, undefined);
@@ -88,6 +101,7 @@ export class OwnPods {
     this.#charge(pod, plan?.agent.id ?? fallback);
     if (plan === undefined) return;
     tools.rescind(plan.rescind);
+    if (!mayEvict) return;
     const record = { id: `own.${pod.metadata.uid}`, rule: 'TierAboveVictims', instance: 0 };
     const order = { record, victims: plan.victims, due: plan.victims };
     await new Evictions(tools, { key: group.jobKey, object: pod }).run([order]);
@@ -95,6 +109,7 @@ export class OwnPods {
 
   /** Returns an open node on which a Pod of the same component is ending, as in an upgrade. */
   #nodeOfPredecessor(pod: Pod): string | undefined {
+    if (daemonSetOf(pod) !== undefined) return undefined;
     const { world, clock } = this.#tools;
     return this.#ownAmong(TERMINATING)
       .filter((old) => componentOf(old) === componentOf(pod))
@@ -110,8 +125,9 @@ export class OwnPods {
   }
 }
 
-const componentOf = ({ metadata }: Pod): string =>
-  metadata.labels?.['app.kubernetes.io/component'] ?? '';
+/** The releases up to 0.4.0, which all have this label, evicted nothing for their Pods. Nor does a rollback to them. */
+const isOfEarlyChart = ({ metadata }: Pod): boolean =>
+  metadata.labels?.['app.kubernetes.io/version'] === '0.1.0';
 
 function groupOf(pod: Pod, { constraints }: Pick<TaskGroup, 'constraints'>): TaskGroup {
   const { namespace = '', name } = pod.metadata;

@@ -118,6 +118,11 @@ export const OTHER_KEYS = {
     'topology.kubernetes.io/zone',
   ],
   "on the operator's Lease": mezzo('journal-unwritten leader-address'),
+  "in Mezzo's namespace": [
+    'app.kubernetes.io/version',
+    'deployment.kubernetes.io/desired-replicas',
+    'deployment.kubernetes.io/max-replicas',
+  ],
   'on a Reservation': mezzo(
     'operation unacknowledged-operations unreserved volume-destroyed volume-folder',
   ),

@@ -1,0 +1,114 @@
+import { keyOf } from '../../../../common/model/keys.ts';
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
+import { controllerOf, ownerOfReplicaSet } from '../../../../common/schema/guestOwner.ts';
+import { REPLICA_SETS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { isStuckTerminating } from '../../tasks/terminating.ts';
+import { UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
+import type { PlanTools } from './applyPlans.ts';
+import {
+  decideOwnRollout,
+  type OwnRollout,
+  type Predecessor,
+  type ReplicaSet,
+} from './decideOwnRollout.ts';
+
+type Tools = Pick<PlanTools, 'kube' | 'world' | 'clock' | 'recorder'>;
+
+/** The smallest goes first, or it could take the room of a larger one. The leader must go last. */
+const DEPLOYMENTS = ['watchdog', 'console', 'operator'];
+
+export const componentOf = ({ metadata }: Pod): string =>
+  metadata.labels?.['app.kubernetes.io/component'] ?? '';
+
+/**
+ * Stops the old Pods of one of the chart's Deployments if its new Pod finds no room beside them.
+ * The chart cannot do this: a rollback applies the strategy and runs the hooks of the old release.
+ *
+ * The old ReplicaSet is scaled to 0. Helm owns none of its fields, and the Deployment then completes
+ * the rollout. All operators stop together, because a leader up to 0.4.0 would give the room of the
+ * next one to waiting tasks.
+ *
+ * Output: the decisions about the `waiting` Pods, by name.
+ */
+export async function stepOwnRollouts(
+  tools: Tools,
+  waiting: readonly Pod[],
+): Promise<ReadonlyMap<string, OwnRollout>> {
+  const rollouts = new Map<string, OwnRollout>();
+  const inOrder = DEPLOYMENTS.flatMap((name) => waiting.filter((pod) => componentOf(pod) === name));
+  for (const pod of inOrder) {
+    const isNext = !isReplacing(rollouts);
+    const rollout = await step(tools, pod, isNext).catch(whenRefused);
+    if (rollout !== undefined) rollouts.set(pod.metadata.name, rollout);
+    if (rollout?.kind !== 'wait') continue;
+    const message = `cannot take the room of the old ${componentOf(pod)}, because ${rollout.why}`;
+    tools.recorder.event(pod, 'Warning', 'PreemptionBlocked', message);
+  }
+  return rollouts;
+}
+
+export const isReplacing = (rollouts: ReadonlyMap<string, OwnRollout>): boolean =>
+  [...rollouts.values()].some(({ kind }) => kind === 'inherit');
+
+async function step(tools: Tools, pod: Pod, isNext: boolean): Promise<OwnRollout | undefined> {
+  const predecessors = await gatherPredecessors(tools, pod);
+  if (predecessors.length === 0) return undefined;
+  const set = await readSet(tools, pod);
+  const unschedulable = tools.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
+  if (!unschedulable.some(({ metadata }) => metadata.uid === pod.metadata.uid)) return undefined;
+  const others = unschedulable.filter(
+    ({ metadata }) => metadata.namespace !== pod.metadata.namespace,
+  );
+  const rollout = decideOwnRollout({ pod, set, predecessors, others });
+  if (isNext && rollout?.kind === 'inherit' && rollout.from.set.spec?.replicas !== 0) {
+    const [key, none] = [keyOf(rollout.from.set), { spec: { replicas: 0 } }];
+    await tools.kube.patch(REPLICA_SETS, key, 'merge', none, { subresource: 'scale' });
+  }
+  return rollout;
+}
+
+function whenRefused(error: unknown): OwnRollout | undefined {
+  if (isKubeError(error, 'notFound')) return undefined;
+  if (!isKubeError(error, 'forbidden')) throw error;
+  const why = 'the operator may not read and scale its ReplicaSet; scale that to 0, or add a node';
+  return { kind: 'wait', why };
+}
+
+async function gatherPredecessors(tools: Tools, waiting: Pod): Promise<readonly Predecessor[]> {
+  const { world, clock } = tools;
+  const deployment = deploymentOf(waiting);
+  if (deployment === undefined) return [];
+  const olds = world.pods
+    .list()
+    .filter(({ metadata }) => metadata.namespace === waiting.metadata.namespace)
+    .filter((pod) => deploymentOf(pod) === deployment && setOf(pod) !== setOf(waiting))
+    .filter((pod) => takesRoom(pod) && !isStuckTerminating(pod, clock.nowMs()));
+  const places = olds.flatMap((pod) => {
+    const name = pod.spec.nodeName ?? '';
+    const node = world.nodes.get({ name });
+    if (node === undefined) return [];
+    const staying = world.pods
+      .byIndex('node', name)
+      .filter((other) => other !== pod && takesRoom(other));
+    const used = sumOf(staying.map(podRequests));
+    return { pod, node, room: subtract(resourcesFromKube(node.status?.allocatable), used) };
+  });
+  return await Promise.all(
+    places.map(async (old) => ({ ...old, set: await readSet(tools, old.pod) })),
+  );
+}
+
+const takesRoom = (pod: Pod): boolean => hasNode(pod) && !hasEnded(pod);
+
+const setOf = (pod: Pod): string => controllerOf(pod)?.name ?? '';
+
+const deploymentOf = (pod: Pod): string | undefined => ownerOfReplicaSet(pod, 'Deployment')?.name;
+
+const readSet = ({ kube }: Tools, pod: Pod): Promise<ReplicaSet> =>
+  kube.get(REPLICA_SETS, { ...keyOf(pod), name: setOf(pod) });
