@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type FileEntry, openPath } from '../../../common/model/inspect/openPath.ts';
 import { downloadName } from '../../../common/model/inspect/pathText.ts';
-import { endOf, lastLines, readOn, wholeFile } from '../../../common/model/inspect/readFile.ts';
+import { followFile, lastLines, wholeFile } from '../../../common/model/inspect/readFile.ts';
 import type { Exec } from '../../../common/model/inspect/script.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import {
@@ -80,13 +80,10 @@ async function tail(call: Call): Promise<undefined> {
   if (isCut)
     printNote(`these are only the last ${first.bytes.length} bytes; use mezzo task download`);
   if (call.options['follow'] !== true) return undefined;
-  for (let last = first; ; ) {
-    if (last.bytes.length === 0 || endOf(last) === last.sizeBytes) await sleep(POLL_SECONDS * 1000);
-    const next = await readOn(exec, last);
-    if (next.offset < endOf(last)) printNote(`${next.path} was replaced or truncated`);
-    await print(next.bytes);
-    last = next;
-  }
+  const pause = (): Promise<void> => sleep(POLL_SECONDS * 1000);
+  for await (const bytes of followFile(exec, first, { pause, notify: printNote }))
+    await print(bytes);
+  return undefined;
 }
 
 async function download(call: Call): Promise<Answer | undefined> {

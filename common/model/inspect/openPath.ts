@@ -54,6 +54,9 @@ const typeOf = (mode: string): FileEntry['type'] => TYPES[mode.charAt(0)] ?? 'de
 
 const MAX_HEADER_BYTES = 16 * 1024;
 const ENTRY = /([\da-f]{4}) (\d{1,19}) (-?\d{1,12}) \.\/([^/]{1,1024})\/\n/g;
+/** The path, or the target of its link, does not exist. */
+export class PathMissing extends InspectionError {}
+
 const UNREADABLE = "the container's shell gave an unexpected answer; use kubectl exec";
 
 /**
@@ -88,7 +91,7 @@ export async function openPath(
     case 'denied':
       throw new InspectionError(`the container's user may not read ${path}`);
     case 'missing':
-      throw new InspectionError(
+      throw new PathMissing(
         linkTarget === ''
           ? `${path} does not exist in the container`
           : `${path} is a link to ${linkTarget}, which leads to no file`,

@@ -1,5 +1,5 @@
 import { PART_BYTES } from './fileScript.ts';
-import { type ByteRange, type FilePart, openPath } from './openPath.ts';
+import { type ByteRange, type FilePart, openPath, PathMissing } from './openPath.ts';
 import { type Exec, InspectionError } from './script.ts';
 
 /** The end of a file that is shown by default. */
@@ -13,7 +13,7 @@ async function readPart(exec: Exec, path: string, range: ByteRange): Promise<Fil
   throw new InspectionError(`${opened.path} is a directory; name a file in it`);
 }
 
-export const endOf = ({ offset, bytes }: FilePart): number => offset + bytes.length;
+const endOf = ({ offset, bytes }: FilePart): number => offset + bytes.length;
 
 const continues = (next: FilePart, last: FilePart): boolean =>
   next.id === last.id && next.sizeBytes >= last.sizeBytes;
@@ -70,4 +70,36 @@ export async function readOn(exec: Exec, last: FilePart): Promise<FilePart> {
   const next = await readPart(exec, last.path, { from: endOf(last), length: PART_BYTES });
   if (continues(next, last)) return next;
   return await readPart(exec, last.path, { from: 0, length: PART_BYTES });
+}
+
+/**
+ * Yields the bytes that are added after `first`, until the container cannot be read. Like `tail -F`,
+ * it waits for a file that has disappeared, and then reads the new file from its beginning.
+ */
+export async function* followFile(
+  exec: Exec,
+  first: FilePart,
+  {
+    pause,
+    notify,
+  }: { readonly pause: () => Promise<void>; readonly notify: (text: string) => void },
+): AsyncGenerator<Uint8Array> {
+  const { path } = first;
+  let last: FilePart | undefined = first;
+  for (;;) {
+    if (last === undefined || last.bytes.length === 0 || endOf(last) === last.sizeBytes)
+      await pause();
+    try {
+      const next: FilePart = await (last
+        ? readOn(exec, last)
+        : readPart(exec, path, { from: 0, length: PART_BYTES }));
+      if (last && next.offset < endOf(last)) notify(`${path} was replaced or truncated`);
+      last = next;
+      yield next.bytes;
+    } catch (error) {
+      if (!(error instanceof PathMissing)) throw error;
+      if (last) notify(`${path} has disappeared; waiting for a new file of that name`);
+      last = undefined;
+    }
+  }
 }
