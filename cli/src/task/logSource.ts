@@ -5,6 +5,7 @@ import { isTargeted, type Target } from '../job/findTarget.ts';
 import { inOrder, selectorOf } from '../job/podsOf.ts';
 import type { KubeObject, PodObject } from '../objects.ts';
 import { referenceTo } from '../reference.ts';
+import { byAttempt } from './logAttempts.ts';
 
 /** The Pods whose logs are read. */
 export interface LogSource {
@@ -27,7 +28,8 @@ export function jobSource(
   return {
     name,
     selector: pod ?? selector,
-    pods: async () => (await cluster.list<PodObject>('pods', selector)).filter(isTargeted(target)),
+    pods: async () =>
+      byAttempt(await cluster.list<PodObject>('pods', selector)).filter(isTargeted(target)),
     async endAfter(pods) {
       if (pod !== undefined) return 'ended';
       if ((await cluster.find(`${job.kind}.mezzo.dev/${name}`)).length === 0) return 'deleted';

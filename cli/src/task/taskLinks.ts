@@ -10,7 +10,7 @@ import { type JournalEntry, newestFirst, numberOf, readJournal } from '../journa
 import type { KubeObject, PodObject } from '../objects.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import { endsOfName } from './taskHistory.ts';
-import { containersOf } from './taskStatus.ts';
+import { containersOf, isOver } from './taskStatus.ts';
 
 const DEFAULT_COUNT = 20;
 /** Maximum number of journal entries that are searched for the start of a task. */
@@ -40,11 +40,20 @@ async function podsNamed(cluster: Cluster, name: string): Promise<readonly KubeO
   );
 }
 
+/** Returns when a Pod's last container ended, or `nowMs` if it may still write to its log. */
+export function logEndMs(pod: PodObject, nowMs: number): number {
+  if (!isOver(pod)) return nowMs;
+  // After an init container has failed, the other containers stay in the state `waiting`.
+  const ends = containersOf(pod)
+    .filter(({ state, lastState }) => !state?.waiting || lastState?.terminated !== undefined)
+    .map(({ state, lastState }) => (state?.waiting ? lastState : state)?.terminated?.finishedAt);
+  return Math.max(
+    ...[pod.metadata.creationTimestamp, ...ends].map((time) => Date.parse(time ?? '') || nowMs),
+  );
+}
+
 function ofPod(pod: PodObject, owner: string): FoundTask {
   const { uid, namespace = '', name, labels, creationTimestamp = '' } = pod.metadata;
-  const ends = containersOf(pod).map(
-    ({ state }) => Date.parse(state?.terminated?.finishedAt ?? '') || Date.now(),
-  );
   return {
     uid,
     namespace,
@@ -52,7 +61,7 @@ function ofPod(pod: PodObject, owner: string): FoundTask {
     job: labels?.[LABEL.job] ?? owner,
     agent: pod.spec.nodeName ?? '',
     createdMs: Date.parse(creationTimestamp),
-    endedMs: ends.length === 0 ? Date.now() : Math.max(...ends),
+    endedMs: logEndMs(pod, Date.now()),
   };
 }
 

@@ -49,11 +49,55 @@ test('does not follow the log of a container that has not started', () => {
   expect(lives.map(({ container }) => container)).toEqual(['runs', 'crashed']);
 });
 
+/** Returns a line of script that lists Pods of instance 0, each with its second of creation. */
+function listing(phase: string, seconds: Record<string, number>): string {
+  const items = Object.entries(seconds).map(([name, second]) => ({
+    metadata: {
+      name,
+      labels: { 'mezzo.dev/instance': '0' },
+      creationTimestamp: `2026-01-01T00:00:0${second}Z`,
+    },
+    status: { phase, containerStatuses: [{ name: 'task', restartCount: 0 }] },
+  }));
+  return `[ $1 = get ] && echo '${JSON.stringify({ items })}' && exit\n`;
+}
+
+test.each(['--tail=5', '--follow'])(
+  '%s prints the oldest attempt first, and names each',
+  async (option) => {
+    const pods = listing('Failed', { 'load-a-0-10': 2, 'load-a-0-9': 2, 'load-b-0-8': 1 });
+    const names = ['load-b-0-8', 'load-a-0-9', 'load-a-0-10'];
+    expect(await logs(`${pods}echo "[pod/$4/task] $4"; echo "[pod/$4/task] end"`, option)).toEqual({
+      code: 0,
+      stdout: names.map((name) => `load/0 ${name}\nload/0 end\n`).join(''),
+      stderr: names.map((name) => `==> instance 0, Pod ${name} <==\n`).join(''),
+    });
+  },
+);
+
+test('does not report an ended Pod as waiting to start', async () => {
+  const script = `${listing('Failed', { 'load-0-0': 1 })}echo '[pod/load-0-0/mezzo-fetch] 404'
+echo 'error: container "task" in pod "load-0-0" is waiting to start: PodInitializing'`;
+  expect(await logs(script)).toEqual({
+    code: 0,
+    stdout: 'load/0 mezzo-fetch 404\n',
+    stderr: 'Pod load-0-0 ended before all its containers had started\n',
+  });
+});
+
+test('points to the history and the log store if no Pod is left', async () => {
+  expect(await logs(listing('Failed', {}))).toEqual({
+    code: 0,
+    stdout: '',
+    stderr: expect.stringContaining('mezzo task history load and mezzo task links load'),
+  });
+});
+
 test.each([
   ['cannot reach the cluster', 'echo "error: no route" >&2; exit 1', 1],
   ['finds one that has not begun', 'echo "error: container a in pod b is waiting to start: x"', 0],
 ])('sets the exit code when kubectl %s', async (_what, kubectl, code) => {
-  expect(await logs(kubectl)).toMatchObject({ code });
+  expect(await logs(listing('Pending', { 'load-0-0': 1 }) + kubectl)).toMatchObject({ code });
 });
 
 const WITH_PROCESSES = `case "$1" in

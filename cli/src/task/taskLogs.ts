@@ -9,10 +9,11 @@ import { isCurrent } from '../job/podsOf.ts';
 import type { PodObject } from '../objects.ts';
 import { printNote } from '../terminal.ts';
 import { instanceIn } from './instanceIn.ts';
+import { attemptHeadings, retriedInstances } from './logAttempts.ts';
 import { formatLine, type LogLine, type LogStyle, logLines } from './logLines.ts';
 import { jobSource, type LogSource, ownerSource } from './logSource.ts';
 import { checkProcess, linesOfProcess } from './processFilter.ts';
-import { containersOf } from './taskStatus.ts';
+import { containersOf, isOver } from './taskStatus.ts';
 
 const POLL_MS = 2_000;
 
@@ -22,11 +23,11 @@ const POLL_MS = 2_000;
  */
 const MAX_FOLLOWED = 100;
 
-/**
- * Matches the error that kubectl prints inline when it cannot read a log. Excludes the error for a
- * container that has not started, because that is not a failure.
- */
-const READ_ERROR = /^error: (?!.* is waiting to start)/;
+/** Maximum number of a job's Pods that are read in order. Each needs its own run of kubectl. */
+const MAX_ORDERED = 100;
+
+/** Matches kubectl's error for a container that has not started, which is not a failure. */
+const NOT_STARTED = /(?: in pod "(\S+)")? is waiting to start/;
 
 interface LogReader extends LogSource {
   readonly cluster: Cluster;
@@ -34,32 +35,48 @@ interface LogReader extends LogSource {
   readonly hasTimestamps: boolean;
   /** The only container to read. */
   readonly container: string | undefined;
+  /** The Pods that existed when the command began. */
+  readonly firstPods: readonly PodObject[];
+  /** Headings go to standard error, because scripts parse standard output. */
+  readonly headingOf: ((line: LogLine) => string | undefined) | undefined;
   /** Chooses the lines to print. */
   readonly filter: (lines: AsyncIterable<LogLine>) => AsyncIterable<LogLine>;
 }
 
 /**
- * Runs `kubectl logs` to completion. Returns false if a log could not be read; kubectl has already
- * printed the reason.
+ * Runs `kubectl logs` to completion with each list of arguments in turn. Returns false if a log
+ * could not be read; kubectl has already printed the reason.
  */
 async function stream(
-  { cluster, style, hasTimestamps, filter }: LogReader,
-  args: readonly string[],
+  { cluster, style, hasTimestamps, filter, firstPods, headingOf }: LogReader,
+  calls: readonly (readonly string[])[],
 ): Promise<boolean> {
   const flags = ['--prefix', '--ignore-errors', ...(hasTimestamps ? ['--timestamps'] : [])];
-  const child = spawn('kubectl', cluster.argsOf('logs', ...flags, ...args), {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const closed = once(child, 'close');
+  const ended = new Set(firstPods.filter(isOver).map(({ metadata }) => metadata.name));
   let isRead = true;
-  for await (const line of filter(logLines(child.stdout.setEncoding('utf8'), hasTimestamps))) {
+  async function* lines(): AsyncIterable<LogLine> {
+    for (const args of calls) {
+      const child = spawn('kubectl', cluster.argsOf('logs', ...flags, ...args), {
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+      const closed = once(child, 'close');
+      yield* logLines(child.stdout.setEncoding('utf8'), hasTimestamps);
+      await closed;
+      if (child.exitCode !== 0) isRead = false;
+    }
+  }
+  for await (const line of filter(lines())) {
+    const heading = headingOf?.(line);
+    if (heading !== undefined) printNote(heading);
     if (line.pod === undefined && line.text.startsWith('error: ')) {
-      if (READ_ERROR.test(line.text)) isRead = false;
-      printNote(line.text);
+      const [notStarted, pod = ''] = NOT_STARTED.exec(line.text) ?? [];
+      if (notStarted === undefined) isRead = false;
+      printNote(
+        ended.has(pod) ? `Pod ${pod} ended before all its containers had started` : line.text,
+      );
     } else process.stdout.write(`${formatLine(line, style)}\n`);
   }
-  await closed;
-  return isRead && child.exitCode === 0;
+  return isRead;
 }
 
 /** One run of a container: `kubectl logs --follow` ends when the container restarts. */
@@ -92,11 +109,10 @@ async function follow(reader: LogReader, flags: readonly string[]): Promise<bool
   let isRead = true;
   const print = async (life: ContainerRun, more: readonly string[]): Promise<void> => {
     const args = [life.pod, `--container=${life.container}`, '--follow', ...more];
-    if (!(await stream(reader, args))) isRead = false;
+    if (!(await stream(reader, [args]))) isRead = false;
     open.delete(life);
   };
-  for (;;) {
-    const pods = await reader.pods();
+  for (let pods = reader.firstPods; ; pods = await reader.pods()) {
     // Kept Pods have no new lines, and must not count towards the limit.
     const fresh = (pods.some(isCurrent) ? pods.filter(isCurrent) : pods)
       .flatMap(livesOf)
@@ -108,22 +124,22 @@ async function follow(reader: LogReader, flags: readonly string[]): Promise<bool
       throw new Error(
         `cannot follow ${tasks} tasks: the limit is ${MAX_FOLLOWED}; choose one with --instance`,
       );
+    const isOrdered = pods.every(isOver) && retriedInstances(pods).size > 0;
     for (const life of fresh) {
       seen.add(life.id);
       open.add(life);
-      void print(life, chosen);
+      if (isOrdered) await print(life, chosen);
+      else void print(life, chosen);
     }
     // --tail and --since apply only to containers that had started before the first poll.
     chosen = [];
-    if (open.size === 0 && pods.every(({ status }) => isOver(status?.phase))) {
+    if (open.size === 0 && pods.every(isOver)) {
       const end = await reader.endAfter(pods);
       if (end !== undefined) return end === 'deleted' || isRead;
     }
     await sleep(POLL_MS);
   }
 }
-
-const isOver = (phase: string | undefined): boolean => phase === 'Succeeded' || phase === 'Failed';
 
 function checkRange({ tail, since }: Options): void {
   if (typeof tail === 'string' && !/^(-1|\d{1,18})$/.test(tail))
@@ -152,17 +168,28 @@ function logStyle(job: string | undefined, { output }: Options): LogStyle {
 
 /** Prints the logs that exist now. Returns false if some could not be read. */
 async function printOnce(reader: LogReader, flags: readonly string[]): Promise<boolean> {
-  const { selector, container, name } = reader;
+  const { selector, container, name, firstPods: pods } = reader;
+  if (pods.length === 0) return true;
   const containers = container === undefined ? '--all-containers' : `--container=${container}`;
-  if (selector !== undefined) return await stream(reader, [selector, containers, ...flags]);
-  const started = (await reader.pods()).filter((pod) =>
+  const read = (targets: readonly string[]): Promise<boolean> =>
+    stream(
+      reader,
+      targets.map((target) => [target, containers, ...flags]),
+    );
+  if (selector !== undefined) {
+    // With a selector, kubectl reads the Pods in random order.
+    if (retriedInstances(pods).size === 0) return await read([selector]);
+    if (pods.length <= MAX_ORDERED) return await read(pods.map(({ metadata }) => metadata.name));
+    printNote(
+      `the logs of more than ${MAX_ORDERED} Pods are not sorted; choose fewer with --instance`,
+    );
+    return await read([selector]);
+  }
+  const started = pods.filter((pod) =>
     livesOf(pod).some((life) => life.container === (container ?? life.container)),
   );
   if (started.length === 0) printNote(`no such Pod has started; see mezzo job status ${name}`);
-  let isRead = true;
-  for (const { metadata } of started)
-    if (!(await stream(reader, [metadata.name, containers, ...flags]))) isRead = false;
-  return isRead;
+  return await read(started.map(({ metadata }) => metadata.name));
 }
 
 async function jobLogs(call: Call): Promise<undefined> {
@@ -178,9 +205,14 @@ async function logs(
 ): Promise<undefined> {
   const { tail, since, follow: follows, process: source } = options;
   const container = options['container']?.toString();
-  if (container !== undefined) checkContainer(container, await target.pods());
+  const firstPods = await target.pods();
+  if (firstPods.length === 0)
+    printNote(
+      `found no Pod to read; for ended tasks see mezzo task history ${name} and mezzo task links ${name}, for waiting ones mezzo job status ${name}`,
+    );
+  if (container !== undefined) checkContainer(container, firstPods);
   const isFiltered = typeof source === 'string';
-  if (isFiltered) checkProcess(source, await target.pods());
+  if (isFiltered) checkProcess(source, firstPods);
   const ownTail = isFiltered && follows !== true && Number(tail) >= 0 ? Number(tail) : undefined;
   const onEmpty = (): void => {
     if (isFiltered && follows !== true)
@@ -190,6 +222,8 @@ async function logs(
     ...target,
     cluster,
     container,
+    firstPods,
+    headingOf: target.selector === undefined ? undefined : attemptHeadings(firstPods),
     style: logStyle(target.selector === undefined ? undefined : target.name, options),
     hasTimestamps: options['timestamps'] === true,
     filter: (lines) =>

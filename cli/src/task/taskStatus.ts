@@ -18,6 +18,9 @@ export const containersOf = ({ status }: PodObject): readonly ContainerObject[] 
   ...(status?.containerStatuses ?? []),
 ];
 
+export const isOver = ({ status }: PodObject): boolean =>
+  status?.phase === 'Succeeded' || status?.phase === 'Failed';
+
 /** Returns the container's error reason as kubectl shows it, such as `CrashLoopBackOff`. */
 function errorReasonOf({ state }: ContainerObject): string | undefined {
   const { exitCode = 0, reason } = state?.terminated ?? {};
