@@ -23,7 +23,7 @@ export async function fetchAll(spec: FetchSpec, log: (line: string) => void): Pr
       await download(item, spec, sandbox);
       await verify(item, sandbox);
       if (item.executable) await sandbox.makeExecutable(item.output);
-      if (item.extract) await extract(item, sandbox);
+      if (item.extract) await extract(item, sandbox).catch(explainZlibError);
     } catch (error) {
       throw new Error(`${shown}: ${messageOf(error)}`, { cause: error });
     }
@@ -91,6 +91,14 @@ async function extract({ output }: FetchItem, sandbox: Sandbox): Promise<void> {
   else if (name.endsWith('.gz'))
     await sandbox.writeFile(output.slice(0, -'.gz'.length), gunzip(path), 0o644);
   else if (name.endsWith('.zip')) await unzip(path, sandbox);
+}
+
+/** The messages of zlib, such as "incorrect header check", do not mention the archive. */
+function explainZlibError(error: NodeJS.ErrnoException): never {
+  if (error.code !== 'Z_DATA_ERROR' && error.code !== 'Z_BUF_ERROR') throw error;
+  throw new Error(
+    `the archive is damaged, or not in the format that its name says (${error.message}); check the file, or set extract to false`,
+  );
 }
 
 function gunzip(path: string): AsyncIterable<Uint8Array> {

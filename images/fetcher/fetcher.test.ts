@@ -223,6 +223,14 @@ describe('unpacking archives', () => {
     await expect(fetchItems([item('/s.tar')])).rejects.toThrow(/sparse|neither file/);
   });
 
+  test.each([
+    ['/page.tgz', Buffer.from('<html>Please log in</html>')],
+    ['/cut.gz', gzipSync('some text').subarray(0, 14)],
+  ])('explains why %s cannot be decompressed', async (path, content) => {
+    files = { [path]: content };
+    await expect(fetchItems([item(path)])).rejects.toThrow(`${path}: the archive is damaged, or`);
+  });
+
   test('leaves an archive packed when `extract` is false', async () => {
     files = { '/a.tar': tar(tarEntry('x', '0', 'x')) };
     await fetchItems([item('/a.tar', { extract: false })]);

@@ -120,7 +120,9 @@ test.each([
 
 test('a release whose daemon may have waited for another process is told how to order them', async () => {
   const shop = await release([CRASHING, { name: 'fetch', command: ['300'] }], 150_000);
-  expect(shop.job.status?.update?.message).toContain('if it must wait for fetch, add that to');
+  expect(shop.job.status?.update?.message).toContain(
+    'what worked before; if fetch must finish before serve can work, order them with the field "after"',
+  );
 });
 
 test('without a revision to return to, a failing daemon may wait for another process', async () => {

@@ -60,7 +60,12 @@ test.each<[string, Parameters<typeof serve>, string]>([
   [
     'never works on probation',
     [[CRASH], UNLIMITED, [SIDE], PROBATION],
-    'process serve failed at each of its 11 starts (exit code 1)',
+    'process serve failed at each of its 11 starts (exit code 1); maxFailures does not apply, because an update must not break what worked before',
+  ],
+  [
+    'reaches its own limit on probation',
+    [[CRASH], { maxFailures: 2 }, [SIDE], PROBATION],
+    'process serve failed 2 times (exit code 1)',
   ],
   [
     'crashes within its watch',

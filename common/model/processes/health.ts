@@ -9,9 +9,12 @@ import {
 } from './progress.ts';
 
 /**
- * The health of a service that has no health check. Its container outlives the failed runs of its
- * processes, so without these rules its job would count a crash loop as a working instance.
- * The failures of a process with `maxFailures: 0` count only while it is on probation.
+ * These rules judge the health of a service that has no health check. Its container keeps running
+ * when a process fails, so without them the job would count a crash loop as a working instance.
+ *
+ * In a task that an update starts, the processes that worked before are on probation: the task is
+ * not ready until they have worked again. `probation.ts` chooses them. A process with
+ * `maxFailures: 0` may fail without limit, except while it is on probation.
  */
 
 /** A run that has lasted this long has started successfully. */
@@ -65,15 +68,22 @@ function startedFromMs(progress: Progress): number {
   return (runs.at(-1)?.startedMs ?? 0) + (spec.maxFailures === 1 ? 0 : STARTED_AFTER_MS);
 }
 
-/** True if a process on probation follows this one, so that only a success proves it. */
+/**
+ * A process is a step if a process on probation names it in `after`. A step must finish
+ * successfully. Running for a long time is not enough, because the other process still cannot start.
+ */
 const isStep = ({ spec }: Progress, { processes, probation }: Plan): boolean =>
   hasFollower(
     processes.filter(({ name }) => probation?.processes.includes(name)),
     spec.name,
   );
 
-/** Probation ends with a success, or with a run that is long enough to pass the update's watch. */
-function isOnProbation(progress: Progress, plan: Plan): boolean {
+/**
+ * Returns true if the process has yet to show that it works. Its probation ends when one run
+ * succeeds. Unless the process is a step, it also ends when one run lasts as long as the update
+ * watches a new task.
+ */
+export function isOnProbation(progress: Progress, plan: Plan): boolean {
   const { spec, failures, longestRunMs = 0 } = progress;
   if (plan.probation?.processes.includes(spec.name) !== true) return false;
   const successes = nextRunOf(progress) - failures - Number(isRunning(progress));
@@ -97,12 +107,19 @@ function failingForMs(progress: Progress, sinceMs = 0): number {
 }
 
 /**
- * Returns the processes to give up, so that the job sees the failure and retries the whole task.
- * The program may be waiting for a process that is no daemon, so its time counts from the end of
- * the last one. Other processes may be polling, so they get almost the whole deadline of an update.
+ * Returns the processes that the runner stops retrying. The task then fails, so that its job sees
+ * the failure.
  *
- * A process without followers may be a slow step, or may never end. On probation it is not waited
- * for, because a wrong guess costs only the update. Otherwise it would keep the service down.
+ * The service's program is given up after it has crashed at every start for a minute. It may crash
+ * only because another process is still preparing its files. So that minute begins when the last
+ * process that is not a daemon has ended.
+ *
+ * Such a process may also run forever, and the runner cannot know that. If the program is on
+ * probation, the runner therefore waits only for steps. Giving up too early then only fails the
+ * update, whereas at other times it would keep the service from ever starting.
+ *
+ * Any process on probation is also given up when it reaches its own `maxFailures`, or has failed
+ * until shortly before the update's deadline. It gets that long because it may be polling.
  */
 export function decideGivenUp(group: readonly Progress[], plan: Plan): readonly Progress[] {
   const remaining = remainingIn(group);

@@ -30,13 +30,13 @@ export interface Plan {
   readonly workingDir?: string | undefined;
   /** Set for a service without a health check; see `health.ts`. */
   readonly judgesHealth?: boolean;
-  /** Set with `judgesHealth` if an update starts the task. */
+  /** The operator sets this if an update starts the task and `judgesHealth` is true. */
   readonly probation?: ProcessProbation | undefined;
 }
 
-/** What an update demands of a new task, whatever failures its template tolerates. */
+/** An update requires some processes of a new task to work, even if `maxFailures` lets them fail. */
 export interface ProcessProbation {
-  /** The processes that must work once. Those that they follow are included. */
+  /** Each of these processes must work once. The list includes those that they name in `after`. */
   readonly processes: readonly string[];
   /** How long the update watches a ready task. */
   readonly watchMs: number;

@@ -13,11 +13,15 @@ export const canHideFailure = ({ processes, maxFailures }: Plan): boolean =>
   maxFailures !== 1 ||
   processes.some((spec) => isOrdinary(spec) && (spec.maxFailures !== 1 || spec.after.length > 0));
 
-/** Whether the latest runs of one process show that it works. Without any row, it is assumed to. */
+/**
+ * Returns true if the latest runs of a process show that it works. If no runs are known, the process
+ * is assumed to work, so that the update still checks it.
+ */
 export function worksIn(rows: readonly Row[], nowMs: number): boolean {
   const lengthMs = ({ startedMs = nowMs, endedMs = nowMs }: Row): number => endedMs - startedMs;
   const failedMs = rows.filter(({ state }) => state === 'Failed').map(lengthMs);
-  // A process that always fails after a timeout is running most of the time.
+  // A process that always fails after a timeout is running most of the time. So the current run
+  // counts only when it has lasted twice as long as the longest failed run.
   const recoveredMs = Math.max(...failedMs.map((ms) => Math.max(2 * ms, STARTED_AFTER_MS)));
   const works = (row: Row): boolean =>
     row.state === 'Succeeded' ||
@@ -27,8 +31,12 @@ export function worksIn(rows: readonly Row[], nowMs: number): boolean {
 }
 
 /**
- * Returns the processes that must work in an update: those that worked before, and those that they
- * follow. New names count too if a working process or a plain command is gone, as after a renaming.
+ * Returns the processes that an update puts on probation. These are the processes that worked in
+ * the old tasks, and all that must finish before them.
+ *
+ * A process with a new name is normally exempt. But if the update removes a process that worked, or
+ * replaces a plain command, any new process may have taken over that work. Then all new processes
+ * are on probation too.
  */
 export function decideMustWork(
   { processes }: Plan,

@@ -1,3 +1,4 @@
+import { isOnProbation } from './health.ts';
 import { isOrdinary } from './plan.ts';
 import { type RunnerState, SIGTERM_CODE } from './planner.ts';
 import { awaitedBy, failureCauses, hasFailed, isRunning, type Progress } from './progress.ts';
@@ -64,8 +65,13 @@ export function outcomeOf(state: RunnerState): Outcome {
     ({ spec, runs }) =>
       spec.final && !spec.ephemeral && !causes.has(spec.name) && runs.at(-1)?.state !== 'Succeeded',
   );
+  const givenUp = names(({ isGivenUp }) => isGivenUp === true);
+  const isLimitOverruled = processes.some(
+    ({ isGivenUp, ...progress }) =>
+      isGivenUp && !hasFailed(progress) && isOnProbation(progress, state.plan),
+  );
   const unawaited =
-    processes.some(({ isGivenUp }) => isGivenUp) &&
+    givenUp &&
     names(({ spec, runs }) => isOrdinary(spec) && !spec.daemon && runs.at(-1)?.state === 'Killed');
   const running = names(isRunning);
   const isEnded = phase.kind === 'ended' && result !== undefined;
@@ -75,7 +81,10 @@ export function outcomeOf(state: RunnerState): Outcome {
   const facts = [
     isEnded ? '' : `the whole container was killed${running && ` while ${running} ran`}`,
     listed(failedProcesses(state).map(describeFailure), '; '),
-    unawaited && `if it must wait for ${unawaited}, add that to its field after`,
+    isLimitOverruled &&
+      'maxFailures does not apply, because an update must not break what worked before',
+    unawaited &&
+      `if ${unawaited} must finish before ${givenUp} can work, order them with the field "after"`,
     skipped && `${skipped} did not start`,
     unfinished && `final processes ${shortfall}: ${unfinished}`,
   ];
