@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { GUEST } from './demo/cluster.ts';
-import { JOB, runningTask } from './views.ts';
+import { failedTask, JOB, runningTask } from './views.ts';
 import type { Walk } from './walks.ts';
 
 /** User scenarios for single tasks and their templates. */
@@ -45,6 +45,17 @@ export const TASK_WALKS: readonly Walk[] = [
       await page.waitForSelector('.notice:has-text("/app/control is a pipe")');
       await page.goBack();
       await page.waitForSelector('td .file-name');
+    },
+  },
+  {
+    name: 'an ended task offers no kubectl exec',
+    go: async (page, { url, cluster }) => {
+      const copy = page.locator('button:has-text("Copy kubectl exec")');
+      await page.goto(`${url}${runningTask(cluster)}`);
+      await copy.waitFor();
+      await page.goto(`${url}${failedTask(cluster)}`);
+      await page.waitForSelector('.log .line');
+      assert.equal(await copy.count(), 0);
     },
   },
   {

@@ -82,7 +82,7 @@ export const LastWords = ({ text }: { readonly text: string | null }) => (
 
 export const LogStoreLink = ({ url }: { readonly url: string | undefined }) =>
   url === undefined ? null : (
-    <a class="link" href={url} target="_blank" rel="noopener noreferrer">
+    <a class="button" href={url} target="_blank" rel="noopener noreferrer">
       Log store
     </a>
   );

@@ -141,10 +141,12 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
         {row === null ? null : (
           <>
             {isRunning ? <RunButton task={task} /> : null}
-            <CopyButton
-              title="Copy kubectl exec"
-              text={`kubectl -n ${namespace} exec -it ${name} -- sh`}
-            />
+            {row.ended === undefined ? (
+              <CopyButton
+                title="Copy kubectl exec"
+                text={`kubectl -n ${namespace} exec -it ${name} -- sh`}
+              />
+            ) : null}
             <ReplaceButton row={row} uid={pod.data?.metadata.uid} />
           </>
         )}
