@@ -48,13 +48,14 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
-    name: 'an ended task offers no kubectl exec',
+    name: 'an ended task has a button for the log store, and none for kubectl exec',
     go: async (page, { url, cluster }) => {
       const copy = page.locator('button:has-text("Copy kubectl exec")');
       await page.goto(`${url}${runningTask(cluster)}`);
       await copy.waitFor();
       await page.goto(`${url}${failedTask(cluster)}`);
       await page.waitForSelector('.log .line');
+      await page.waitForSelector('a.button:text-is("Log store")');
       assert.equal(await copy.count(), 0);
     },
   },

@@ -50,6 +50,7 @@ export async function startDemoCluster(story: Story): Promise<DemoCluster> {
     clock,
     config: { ...CONFIG, runner: { image: 'mezzo:1', maxBytes: 2 ** 30, volume: 'copy' } },
     journal,
+    logUrl: 'https://logs.example.com/{namespace}/{pod}',
     startMs: 2_000,
     stepsOf,
   });
