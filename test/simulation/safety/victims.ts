@@ -7,6 +7,7 @@ import {
   REPLICA_SETS,
   STATEFUL_SETS,
 } from '../../../common/schema/kubeKinds.ts';
+import { QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
 import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
 import {
   type DeploymentObject,
@@ -18,8 +19,8 @@ import { podKey } from '../podFacts.ts';
 import { matches, readPod } from '../untidy/cluster.ts';
 import { type BudgetObject } from '../untidy/disruptionController.ts';
 import { type Books, type Check, isStop } from './check.ts';
-import { copiesIn, isWithin } from './facts/amounts.ts';
-import { outranks, type Rank, ranksOf } from './facts/demand.ts';
+import { copiesIn, isWithin, RESOURCES, sum } from './facts/amounts.ts';
+import { outranks, type Rank, ranksOf, roleIn } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { mayBeMisplaced } from './facts/misplaced.ts';
@@ -31,7 +32,7 @@ import {
   settingOf,
   stopIntent,
 } from './facts/podRecord.ts';
-import { hasGuarantee, type Quota } from './facts/quotaRules.ts';
+import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
 import { stuckGangDueMs } from './facts/stuckGang.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
 import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.ts';
@@ -113,6 +114,25 @@ function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: s
   };
 }
 
+/** A task keeps its tier if the raised tasks do not fit in a limit of `production`, or if it runs by an allowance. */
+function isRaisedPastLimit(facts: Facts, { role, tier, pod }: PodRecord): boolean {
+  if (tier !== 'preemptible') return false;
+  if (role === '*' && roleIn(facts, role, pod.metadata.namespace) !== role) return true;
+  const production = facts.live.filter((task) =>
+    [task.tier, facts.jobs.get(task.owner ?? '')?.latest?.spec.tier].includes('production'),
+  );
+  return ([...facts.api.all(QUOTAS)] as QuotaObject[]).some(({ spec, status }) => {
+    const limits = readQuota(spec.role, status?.inEffect ?? {}).tierLimits['production'];
+    const tasks = production.filter((task) => isWithin(task.role, spec.role));
+    return (
+      isWithin(role, spec.role) &&
+      RESOURCES.some(
+        (name) => sum(tasks, ({ amounts }) => amounts[name]) > (limits?.[name] ?? Infinity),
+      )
+    );
+  });
+}
+
 function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boolean {
   const { owner, ranks, isMoving } = need;
   if (isMoving || record.kind === 'foreign' || (owner !== undefined && owner === record.owner))
@@ -122,7 +142,12 @@ function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boo
     ranks[0]?.tier === 'production'
   )
     return record.tier === 'preemptible' && record.role !== ranks[0].role;
-  return ranksOf(facts, record, sinceMs).some((rank) =>
+  const own = ranksOf(facts, record, sinceMs).map((rank) =>
+    rank.tier === 'production' && isRaisedPastLimit(facts, record)
+      ? { ...rank, tier: record.tier }
+      : rank,
+  );
+  return own.some((rank) =>
     ranks.some(
       (taker) =>
         outranks(taker, rank) ||

@@ -109,10 +109,6 @@ export class JobWorkloads implements WorkloadSource {
         if (event.kind === 'deleted') this.#reconciled.delete(jobKeyOf(kind, namespace, name));
       });
     }
-    options.world.roles.subscribe((event) => {
-      const before = event.kind === 'modified' ? event.previous.spec.tiers : undefined;
-      if (event.object.spec.tiers?.join() !== before?.join()) this.version += 1;
-    });
   }
 
   setPending(jobKey: string, pending: readonly JobDemand[], successors: JobSuccessors = []): void {

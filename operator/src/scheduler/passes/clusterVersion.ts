@@ -5,6 +5,7 @@ import { isSameList } from '../holds/holdTable.ts';
 import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import { leavingTasks } from './gatherPreemption.ts';
+import { tierChangesOf } from './tierChanges.ts';
 
 /**
  * Detects changes between passes, so that no search is repeated while the cluster stays the same.
@@ -35,6 +36,7 @@ export class VersionWatch {
       world.budgets.list(),
       snapshot.roles,
       workloads.version,
+      tierChangesOf(this.#sources).version,
       allocation.snapshot().promises,
       leavingTasks(world, clock.nowMs()).length,
       ...requests.flatMap((request) => [

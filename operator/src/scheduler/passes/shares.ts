@@ -38,6 +38,7 @@ import { type ClassDemand, gatherSupply, idleClasses, type Tasks } from './gathe
 import { agentsByPool, PoolRoutes } from './poolRoutes.ts';
 import { RunnableCounts } from './runnableCounts.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
+import { tierChangesOf } from './tierChanges.ts';
 
 /** Hypothetical tasks for a what-if question. They count as if they were waiting. */
 interface Imagined {
@@ -255,6 +256,7 @@ export class Shares {
   refresh(): AllocatorSnapshot {
     const { snapshot } = this.#options.allocation.snapshot();
     this.#readAgents(snapshot);
+    tierChangesOf(this.#options).refresh();
     this.#index([...this.#outdated]);
     return snapshot;
   }
@@ -292,7 +294,8 @@ export class Shares {
   #index(agents: readonly AgentId[]): void {
     const { allocation, index, workloads } = this.#options;
     const tasks = agents.map((agent) => [agent, allocation.tasksOn(agent)] as const);
-    index.update(tasks, standingsIn(this.#options), workloads.version);
+    const version = workloads.version + tierChangesOf(this.#options).version;
+    index.update(tasks, standingsIn(this.#options), version);
     for (const agent of agents) this.#outdated.delete(agent);
   }
 

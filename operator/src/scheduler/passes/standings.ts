@@ -1,14 +1,13 @@
 import { isPodSetKey } from '../../../../common/model/guest.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
-import { gatherRoles } from '../../capacity/namespaceRoles.ts';
-import { allowsTier } from '../../capacity/rolePermissions.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { gangOfMember } from '../../placement/gangParts.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView } from '../../tasks/taskView.ts';
 import { ownerTermsOf, type Workloads } from '../workload.ts';
+import { tierChangesOf } from './tierChanges.ts';
 
 export interface IndexSources {
   readonly world: World;
@@ -31,7 +30,7 @@ export interface IndexSources {
 /**
  * Returns a function that reads a task's current tier and priority from the task's workload. A
  * change to the workload therefore applies immediately, even to running tasks. However, a running
- * task never moves into or out of the tier `revocable`, or into a tier that its job's role forbids.
+ * task never moves into or out of the tier `revocable`, and `TierChanges` must grant any other move.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
@@ -43,7 +42,8 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     const { role, tier, priority, rules } = workload;
     return { role, tier, priority, rules, ...ownerTermsOf(workload) };
   };
-  return ({ pod, key, jobKey, jobUid, role, tier, priority }) => {
+  return (task) => {
+    const { pod, key, jobKey, jobUid, role, tier, priority } = task;
     let job = jobUid === undefined ? undefined : byJob.get(jobUid);
     if (job === undefined && jobKey !== undefined && jobUid !== undefined && !byJob.has(jobUid)) {
       job = ofJob(jobKey, jobUid);
@@ -70,7 +70,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
       job.tier === tier ||
       tier === 'revocable' ||
       job.tier === 'revocable' ||
-      !allowsTier(gatherRoles(world).get(job.role), job.tier);
+      !tierChangesOf({ world, workloads }).grants(task, job.tier);
     const present = keepsTier ? tier : job.tier;
     return job.role === role && job.tier === present ? job : { ...job, role, tier: present };
   };
