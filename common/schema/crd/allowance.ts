@@ -5,14 +5,14 @@ import { count, text, time } from './fields.ts';
 
 export const Allowance = z
   .object({
-    since: time('When Mezzo first saw that the namespace may not use the role.'),
+    since: time('When Mezzo first saw that the namespace has a role.'),
     tasks: count('Maximum number of tasks. It is 0 for work that did not run before.'),
     perAgent: z.boolean().optional().describe('True if it may run one task on each agent instead.'),
     resources: ResourceAmounts.optional().describe('Maximum resources of one task.'),
     tier: Tier.optional().describe('The highest tier.'),
   })
   .describe(
-    'Written by release 0.4.0. A ServiceJob stays in the role * while it asks for no more than this. Other kinds ignore it.',
+    'What it may still run in the role *, after its namespace got a role. Tasks beyond this start in that role.',
   );
 
 export type Allowance = z.infer<typeof Allowance>;

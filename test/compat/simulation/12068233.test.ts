@@ -63,7 +63,7 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /^ServiceJob hello: status\.(conditions|counts|pending|replicas)\b/,
   /^Role legacy: status\.(allocated|consumed|dominantShare|entitlement|pools|tasks)\b/,
   /^(Pool reserved|Agent mezzo-node-1): \S+: ("630m" became "650m"|"560Mi" became "576Mi"|12 became 13)$/,
-  /^CronJob report: status\.conditions\.Ready\.message: .* stands for role `legacy`"$/,
+  /^CronJob report: status\.conditions\.Ready\.message: .* stands for role `legacy`, except /,
   // Reclaim is no longer promised to a gang that its own Quota holds back.
   /^PodSet gang-tune-\w+: status\.\S+: "(.*); role lab is below its fair share [^;]*" became "\1"$/,
   // The framework has subscribed again, and its role has no demand any more.
@@ -217,7 +217,7 @@ describe('after the upgrade', () => {
     expect(cluster.createdFor('large')).toHaveLength(1);
   });
 
-  test('6: hello grows and report runs in legacy; within its allowance, hello goes on in *', async () => {
+  test('6: hello grows in legacy; within their allowances, hello and report go on in *', async () => {
     const rolesOf = (job: string) =>
       cluster
         .createdFor(job)
@@ -229,9 +229,7 @@ describe('after the upgrade', () => {
         );
     await runCommand(cluster, 'job run report -n legacy'.split(' '));
     await pass(20);
-    expect([rolesOf('hello'), rolesOf('report')]).toEqual([['legacy'], ['legacy']]);
-    patch(SERVICE_JOBS, 'legacy/hello', { spec: { instances: 1 } });
-    await pass(20);
+    expect([rolesOf('hello'), rolesOf('report')]).toEqual([['legacy'], ['*']]);
     cluster.api.delete(PODS, keyOf('legacy/hello-x24n4-0-0'));
     await pass(20);
     expect(rolesOf('hello').slice(1)).toEqual(['*']);

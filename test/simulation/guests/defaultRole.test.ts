@@ -3,6 +3,7 @@ import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
+  API_VERSION,
   CRON_JOBS,
   FRAMEWORKS,
   ROLES,
@@ -18,6 +19,7 @@ const STANDS_FOR = 'in namespace apps, role `*` stands for role `team`';
 const namespace = 'apps';
 
 const templateOf = (cpus = 1, image = 'app:1') => ({ image, resources: { cpus, mem: '64Mi' } });
+const LARGER = { image: 'app:2', resources: { cpus: 1, mem: '128Mi' } };
 const specOf = (instances: number, more: object = {}) => ({
   role: '*',
   instances,
@@ -148,18 +150,50 @@ describe('a job that ran in `*` before its namespace had a role', () => {
     expect(names()).toEqual(expect.arrayContaining(before));
   });
 
-  test('replaces lost tasks only within the limit', async () => {
+  test.each([
+    [{}, '* *'],
+    [{ instances: 6 }, '* * team'],
+    [{ template: templateOf(2) }, '* *'],
+  ])('replaces lost tasks in `*` under a new leader, after the edit %j', async (spec, expected) => {
     const { world, roles, tasks, remove } = await runBefore(await start(), 1);
+    world.editService('web', spec);
+    await world.pass(5);
+    world.replaceLeader();
     tasks().forEach(remove);
     await world.pass(60);
-    expect(roles()).toBe('team');
+    expect(roles()).toBe(expected);
+  });
+
+  test.each([
+    [2, 0, '* *'],
+    [3, 0, '* *'],
+    [3, 1, '* * team'],
+  ])('takes a new image with %i instances and a limit of %i', async (instances, cpus, expected) => {
+    const { world, roles, tasks } = await runBefore(await start(), cpus);
+    world.editService('web', { instances });
+    await world.pass(15);
+    world.editService('web', { template: templateOf(1, 'app:2') });
+    await world.until(
+      () =>
+        roles() === expected && tasks().every(({ spec }) => spec.containers[0]?.image === 'app:2'),
+      200,
+    );
+  });
+
+  test('passes no allowance on to a new job that adopts its Pods', async () => {
+    const { world, make, roles } = await runBefore(await start(), 0);
+    world.api.delete(SERVICE_JOBS, { name: 'web', namespace }, { propagationPolicy: 'Orphan' });
+    await world.pass(10);
+    make(SERVICE_JOBS, 'web', specOf(6));
+    await world.pass(20);
+    expect(roles()).toBe('* *');
   });
 
   test.each([1, 2])(
-    'updates only tasks whose successors have quota, in batches of %i',
+    'enlarges only tasks whose successors have quota, in batches of %i',
     async (batchSize) => {
       const { world, roles } = await runBefore(await start([2]), 1, { update: { batchSize } });
-      world.editService('web', { template: templateOf(1, 'app:2') });
+      world.editService('web', { template: LARGER });
       await world.pass(60);
       world.replaceLeader();
       await world.pass(60);
@@ -192,52 +226,27 @@ describe('a job that ran in `*` before its namespace had a role', () => {
     expect(names()).toEqual(before);
   });
 
-  test('keeps a gang that is too large for the role, and completes it once it is not', async () => {
+  test('keeps a gang that is too large for the role, and completes it in `*`', async () => {
     const { world, roles, names, before, tasks, remove } = await runBefore(await start(), 1, {
       gang: { minCount: 2 },
     });
     await world.pass(400);
     expect(names()).toEqual(before);
-    world.quota('team', { limits: { cpus: 2 } });
-    await world.pass(5);
     remove(tasks()[0] as Pod);
-    await world.until(() => roles() === '* team', 60);
-    world.replaceLeader();
     await world.pass(60);
-    expect(roles()).toBe('* team');
-    world.editService('web', { template: templateOf(1, 'app:2') });
+    expect(roles()).toBe('* *');
+    world.quota('team', { limits: { cpus: 2 } });
+    world.editService('web', { template: LARGER });
     await world.until(() => roles() === 'team team', 120);
   });
 
-  test('starts the remaining instances of an AdhocJob in the role', async () => {
+  test('starts the remaining instances of an AdhocJob in `*`', async () => {
     const { world, close, make, roles } = await start([1]);
     make(ADHOC_JOBS, 'once', specOf(2));
     await world.until(() => roles() === '*');
     await close();
     world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
-    await world.until(() => roles() === '* team', 60);
-  });
-});
-
-describe('a ServiceJob with an allowance from release 0.4.0', () => {
-  async function allowed(cpus: number) {
-    const cluster = await runBefore(await start(), cpus);
-    const size = { tier: 'preemptible', resources: { cpus: '1', mem: '64Mi' } };
-    const allowance = { since: '2027-01-01T00:00:00Z', tasks: 2, ...size };
-    cluster.world.setStatus(SERVICE_JOBS, { name: 'web', namespace }, { allowance });
-    await cluster.world.pass(2);
-    return cluster;
-  }
-
-  test('replaces its tasks in `*`, also while the role refuses an update', async () => {
-    const { world, roles, tasks, remove } = await allowed(0);
-    for (const cpus of [1, 2]) {
-      world.editService('web', { template: templateOf(cpus) });
-      await world.pass(5);
-      tasks().forEach(remove);
-      await world.pass(60);
-      expect(roles()).toBe('* *');
-    }
+    await world.until(() => roles() === '* *', 60);
   });
 
   test.each([
@@ -245,10 +254,49 @@ describe('a ServiceJob with an allowance from release 0.4.0', () => {
     [{ template: templateOf(2) }, '* team'],
     [{ tier: 'production' }, 'team team'],
   ])('gets %j only in the role', async (spec, expected) => {
-    const { world, roles } = await allowed(2);
+    const { world, roles } = await runBefore(await start(), 2);
     world.editService('web', spec);
     await world.pass(90);
     expect(roles()).toBe(expected);
+  });
+});
+
+describe('a CronJob that names `*`', () => {
+  test('keeps one run at a time in `*` if it is older than the role, however runs are made', async () => {
+    const { world, close, make, roles, tasks, remove } = await start();
+    const jobTemplate = { spec: specOf(2) };
+    const { uid } = make(CRON_JOBS, 'tick', { schedule: '* * * * *', jobTemplate }).metadata;
+    await world.pass(2);
+    world.role('team', { tiers: ['production'] });
+    await close();
+    await world.until(() => roles() === '* *', 70);
+    world.edit(CRON_JOBS, 'tick', { suspend: true });
+    const ownerReferences = [{ apiVersion: API_VERSION, kind: 'CronJob', name: 'tick', uid }];
+    make(ADHOC_JOBS, 'copy-0', specOf(3), { ownerReferences });
+    for (const name of ['copy-1', 'copy-2']) make(ADHOC_JOBS, name, specOf(2), { ownerReferences });
+    const name = tasks()[0]?.metadata.labels?.['mezzo.dev/job'] ?? '';
+    world.api.delete(ADHOC_JOBS, { name, namespace }, { propagationPolicy: 'Orphan' });
+    await world.pass(15);
+    expect(roles()).toBe('* *');
+    tasks().forEach(remove);
+    await world.until(() => tasks('copy-1').length === 2, 60);
+    await world.pass(10);
+    expect([roles('copy-1'), roles()]).toEqual(['* *', '* *']);
+    world.role('team', { tiers: ['preemptible'] });
+    await world.until(() => roles() === '* * team team team team team');
+  });
+
+  test('gains no allowance from an invalid schedule', async () => {
+    const { world, close, make, roles } = await start();
+    await close();
+    const { uid } = make(CRON_JOBS, 'tick', {
+      schedule: '99 * * * *',
+      jobTemplate: { spec: specOf(1) },
+    }).metadata;
+    await world.pass(2);
+    const ownerReferences = [{ apiVersion: API_VERSION, kind: 'CronJob', name: 'tick', uid }];
+    make(ADHOC_JOBS, 'copy', specOf(1), { ownerReferences });
+    await world.until(() => roles() === 'team');
   });
 });
 
@@ -280,6 +328,29 @@ describe('a framework that subscribes to `*`', () => {
     await world.pass(20);
     expect(roles()).toBe('team team');
     expect(JSON.stringify(framework.events)).not.toContain('team');
+  });
+
+  test('replaces a task in `*` under a new leader, and starts more or larger ones in the role', async () => {
+    const { world, close, roles, tasks, remove, framework, subscribe } = await withFramework();
+    await subscribe(2);
+    await close(home);
+    world.replaceLeader();
+    remove(tasks()[0] as Pod);
+    await world.pass(20);
+    framework.cpus = 2;
+    await subscribe(1);
+    expect(framework.updates().at(-1)?.message).toContain('allowance of 2 production tasks');
+    framework.wanted = 1;
+    await world.until(() => roles() === '* team', 10);
+    Object.assign(framework, { wanted: 8, cpus: 1 });
+    await world.pass(30);
+    expect(roles()).toBe('* * team');
+    world.quota('team', { limits: { cpus: 3 } });
+    framework.wanted = 8;
+    await world.until(() => roles() === '* * team team', 10);
+    remove(tasks().find(({ metadata }) => metadata.labels?.['mezzo.dev/role'] !== 'team') as Pod);
+    await world.pass(15);
+    expect(roles()).toBe('* * team team');
   });
 
   test('keeps its tasks and its suppression when the namespace gets a role, and grows there', async () => {
@@ -352,4 +423,44 @@ test('running tasks get a higher tier from their job only once their role allows
   make(SERVICE_JOBS, 'second', urgent);
   await world.pass(60);
   expect([tasks('web').length, tasks('second').length]).toEqual([1, 0]);
+});
+
+describe('running tasks whose job is raised to production', () => {
+  const limitTo = (cpus: number) => ({ tierLimits: [{ tier: 'production', limits: { cpus } }] });
+  const urgent = specOf(2, { role: 'other', tier: 'production' });
+
+  test.each([
+    [0, 0],
+    [1, 1],
+    [2, 2],
+  ])('under a tier limit of %i CPUs, %i of two are safe', async (cpus, safe) => {
+    const { world, make, tasks } = await start([2]);
+    world.quota('team', limitTo(cpus));
+    for (const name of ['run-a', 'run-b']) make(ADHOC_JOBS, name, specOf(1, { role: 'team' }));
+    await world.until(() => tasks().length === 2);
+    for (const name of ['run-a', 'run-b']) world.edit(ADHOC_JOBS, name, { tier: 'production' });
+    make(SERVICE_JOBS, 'urgent', urgent);
+    await world.pass(40);
+    expect(tasks('run')).toHaveLength(safe);
+  });
+
+  test('lose that rank when new tasks fill the limit', async () => {
+    const { world, make, tasks } = await start([2]);
+    world.quota('team', limitTo(1));
+    make(ADHOC_JOBS, 'run', specOf(1, { role: 'team' }));
+    await world.until(() => tasks().length === 1);
+    world.edit(ADHOC_JOBS, 'run', { tier: 'production' });
+    await world.pass(60);
+    make(SERVICE_JOBS, 'web', specOf(1, { role: 'team', tier: 'production' }));
+    await world.until(() => tasks().length === 2);
+    make(SERVICE_JOBS, 'urgent', urgent);
+    await world.until(() => tasks('urgent').length === 1, 40);
+  });
+
+  test('do not get that rank in an allowance', async () => {
+    const { world, make, tasks } = await runBefore(await start([2]), 0);
+    world.editService('web', { tier: 'production' });
+    make(SERVICE_JOBS, 'urgent', urgent);
+    await world.until(() => tasks('urgent').length === 2, 60);
+  });
 });

@@ -3859,15 +3859,15 @@ spec:
                   maxLength: 253
                 allowance:
                   description: >-
-                    Written by release 0.4.0. A ServiceJob stays in the role * while it asks for no more than
-                    this. Other kinds ignore it.
+                    What it may still run in the role *, after its namespace got a role. Tasks beyond this
+                    start in that role.
                   type: object
                   required:
                     - since
                     - tasks
                   properties:
                     since:
-                      description: When Mezzo first saw that the namespace may not use the role.
+                      description: When Mezzo first saw that the namespace has a role.
                       type: string
                       maxLength: 64
                     tasks:

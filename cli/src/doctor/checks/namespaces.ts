@@ -149,7 +149,7 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     name: 'DefaultRoleClosed',
     severity: 'warning',
     problem:
-      'Jobs still run in `*` by an allowance from release 0.4.0, outside the limits of the role of their namespace.',
+      'Jobs still run in `*` by an allowance, outside the limits of the role of their namespace.',
     remedy:
       'Check that the role has the quota and the tier for the job. Then delete the job with `--cascade=orphan` and create it again.',
     needs: ['statuses', 'work'],

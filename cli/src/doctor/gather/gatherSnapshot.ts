@@ -207,6 +207,6 @@ const workOf = ({
   tier: spec.tier,
   conditions: status?.conditions ?? [],
   pending: status?.pending,
-  allowedTasks: status?.role === undefined ? status?.allowance?.tasks : undefined,
+  allowedTasks: status?.allowance?.tasks,
   updateStartedAt: status?.update?.startedAt,
 });

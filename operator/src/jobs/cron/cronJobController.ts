@@ -38,7 +38,7 @@ import { mayDropFields, withDropped } from '../shared/decideDropped.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
 import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
-import { gatherRoleReport, withRole } from '../shared/jobRole.ts';
+import { gatherRoleReport, withAllowance } from '../shared/jobRole.ts';
 import { watchJobKeys, watchRoles } from '../shared/jobWatches.ts';
 import type { PodTrials } from '../shared/podTrials.ts';
 import { recordDropped } from '../shared/recordDropped.ts';
@@ -120,9 +120,9 @@ export function createCronJobController(options: CronJobOptions): Controller {
       const nowMs = clock.nowMs();
       const memory = decideScheduleMemory(cron, nowMs);
       const schedule = scheduleOf(cron.spec);
+      const roleReport = gatherRoleReport(world, 'AdhocJob', runObject(cron, nowMs));
       if (schedule.ok) {
         const runs = gatherCronRuns(world, cron, nowMs);
-        const roleReport = gatherRoleReport(world, runObject(cron, nowMs));
         const fault = templateFault(world, { cron, nowMs });
         const follower = planFollower(cron, runs, gatherNeighbours(world, { namespace, nowMs }));
         const facts = { ...runs, cron, memory, roleReport, fault, follower, nowMs };
@@ -132,7 +132,12 @@ export function createCronJobController(options: CronJobOptions): Controller {
       }
       const fault = { reason: 'InvalidSchedule', message: schedule.refusal } as const;
       const status = statusOfFault({ cron, memory, nowMs }, fault);
-      await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, status);
+      await writeStatus<CronJobObject>(
+        kube,
+        CRON_JOBS,
+        cron,
+        withAllowance(status, roleReport, nowMs),
+      );
       return { kind: 'awaitChange' };
     },
   };
@@ -149,7 +154,7 @@ function cronJobOfRun({ metadata: { namespace = '', labels } }: AdhocJobObject):
  */
 async function reportRefusal(
   { kube }: CronJobOptions,
-  { cron, nowMs }: CronFacts,
+  { cron, roleReport = {}, nowMs }: CronFacts,
   error: unknown,
 ): Promise<never> {
   if (isKubeError(error, ...REFUSALS)) {
@@ -158,7 +163,7 @@ async function reportRefusal(
     const condition = { type: 'Ready', status: 'False', reason, message } as const;
     const { generation = 0 } = cron.metadata;
     await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, {
-      ...cron.status,
+      ...withAllowance(cron.status ?? {}, roleReport, nowMs),
       observedGeneration: generation,
       conditions: withMainCondition(cron.status?.conditions, condition, {
         kind: 'CronJob',
@@ -290,7 +295,12 @@ async function writeCheckedStatus(
     : undefined;
   const facts = { spec, generation: cron.metadata.generation ?? 0, nowMs };
   const checked = withDropped(status, facts, trial, 'spec.jobTemplate.spec.podTemplate');
-  await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, withRole(checked, roleReport));
+  await writeStatus<CronJobObject>(
+    kube,
+    CRON_JOBS,
+    cron,
+    withAllowance(checked, roleReport, nowMs),
+  );
   recordDropped(recorder, cron, checked);
 }
 

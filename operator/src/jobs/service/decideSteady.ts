@@ -21,7 +21,7 @@ export function decideSteady(
     (update === undefined || update.finishedAt !== undefined) &&
     revisions.some(({ good, hash }) => good === true && hash === templateHash) &&
     numbers === next.numbers;
-  const isTied = (spec.gang ?? perAgent ?? state ?? refusal) !== undefined;
+  const isTied = (spec.gang ?? perAgent ?? state ?? next.allowance?.tier ?? refusal) !== undefined;
   if (isTied || facts.stopping || !isAtRest(status) || !isAtRest(next)) return undefined;
   if (facts.moves?.length) return undefined;
   const [sample] = tasks.filter(isWorking).sort((a, b) => progressMs(b) - progressMs(a));

@@ -3,6 +3,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { attributesOf, isNodeReady } from '../../capacity/agents.ts';
+import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { withBudget } from '../../placement/protectingBudget.ts';
 import type { World } from '../../runtime/world.ts';
@@ -13,6 +14,7 @@ import {
   roomForUpdate,
 } from '../../scheduler/answers/roomForUpdate.ts';
 import type { ClusterSources } from '../../scheduler/obstacles/simulate.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
 import { besideMembers } from '../gang/gangDomain.ts';
 import { drainingAgentsOf } from '../shared/drainingAgentsOf.ts';
@@ -60,6 +62,11 @@ export function gatherServiceJob(
     const unclaimed = groupOf('ServiceJob', { ...job, spec }, { world, hash: templateHash, trial });
     return besideMembers(world, withFreedClaims(withBudget(world, unclaimed), claims), facts);
   });
+  // A task in `*` leaves its part of a full allowance to its successor.
+  const passesAllowanceOn = (old: Pick<TaskView, 'role'> | undefined): boolean =>
+    facts.roleReport?.excess === 'instances' && old?.role === DEFAULT_ROLE;
+  const successorOf = (old: Pick<TaskView, 'role'> | undefined) =>
+    passesAllowanceOn(old) ? { ...successor(), role: DEFAULT_ROLE } : successor();
   return {
     ...reads,
     ...facts,
@@ -77,17 +84,21 @@ export function gatherServiceJob(
     withoutRoom: successorsWithoutRoom(cluster, { ...facts, queuedForMs }, reads),
     queuedForMs,
     readinessOf: readiness.forJob(key, facts.tasks, watchMsOf(facts)),
-    successorGroupOf: ({ instance }) => withClaims(successor(), reads.state?.instances[instance]),
+    successorGroupOf: (old) => withClaims(successorOf(old), reads.state?.instances[old.instance]),
     replaceable: (wish) => {
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
-      const needs = { group: successor(), sinceMs: updateSinceMs(facts) };
+      const [first] = wish.candidates;
+      const candidates = wish.candidates.filter(
+        (old) => passesAllowanceOn(old) === passesAllowanceOn(first),
+      );
+      const needs = { group: successorOf(first), sinceMs: updateSinceMs(facts) };
       const withRoom = (due: typeof wish) =>
         afterVictims(facts, due, (input) =>
           roomForUpdate(cluster, { ...input, ...needs }, (simulation) =>
             decideReplaceable(simulation, needs.group, input),
           ),
         );
-      return afterBackOff(backOff, wish, (due) =>
+      return afterBackOff(backOff, { ...wish, candidates }, (due) =>
         replaceableWithState({ group: needs.group, spec, state: reads.state }, due, withRoom),
       );
     },

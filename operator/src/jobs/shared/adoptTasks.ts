@@ -3,8 +3,8 @@ import { LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
-import { type RoleSources } from '../../capacity/namespaceRoles.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
+import type { World } from '../../runtime/world.ts';
 import { ownerOf } from '../../tasks/jobOfPod.ts';
 import { isCreatedByMezzo, type TaskView } from '../../tasks/taskView.ts';
 import { otherFinalizersOf } from '../../tasks/terminating.ts';
@@ -24,12 +24,13 @@ const OTHER_ROLE = 'other-role';
  * Does not: fail if the API server refuses the change. The job then starts its own instances.
  */
 export async function adoptTasks(
-  { kube, world }: { readonly kube: KubeApi; readonly world: RoleSources },
+  { kube, world }: { readonly kube: KubeApi; readonly world: World },
   job: JobObject,
   orphans: readonly TaskView[],
 ): Promise<boolean> {
+  const role = gatherJobRole(world, 'ServiceJob', job);
   const patches = orphans.flatMap((task) => {
-    const metadata = adoptedMetadata(job, task, gatherJobRole(world, job));
+    const metadata = adoptedMetadata(job, task, role);
     return metadata === undefined ? [] : [{ key: keyOf(task.pod), metadata }];
   });
   if (patches.length === 0 || job.metadata.deletionTimestamp !== undefined) return false;

@@ -12,6 +12,7 @@ import { isUpdating, type Prepared, tasksOf, withTemplate } from './gatherJob.ts
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isStarting } from './isStarting.ts';
+import { gatherRoleReport, withoutGrowth } from './jobRole.ts';
 import { type PodTrials, refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import { tryTemplate } from './tryTemplate.ts';
@@ -119,7 +120,8 @@ async function checkUpdate(
   const updated = withTemplate(job, template.spec);
   const checks = await check(options, job, template);
   const group = groupOf(kind, updated, { world, hash: template.hash, trial: checks.trial });
-  const fault = decideJobFault(updated, inOnePool(world, job, group), gatherJobPolicy(world));
+  const core = withoutGrowth(group, gatherRoleReport(world, kind, updated));
+  const fault = decideJobFault(updated, inOnePool(world, job, core), gatherJobPolicy(world));
   if (fault !== undefined) return fault;
   const { trial } = checks;
   return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;

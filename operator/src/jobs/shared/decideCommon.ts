@@ -2,6 +2,7 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
+import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isStoppedByDeadline } from '../../tasks/containerFacts.ts';
@@ -149,7 +150,7 @@ function startableOf<Spec, Status>(
   demand: readonly DemandSlot[],
   pending: number,
 ): { readonly startable: readonly DemandSlot[]; readonly blocked?: string } {
-  const startable = withinClaims(demand, facts);
+  const startable = withinClaims(withinAllowance(demand, facts), facts);
   const { gang } = facts.group;
   if (gang === undefined || facts.fault !== undefined) return { startable };
   if (facts.coming.length > 0 || facts.tasks.some((task) => !task.terminal)) return { startable };
@@ -159,6 +160,22 @@ function startableOf<Spec, Status>(
     startable: startable.length,
   });
   return blocked === undefined ? { startable } : { startable: [], blocked };
+}
+
+/** The lowest instances fill the allowance. Once it is full, the others get the namespace's role. */
+function withinAllowance(
+  demand: readonly DemandSlot[],
+  { allowedStarts: starts, growthFault }: JobFacts<unknown, unknown>,
+): readonly DemandSlot[] {
+  if (growthFault !== undefined) return [];
+  if (starts === undefined) return demand;
+  const surplus = new Set(
+    demand
+      .filter(({ task }) => task.group.role === DEFAULT_ROLE)
+      .toSorted((left, right) => left.task.instance - right.task.instance)
+      .slice(starts),
+  );
+  return demand.filter((slot) => !surplus.has(slot));
 }
 
 /** Claims are not watched, so the job checks them at this interval. */

@@ -27,6 +27,7 @@ import { besideMembers } from '../gang/gangDomain.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
+import { gatherRoleReport, withoutGrowth } from './jobRole.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import { refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
@@ -120,15 +121,16 @@ export function gatherJob<T extends JobObject>(
   const placed = withComing(tasks, late.coming);
   const members = { spec: object.spec, status, tasks: placed, nowMs };
   const group = besideMembers(world, anywhere, members);
-  const hold = whyClaimsHold(claims, own);
+  const uncached = placed.length - tasks.length;
+  const roles = gatherRoleFacts(world, { kind, object, group, former: formerAnywhere }, uncached);
+  const hold = whyClaimsHold(claims, own) ?? roles.facts.growthFault;
   const former = formerAnywhere && {
     ...formerAnywhere,
     group: besideMembers(world, formerAnywhere.group, members),
   };
   const { generation = 0 } = object.metadata;
   const gang = decideGang({ spec: object.spec, status, generation, tasks: placed, nowMs });
-  const ownFault =
-    withRecheck(decideJobFault(object, group, gatherJobPolicy(world)), nowMs) ?? refusalBy(trial);
+  const ownFault = withRecheck(roles.fault, nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
@@ -159,6 +161,7 @@ export function gatherJob<T extends JobObject>(
     status,
     group,
     templateHash,
+    ...roles.facts,
     ...startsOf(claims),
     ...boundLater(object.spec, trial),
     ...(former === undefined ? {} : { former }),
@@ -186,6 +189,28 @@ function withComing(tasks: readonly TaskView[], coming: readonly TaskView[]): re
   if (coming.length === 0) return tasks;
   const cached = new Set(tasks.map(({ key }) => key));
   return [...tasks, ...coming.filter(({ key }) => !cached.has(key))];
+}
+
+/** `uncached` counts the tasks that are being created. They may use the allowance too. */
+function gatherRoleFacts(
+  world: World,
+  {
+    kind,
+    object,
+    group,
+    former,
+  }: { kind: JobKind; object: JobObject; group: TaskGroup; former: JobTemplate | undefined },
+  uncached: number,
+) {
+  const roleReport = gatherRoleReport(world, kind, object);
+  const starts =
+    roleReport.starts ??
+    (former && gatherRoleReport(world, kind, withTemplate(object, former.spec)).starts);
+  const faultOf = (judged: TaskGroup) => decideJobFault(object, judged, gatherJobPolicy(world));
+  const core = withoutGrowth(group, roleReport);
+  const growthFault = core === group ? undefined : faultOf(group)?.message;
+  const allowedStarts = starts && Math.max(0, starts - uncached);
+  return { fault: faultOf(core), facts: { roleReport, allowedStarts, growthFault } };
 }
 
 const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | undefined =>

@@ -8,8 +8,8 @@ import {
 import { inPools } from '../../../../common/model/pools.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { type RoleSources } from '../../capacity/namespaceRoles.ts';
 import { placementOf } from '../../placement/podRules/placementOf.ts';
+import type { World } from '../../runtime/world.ts';
 import { hashedTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { amountsOf } from './amountsOf.ts';
@@ -42,7 +42,7 @@ export function groupOf(
     world,
     hash = templateHashOf({ spec: job.spec }),
     trial,
-  }: KnownTemplate & { readonly world: RoleSources },
+  }: KnownTemplate & { readonly world: World },
 ): TaskGroup {
   const { metadata, spec } = job;
   const gang = gangOf(job);
@@ -52,7 +52,7 @@ export function groupOf(
   const group = {
     jobKey: jobKeyOf(kind, namespace, metadata.name),
     jobUid: metadata.uid ?? '',
-    role: gatherJobRole(world, job),
+    role: gatherJobRole(world, kind, job),
     tier,
     priority: spec.priority ?? 0,
     ...amountsOf(spec, admitted),

@@ -22,7 +22,7 @@ import type { JobContext, JobControllerOptions } from './jobContext.ts';
 import { demandOf, setPending } from './jobDemand.ts';
 import type { JobMemory } from './jobMemory.ts';
 import type { Cause, JobQueues } from './jobQueues.ts';
-import { gatherRoleReport, withRole } from './jobRole.ts';
+import { withAllowance, withRole } from './jobRole.ts';
 import { type JobSuccessors } from './jobWorkloads.ts';
 import { OpenSlots } from './openSlots.ts';
 import { earliest } from './rules/earliest.ts';
@@ -31,6 +31,9 @@ import { hasUnwrittenFailure, withUpcomingStops } from './unwritten.ts';
 import { updateJobStatus } from './updateJobStatus.ts';
 import { withPosition } from './withPosition.ts';
 import { beginsRestart, type ReconciledJob, writeTasks } from './writeTasks.ts';
+
+/** Interval at which a waiting run checks whether the allowance of its CronJob is free. */
+const RUN_CHECK_MS = 5_000;
 
 /** One reconcile of a job. */
 export interface Reconcile {
@@ -138,8 +141,14 @@ function successorsOf<T extends JobObject>(
     : preempting?.map((slot) => ({ ...demandOf(options, job, slot), old: slot.old }));
 }
 
-const nextTaskOf = ({ group, templateHash, fault, rejection }: JobFacts<unknown, unknown>) =>
-  (fault ?? rejection) === undefined ? { group, templateHash } : undefined;
+const nextTaskOf = ({
+  group,
+  templateHash,
+  fault,
+  rejection,
+  roleReport,
+}: JobFacts<unknown, unknown>) =>
+  (fault ?? rejection ?? roleReport?.allowance) === undefined ? { group, templateHash } : undefined;
 
 /** Enqueues the job again when the first thing is due that no event reports. */
 function setTimer<T extends JobObject>(
@@ -154,7 +163,10 @@ function setTimer<T extends JobObject>(
   const retryMs = (facts.fault ?? prepared?.refusal)?.retryAtMs;
   const stallMs = stallsAtMs(options.kind, plan.status.conditions);
   const probeMs = prepared?.probes?.dueAtMs;
-  const wakeMs = earliest([plan.wakeAtMs, firstMs, checkMs, retryMs, stallMs, probeMs]) ?? Infinity;
+  const isBehindRun = facts.roleReport?.excess === 'runs' && plan.status.result === undefined;
+  const runsMs = isBehindRun ? facts.nowMs + RUN_CHECK_MS : undefined;
+  const wakeMs =
+    earliest([plan.wakeAtMs, runsMs, firstMs, checkMs, retryMs, stallMs, probeMs]) ?? Infinity;
   const isBetweenSteps = isUpdating(plan) && !plan.status.pending && !plan.status.counts?.killing;
   run.queues.addAfter(
     run.key,
@@ -171,9 +183,10 @@ function planOf<T extends JobObject>(
   const decided = options.decide(facts, object, prepared);
   const announced = withUpcomingStops(decided);
   const checked = withDropped(withGangStatus(announced, facts.gang), facts, prepared?.trial);
-  const report = gatherRoleReport(options.world, { ...object, spec: facts.spec });
+  const report = facts.roleReport ?? {};
+  const record = options.kind === 'ServiceJob' ? withAllowance : withRole;
   // A job that has ended keeps the role in which it ran.
-  const status = hasEnded(object) ? checked : withRole(checked, report);
+  const status = hasEnded(object) ? checked : record(checked, report, facts.nowMs);
   const remarks = [kept, facts.gang?.warning, droppedCondition(status)?.message, report.remark];
   return withRemarks({ ...decided, status }, remarks);
 }

@@ -66,7 +66,7 @@ export function trialOf(
   // The role and the kind are labels of the Pod, by which a webhook may select it.
   return trials.of(
     namespace,
-    [kind, gatherJobRole(world, tried), hash, ...claimedVolumes].join('/'),
+    [kind, gatherJobRole(world, kind, tried), hash, ...claimedVolumes].join('/'),
     build,
     name,
   );

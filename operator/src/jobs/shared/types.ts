@@ -8,6 +8,7 @@ import type { Intent } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { ClaimStarts } from '../claims/decideClaims.ts';
 import type { GangPlan } from '../gang/decideGang.ts';
+import type { RoleReport } from './jobRole.ts';
 import type { RevisionSpec } from './revision.ts';
 import type { ComingPod } from './rules/slots.ts';
 
@@ -65,6 +66,11 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   /** True if the restarts of the plan do not begin: the update's next step decides them again. */
   readonly defersRestarts?: boolean;
   readonly gang?: GangPlan;
+  readonly roleReport?: RoleReport;
+  /** How many more tasks may start in `*`, if the job asks for more than its allowance. */
+  readonly allowedStarts?: number | undefined;
+  /** Why the namespace's role refuses the instances beyond a full allowance. */
+  readonly growthFault?: string | undefined;
   /** An error in the job's spec, or the `fault` of its gang. No new tasks start while it is set. */
   readonly fault: JobFault | undefined;
   /** Why the API server refused the last Pod. */

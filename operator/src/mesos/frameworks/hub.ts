@@ -64,7 +64,10 @@ export function createFrameworkHub(options: FrameworkHubOptions): FrameworkHub {
     store: (id) => registration.saves.now(id, () => operations.onStored(id)),
     onOver: (uuid) => recorded.release(uuid),
   });
-  const work = wireTasks(options, registry, operations);
+  const work = wireTasks(options, registry, {
+    operations,
+    onLaunchFailed: (id): void => registration.openRoles.recount(registry.live(id)),
+  });
   const { executors, tasks } = work;
   const registration = wireRegistration(options, { registry, tasks, operations });
   const recorded = new RecordedOperations({
@@ -170,6 +173,7 @@ function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
       launches,
       executors,
       frameworkOf,
+      openRoles: registration.openRoles,
       onCounted,
     }),
     tasks: new TaskCalls({
@@ -194,7 +198,7 @@ function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
 /** Subscribes to changes of the cluster; returns a function that unsubscribes. */
 function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
   const { recorded, registration, registry, work } = parts;
-  const { lifecycle, saves } = registration;
+  const { lifecycle, saves, openRoles } = registration;
   // Users can copy an id into the spec of another object, but only the operator writes a status.
   for (const object of world.frameworks.list())
     if (object.status?.id === object.spec.frameworkId) lifecycle.recover(object);
@@ -206,6 +210,7 @@ function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
       const framework = work.tasks.observe(event);
       if (framework === undefined) return;
       saves.observe(event, framework);
+      openRoles.recount(registry.live(framework));
     }),
     world.nodes.subscribe((event) => {
       const agent_id = { value: event.object.metadata.name };

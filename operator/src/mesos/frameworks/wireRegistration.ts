@@ -33,6 +33,8 @@ export function wireRegistration(
   const completed = new CompletedFrameworks({ frameworks: world.frameworks, objects, log });
   const openRoles = new OpenRoles({
     world,
+    clock,
+    tasks,
     scheduling,
     saves,
     connected: () => registry.connected(),

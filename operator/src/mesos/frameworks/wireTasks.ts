@@ -28,7 +28,10 @@ export interface TaskParts {
 export function wireTasks(
   options: FrameworkHubOptions,
   registry: Registry,
-  operations: OperationStatuses,
+  {
+    operations,
+    onLaunchFailed,
+  }: { readonly operations: OperationStatuses; readonly onLaunchFailed: (id: FrameworkId) => void },
 ): TaskParts {
   const { kube, clock, ids, rng, log, config, counts, isBusy, keepsPods, scheduling, world } =
     options;
@@ -81,6 +84,8 @@ export function wireTasks(
     scheduling,
     operations,
     isTaken: (id, task) => tasks.statusOf(id, task) !== undefined,
+    countInDefaultRole: (id): number => tasks.countInDefaultRole(id),
+    onLaunchFailed,
     onRefused: (id, agent, refused) => {
       executors.launches.onRefused(id, taskId(refused.task));
       masterUpdates.refuse(id, agent, refused);

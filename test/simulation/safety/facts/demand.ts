@@ -4,7 +4,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
 import { isProtectedDatabase } from '../../guests/guestFacts.ts';
-import { type Amounts, perResource, readAmounts, readRequests } from './amounts.ts';
+import { type Amounts, copiesIn, perResource, readAmounts, readRequests } from './amounts.ts';
 import type { Facts } from './facts.ts';
 import {
   hasFinished,
@@ -46,14 +46,38 @@ export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
   const listing = (roles.latest ?? []).flatMap(({ spec }) =>
     spec.namespaces?.includes(name) ? spec.path : [],
   );
-  const named = api.peek(NAMESPACES, { name })?.metadata.annotations?.['mezzo.dev/role'];
+  const { annotations, labels } = api.peek(NAMESPACES, { name })?.metadata ?? {};
+  const written = annotations?.['mezzo.dev/role'] ?? labels?.['mezzo.dev/role'];
+  const named =
+    roles.latest?.find(({ spec }) => spec.path.replaceAll('/', '.') === written)?.spec.path ??
+    written;
   return listing.includes('*') ? '*' : (named ?? listing.toSorted()[0] ?? '*');
 }
 
-export const jobRank = (facts: Facts, { spec, metadata }: JobObject): Rank => ({
-  role: roleIn(facts, spec.role, metadata.namespace),
-  tier: spec.tier ?? 'preemptible',
-  priority: spec.priority ?? 0,
+/**
+ * Whether the next task of a job that names `*` replaces one there: it is no larger, and of no higher
+ * tier, than a task that the job has had in `*`, and the job's allowance is not full.
+ * Source: docs/reference/scheduling-rules.md, "When a namespace loses a role".
+ */
+function usesAllowance(facts: Facts, job: JobObject): boolean {
+  const { metadata, spec, status = {} } = job;
+  const pods = facts.podsOf(metadata.uid ?? '').filter(({ role }) => role === '*');
+  const isCovered = pods.some(
+    ({ tier, amounts }) =>
+      (tier === 'production' || spec.tier !== 'production') && copiesIn(amounts, sizeOf(job)) > 0,
+  );
+  const tasks = ('allowance' in status ? status.allowance?.tasks : undefined) ?? Infinity;
+  const live = pods.filter(({ endedMs }) => endedMs === undefined);
+  return isCovered && ((spec.instances ?? 1) <= tasks || live.length < tasks);
+}
+
+export const jobRank = (facts: Facts, job: JobObject): Rank => ({
+  role:
+    job.spec.role === '*' && usesAllowance(facts, job)
+      ? '*'
+      : roleIn(facts, job.spec.role, job.metadata.namespace),
+  tier: job.spec.tier ?? 'preemptible',
+  priority: job.spec.priority ?? 0,
 });
 
 /** Returns the ranks that a Pod has had since `sinceMs`. A task keeps only its own role. */

@@ -9,10 +9,12 @@ import {
 } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
+import type { Allowance } from '../../../../../common/schema/crd/allowance.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
 import type {
   LaunchRequest,
   Offer,
@@ -34,6 +36,7 @@ import type { PodContext } from '../pod/podContext.ts';
 import type { Privileges } from '../pod/privileges.ts';
 import { taskToPod } from '../pod/taskToPod.ts';
 import { templateToPod } from '../pod/templateToPod.ts';
+import { launchFault } from '../registration/decideAllowance.ts';
 import { seenOffer } from '../registration/inheritedRole.ts';
 import {
   droppedForOffers,
@@ -64,6 +67,8 @@ export interface LaunchingFramework {
   /** Privileges that the principal has beyond those allowed in a restricted Pod. Default: none. */
   readonly privileges?: Privileges;
   readonly inheritedRole?: RolePath | undefined;
+  /** Limits the launches in `*`, if the framework's namespace has a role. */
+  readonly allowance?: Allowance | undefined;
 }
 
 export interface LaunchesOptions {
@@ -78,6 +83,8 @@ export interface LaunchesOptions {
   readonly starting: StartingTasks;
   /** Whether the framework has a task with this id on any agent. */
   readonly isTaken: (framework: FrameworkId, task: TaskId) => boolean;
+  readonly countInDefaultRole: (framework: FrameworkId) => number;
+  readonly onLaunchFailed: (framework: FrameworkId) => void;
   readonly onRefused: (
     framework: FrameworkId,
     agent: AgentId | undefined,
@@ -128,7 +135,10 @@ export class Launches {
     this.#options = options;
   }
 
-  accept(framework: LaunchingFramework, body: CallOf<'ACCEPT'>['body']): void {
+  accept(
+    framework: LaunchingFramework,
+    body: CallOf<'ACCEPT'>['body'],
+  ): { readonly exceedsAllowance: boolean } {
     const { scheduling } = this.#options;
     const { id } = framework.place;
     const ids = body.offer_ids.map((wireId) => offerId(wireId.value));
@@ -150,10 +160,17 @@ export class Launches {
     const accepted = offer === undefined ? undefined : { offer, ports, volumes };
     const reports: (() => void)[] = [];
     const performed: PreparedOperation[] = [];
+    let exceedsAllowance = false;
     for (const [index, step] of steps.entries()) {
       // The name is unique because an offer can only be accepted once.
       const name = `${ids[0] ?? ''}#${index}`;
-      const prepared = accepted && this.#performed(framework, step, accepted, name);
+      const made = accepted && this.#performed(framework, step, accepted, name);
+      const excess =
+        made?.ok && offer?.role === DEFAULT_ROLE
+          ? this.#refuseExcess(framework, made.value, performed)
+          : undefined;
+      exceedsAllowance ||= excess !== undefined;
+      const prepared = excess ?? made;
       if (prepared?.ok === true) performed.push(prepared.value);
       else reports.push(() => this.#report(id, offer, prepared?.refusal ?? refusalsIn(step)));
     }
@@ -161,14 +178,31 @@ export class Launches {
     const outcome = scheduling.perform(id, ids, operations, refuseMsOf(body.filters));
     if (outcome.kind === 'invalidOffers') {
       this.#refuseAll(id, body.operations, outcome.message);
-      return;
+      return { exceedsAllowance: false };
     }
     ports.keep(outcome.agent);
     for (const report of reports) report();
     for (const [index, verdict] of outcome.verdicts.entries()) {
       const entry = performed[index];
-      if (entry !== undefined) this.#onVerdict(id, outcome.agent, entry, verdict);
+      if (entry !== undefined) this.#onVerdict(id, outcome, entry, verdict);
     }
+    return { exceedsAllowance };
+  }
+
+  /** Refuses a launch in `*` that does not fit in the unused part of the allowance. */
+  #refuseExcess(
+    { place, allowance, tier = 'production' }: LaunchingFramework,
+    prepared: PreparedOperation,
+    earlier: readonly PreparedOperation[],
+  ): Result<PreparedOperation, Refusals> | undefined {
+    const { operation, tasks } = prepared;
+    if (allowance === undefined || operation.kind !== 'launch') return undefined;
+    const launched = [...earlier, prepared].flatMap((entry) => entry.tasks).length;
+    const count = this.#options.countInDefaultRole(place.id) + launched;
+    const fault = launchFault(allowance, { ...operation.launch, tier }, count);
+    return fault === undefined
+      ? undefined
+      : refusedTasks(tasks.map((task) => droppedForOffers(task, fault)));
   }
 
   /** Refuses every operation of the call. */
@@ -197,7 +231,7 @@ export class Launches {
 
   #onVerdict(
     id: FrameworkId,
-    agent: AgentId,
+    { agent, role }: Pick<Offer, 'agent' | 'role'>,
     prepared: PreparedOperation,
     verdict: OperationVerdict,
   ): void {
@@ -205,7 +239,7 @@ export class Launches {
     const action = actionOf(agent, prepared.operation);
     switch (verdict.kind) {
       case 'launching':
-        starting.add(id, { agent, together: prepared.tasks, isGroup: prepared.isGroup });
+        starting.add(id, { agent, role, together: prepared.tasks, isGroup: prepared.isGroup });
         return;
       case 'refused':
         for (const task of prepared.tasks)
@@ -244,6 +278,7 @@ export class Launches {
       starting.end(framework, member);
       onRefused(framework, agent, failedLaunch(member, failure, isGroup));
     }
+    this.#options.onLaunchFailed(framework);
   }
 
   /** The operation for the allocation cycle, or why it is refused. */
@@ -349,14 +384,22 @@ export class Launches {
   }
 
   #podContext(
-    { place, podTemplate, templates, tier, privileges, inheritedRole }: LaunchingFramework,
+    {
+      place,
+      podTemplate,
+      templates,
+      tier,
+      privileges,
+      inheritedRole,
+      allowance,
+    }: LaunchingFramework,
     { offer, ports, volumes }: AcceptedOffers,
   ): PodContext {
     const { defaultImage, runAsUser, fetcher } = this.#options;
     return {
       place,
       role: offer.role,
-      isInherited: offer.role === inheritedRole,
+      isInherited: allowance !== undefined && offer.role === (inheritedRole ?? DEFAULT_ROLE),
       podTemplate,
       templates,
       tier,

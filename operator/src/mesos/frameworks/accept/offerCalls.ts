@@ -7,6 +7,7 @@ import type { Executors } from '../executor/executors.ts';
 import { principalNamed, privilegesAsked } from '../pod/askedPrivileges.ts';
 import type { Privileges } from '../pod/privileges.ts';
 import { chargedRole } from '../registration/inheritedRole.ts';
+import type { OpenRoles } from '../registration/openRoles.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import { tasksOf } from './decideOperations.ts';
@@ -18,6 +19,7 @@ export interface OfferCallsOptions
   readonly frameworkOf: (id: FrameworkId) => Registration | undefined;
   readonly launches: Pick<Launches, 'accept'>;
   readonly executors: Pick<Executors, 'arrivalsFor'>;
+  readonly openRoles: Pick<OpenRoles, 'recount' | 'outgrow'>;
   /** Called when a counter in the framework's status has changed. */
   readonly onCounted: (id: FrameworkId) => void;
 }
@@ -98,13 +100,13 @@ export class OfferCalls {
   }
 
   #launch(id: FrameworkId, body: CallOf<'ACCEPT'>['body'], privileges: Privileges): void {
-    const { frameworkOf, launches, onCounted } = this.#options;
+    const { frameworkOf, launches, onCounted, openRoles } = this.#options;
     const registration = frameworkOf(id);
     if (registration === undefined) return;
-    const { place, profile, podTemplate, templates, tier, inheritedRole } = registration;
+    const { place, profile, podTemplate, templates, tier, inheritedRole, allowance } = registration;
     const { principal, roles } = profile;
     const seesShared = profile.capabilities.has('SHARED_RESOURCES');
-    launches.accept(
+    const { exceedsAllowance } = launches.accept(
       {
         place,
         principal,
@@ -115,9 +117,12 @@ export class OfferCalls {
         tier,
         privileges,
         inheritedRole,
+        allowance,
       },
       body,
     );
+    if (exceedsAllowance) openRoles.outgrow(registration);
+    else openRoles.recount(registration);
     onCounted(id);
   }
 

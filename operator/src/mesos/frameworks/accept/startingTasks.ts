@@ -1,8 +1,9 @@
-import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
+import type { AgentId, FrameworkId, RolePath, TaskId } from '../../../../../common/model/ids.ts';
 import type { TaskFollower, TaskStatus } from '../status/taskFollower.ts';
 
 interface StartingTask {
   readonly agent: AgentId;
+  readonly role: RolePath;
   /** All tasks of the Pod, this one included. */
   readonly together: readonly TaskId[];
   readonly isGroup: boolean;
@@ -53,7 +54,7 @@ export class StartingTasks implements TaskFollower {
 
   statusOf(framework: FrameworkId, task: TaskId): TaskStatus | undefined {
     const launch = this.get(framework, task);
-    return launch && { task, agent: launch.agent, state: 'TASK_STAGING' };
+    return launch && { task, agent: launch.agent, role: launch.role, state: 'TASK_STAGING' };
   }
 
   statusesOf(framework: FrameworkId): readonly TaskStatus[] {

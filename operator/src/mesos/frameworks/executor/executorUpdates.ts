@@ -11,6 +11,7 @@ import type {
 } from '../../../../../common/schema/mesos/event.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import { recordedRoleOf } from '../../../tasks/taskView.ts';
 import { resendUntilAcknowledged, stopResending } from '../resend.ts';
 import type { Audience } from '../status/audience.ts';
 import { stateFor } from '../status/endings.ts';
@@ -133,7 +134,14 @@ export class ExecutorUpdates implements PodFollower {
 
   statusOf(framework: FrameworkId, task: TaskId): TaskStatus | undefined {
     const entry = this.#find(framework, task);
-    return entry && { task, agent: entry.agent, state: this.#stateOf(entry, task) };
+    return (
+      entry && {
+        task,
+        agent: entry.agent,
+        role: recordedRoleOf(entry.pod),
+        state: this.#stateOf(entry, task),
+      }
+    );
   }
 
   statusesOf(framework: FrameworkId): readonly TaskStatus[] {

@@ -29,13 +29,13 @@ export function tierFault(ofFramework: FrameworkTier | undefined, pod: Pod): str
     : `executor: it runs in tier ${ofPod}, but spec.tier of the Framework is now ${tier}; use another executor_id`;
 }
 
-/** A Pod keeps its role too. If it grew in `*`, it would avoid the limits of the inherited role. */
+/** A Pod keeps its role too. If it grew on an offer of another role, it would avoid a limit. */
 export function roleFault(
   { role, isInherited }: Pick<PodContext, 'role' | 'isInherited'>,
   pod: Pod,
 ): string | undefined {
   return isInherited && recordedRoleOf(pod) !== role
-    ? `executor: it runs in role '${recordedRoleOf(pod)}', but new tasks run in role '${role}' of the namespace; use another executor_id`
+    ? `executor: it runs in role '${recordedRoleOf(pod)}', but new tasks run in role '${role}'; use another executor_id`
     : undefined;
 }
 

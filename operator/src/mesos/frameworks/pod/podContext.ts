@@ -13,7 +13,7 @@ import type { Privileges } from './privileges.ts';
 export interface PodContext {
   readonly place: FrameworkPlace;
   readonly role: RolePath;
-  /** True if the framework named `*`, and `role` is the role of its namespace. */
+  /** True if the framework named `*`, and its namespace has a role. */
   readonly isInherited?: boolean;
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
   readonly templates?: FrameworkObject['spec']['templates'];

@@ -4,6 +4,7 @@ import type { Resources } from '../../../../../common/model/resources.ts';
 import type { Toleration } from '../../../../../common/model/taints.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
+import type { Allowance } from '../../../../../common/schema/crd/allowance.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { podTemplateOf } from '../../../tasks/podTemplateOf.ts';
@@ -46,7 +47,9 @@ export interface Registration {
   podTemplate: FrameworkObject['spec']['podTemplate'];
   templates: FrameworkObject['spec']['templates'];
   tier: FrameworkTier | undefined;
-  /** The role that `*` stands for, unless the framework also subscribes to that role by name. */
+  /** Set if the framework has or had the role `*`, and its namespace has a role. */
+  allowance: Allowance | undefined;
+  /** The role that pays for the present offers in `*`, if that is another role. */
   inheritedRole: RolePath | undefined;
   /** The suppressed roles as the framework names them, which outlast a change of `inheritedRole`. */
   suppressedRoles: readonly string[];
@@ -73,6 +76,7 @@ export function newRegistration(
     templates: object.spec.templates,
     tier: object.spec.tier,
     inheritedRole: object.status?.role === undefined ? undefined : rolePath(object.status.role),
+    allowance: object.status?.allowance,
     suppressedRoles: [],
     presence,
     subscribedAtMs: Number.isNaN(subscribedAtMs) ? undefined : subscribedAtMs,
@@ -135,7 +139,8 @@ export function statusOf(
   registration: Registration,
   { tasks, outstanding, allocated, failures }: FrameworkFigures,
 ): StatusFields {
-  const { presence, place, offers, subscribedAtMs, profile, inheritedRole } = registration;
+  const { presence, place, offers, subscribedAtMs, profile, inheritedRole, allowance } =
+    registration;
   return {
     id: place.id,
     connected: presence.kind === 'connected',
@@ -146,6 +151,7 @@ export function statusOf(
     offers: { ...offers, outstanding },
     tasks: { ...tasks },
     allocated: formatResources(allocated),
+    ...(allowance && { allowance }),
     ...(inheritedRole && { role: inheritedRole }),
     ...(failures.length === 0 ? {} : { failedOperations: failedIn(failures) }),
   };

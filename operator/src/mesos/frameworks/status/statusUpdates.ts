@@ -5,6 +5,7 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import { hasEnded, isSingle } from '../../../tasks/containerFacts.ts';
+import { recordedRoleOf } from '../../../tasks/taskView.ts';
 import { updateUuid } from '../names.ts';
 import { graceSecondsOf } from '../pod/killPolicy.ts';
 import { podTasks } from '../pod/podMetadata.ts';
@@ -179,7 +180,8 @@ export class StatusUpdates implements PodFollower {
   }
 
   #statusOf(record: TaskRecord): TaskStatus {
-    return { task: record.task, agent: record.agent, state: this.#stateOf(record) };
+    const { task, agent, pod } = record;
+    return { task, agent, role: recordedRoleOf(pod), state: this.#stateOf(record) };
   }
 
   #stateOf(record: TaskRecord): MesosTaskState {

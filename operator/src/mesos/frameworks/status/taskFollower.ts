@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
+import type { AgentId, FrameworkId, RolePath, TaskId } from '../../../../../common/model/ids.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
@@ -6,6 +6,8 @@ import type { CacheEvent } from '../../../runtime/cache.ts';
 export interface TaskStatus {
   readonly task: TaskId;
   readonly agent: AgentId;
+  /** The role in which the task was launched. */
+  readonly role: RolePath;
   /**
    * The state last sent (or about to be sent) to the framework, in the form for partition-aware
    * frameworks.

@@ -1,5 +1,7 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
+import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Reachability } from './reachability.ts';
 import type { PodFollower, TaskFollower, TaskStatus } from './taskFollower.ts';
@@ -35,6 +37,13 @@ export class Tasks {
 
   statusesOf(framework: FrameworkId): readonly TaskStatus[] {
     return this.#all.flatMap((follower) => follower.statusesOf(framework));
+  }
+
+  /** Counts the tasks in `*` that have not ended, including those that are being launched. */
+  countInDefaultRole(framework: FrameworkId): number {
+    return this.statusesOf(framework).filter(
+      ({ role, state }) => role === DEFAULT_ROLE && !TERMINAL_STATES.has(state),
+    ).length;
   }
 
   kill(framework: FrameworkId, task: TaskId, graceNanoseconds: number | undefined): void {

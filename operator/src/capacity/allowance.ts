@@ -1,0 +1,46 @@
+/**
+ * When a namespace gets a role, work that runs in `*` gets an allowance of its present size, because
+ * the role may lack the quota or the tier for it. A new task starts in `*` if it fits in the unused
+ * part of the allowance. Every other task starts in the role of the namespace.
+ */
+import { TIERS, type Tier } from '../../../common/model/job.ts';
+import { add, fits, max, type Resources } from '../../../common/model/resources.ts';
+import type { Allowance } from '../../../common/schema/crd/allowance.ts';
+import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+
+/** An allowance, whether or not a status has recorded it. */
+export type AllowedSize = Omit<Allowance, 'since'>;
+
+export interface TaskSize {
+  readonly tier: Tier;
+  readonly resources: Resources;
+  readonly revocable: Resources;
+}
+
+const totalOf = ({ resources, revocable }: TaskSize): Resources => add(resources, revocable);
+
+export const highestTierOf = (sizes: readonly TaskSize[]): Tier | undefined =>
+  TIERS.find((tier) => sizes.some((size) => size.tier === tier));
+
+/** Returns the allowance for a number of tasks, each of which may have any of these sizes. */
+export function allowanceFor(tasks: number, sizes: readonly TaskSize[]): AllowedSize {
+  const tier = highestTierOf(sizes);
+  if (tier === undefined) return { tasks: 0 };
+  return { tasks, resources: formatResources(sizes.map(totalOf).reduce(max)), tier };
+}
+
+export const allowsTierOf = (allowance: AllowedSize, tier: Tier): boolean =>
+  allowance.tier !== undefined && TIERS.indexOf(tier) >= TIERS.indexOf(allowance.tier);
+
+export const allowsTask = (allowance: AllowedSize, size: TaskSize): boolean =>
+  allowsTierOf(allowance, size.tier) && fits(totalOf(size), parseResources(allowance.resources));
+
+/** Returns a phrase such as `2 production tasks of cpus 500m, mem 1Gi`. */
+export function describeAllowance({ tasks, perAgent, tier, resources = {} }: AllowedSize): string {
+  if (tier === undefined) return '0 tasks';
+  const count = perAgent
+    ? `one ${tier} task on each agent`
+    : `${tasks} ${tier} task${tasks === 1 ? '' : 's'}`;
+  const size = Object.entries(resources).map(([name, amount]) => `${name} ${amount}`);
+  return size.length === 0 ? count : `${count} of ${size.join(', ')}`;
+}
