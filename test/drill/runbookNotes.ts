@@ -11,8 +11,16 @@ const KUBECTL = 'kubectl -n mezzo-system';
 const LOGS = `${KUBECTL} logs -l…`;
 const HELLO = { NAMESPACE: 'default', NAME: 'hello' };
 const NODE = { NODE: 'mezzo-node-1' };
+const FRAMEWORK = { FRAMEWORK: 'render' };
 const LEADER = `$(${KUBECTL} get lease mezzo-operator -o jsonpath='{.spec.holderIdentity}' | cut -d_ -f1)`;
 const AN_OPERATOR = `$(${KUBECTL} get pods -l app.kubernetes.io/component=operator -o jsonpath='{.items[0].metadata.name}')`;
+
+const ADD_FRAMEWORK = `echo '${JSON.stringify({
+  apiVersion: 'mezzo.dev/v1alpha1',
+  kind: 'Framework',
+  metadata: { name: 'render' },
+  spec: { principal: 'system:serviceaccount:default:render' },
+})}' | kubectl apply -f -`;
 
 /** A leader that loses its lease exits, and its container is restarted. */
 const DEPOSE_LEADER = [
@@ -53,6 +61,10 @@ const HARMLESS: { readonly [name: string]: Notes } = {
   },
   AllocatedMemoryUnused: { values: { ROLE: 'eng/web' } },
   CronRunsMissed: { values: { NAMESPACE: 'default', NAME: 'tick' } },
+  GuaranteeUnmet: {
+    values: FRAMEWORK,
+    commands: { 'mezzo framework why…': { first: ADD_FRAMEWORK } },
+  },
   JobOversized: {
     values: HELLO,
     commands: { 'kubectl get sj…': { findsNothing: 'sizing needs a longer history' } },
@@ -69,7 +81,6 @@ const HARMLESS: { readonly [name: string]: Notes } = {
   },
   NodeAgentSilent: { values: NODE },
   NodeRejectsPods: { values: NODE },
-  OffersHoarded: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
   PodsRefused: {
     values: { NAMESPACE: 'default', REASON: 'RoleNotFound' },
     commands: { 'kubectl get events…': { findsNothing: 'no Pod is refused' } },
@@ -77,13 +88,14 @@ const HARMLESS: { readonly [name: string]: Notes } = {
   PreemptionStorm: {
     commands: { 'kubectl get events…': { findsNothing: 'no task was preempted' } },
   },
-  ProductionPending: { values: HELLO },
+  ProductionPending: { values: { ...HELLO, ...FRAMEWORK } },
   RevocableMemoryWithdrawn: { values: NODE },
   RevocableWithdrawn: {
     commands: { 'kubectl get events…': { findsNothing: 'no budget refuses an eviction' } },
   },
+  RoleStarved: { values: FRAMEWORK },
+  RoleStarvedInPool: { values: FRAMEWORK },
   SlowStart: { values: { NAMESPACE: 'default', POD: '-l mezzo.dev/job=hello' } },
-  TasksHeld: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
 };
 
 const pageOf = (name: string): string => `${FOLDER}/${name}.md`;
