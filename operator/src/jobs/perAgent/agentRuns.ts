@@ -48,7 +48,10 @@ export class AgentRuns {
     this.#lists.delete(key);
   }
 
-  /** Returns undefined for a job that needs no list, because it has ended or waits for its parents. */
+  /**
+   * Returns the job's list of agents, and creates it on the first call. A job that has ended or
+   * still waits for its parents needs no list.
+   */
   async listOf(key: string, job: AdhocJobObject): Promise<AgentList | undefined> {
     const { metadata, spec, status: { agents, after } = {} } = job;
     const waits = agents === undefined && (spec.after ?? []).length > 0 && after?.state !== 'Met';
@@ -81,7 +84,7 @@ export class AgentRuns {
   }
 
   async #create(job: AdhocJobObject, name: string): Promise<AgentList> {
-    // Admission may add a node selector or tolerations.
+    // Admission may add a node selector or tolerations, which change the agents that match.
     const { trial } = await checkTemplates({ ...this.#context, kind: 'AdhocJob' }, job, {});
     const group = groupOf('AdhocJob', job, { world: this.#context.world, trial });
     const agents = [...this.#matching.of(group)]

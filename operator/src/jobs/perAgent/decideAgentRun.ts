@@ -27,7 +27,7 @@ type Plan = JobPlan<Status>;
 type Facts = AdhocJobFacts & { readonly run: AgentRun };
 
 const DEFAULT_WAIT_SECONDS = 3_600;
-/** A shorter gap between two tasks never ends a run, however long it has waited before. */
+/** A run always waits this long for its next task, even if earlier waits have used up its limit. */
 const MIN_WAIT_SECONDS = 60;
 const CHECK_MS = 15_000;
 
@@ -70,7 +70,10 @@ export function decideAgentRun(facts: Facts, isStopped: boolean): Plan {
   return goingOn(facts, { ...plan, wakeAtMs }, { agents, starts });
 }
 
-/** Decides the job's slots. A task that stays stuck, as on a missing image, fails its agent. */
+/**
+ * Applies the ordinary rules of an AdhocJob. In addition, an instance fails if its task is stuck
+ * for too long before it starts, for example because the image is missing.
+ */
 function decideInstances(facts: Facts, isStopped: boolean): Plan {
   const { tasks, status, starts, nowMs } = facts;
   const seconds = waitSecondsOf(facts);
@@ -86,7 +89,8 @@ function decideInstances(facts: Facts, isStopped: boolean): Plan {
     status.failed ?? '',
     encodeIndexRanges(overdue.map(({ instance }) => instance)),
   ).text;
-  // `decideAgentStarts` applies both limits, once it knows which agents have room.
+  // `parallelism` and `starts` are lifted here. `decideAgentStarts` applies them later, when it
+  // knows which agents have room.
   const { parallelism: _parallelism, ...spec } = facts.spec;
   const unlimited = { ...facts, spec, ...(starts ? { starts: Infinity } : {}) };
   const plan = decideAdhocJob({ ...unlimited, status: { ...status, failed } }, isStopped);
@@ -103,7 +107,10 @@ function decideInstances(facts: Facts, isStopped: boolean): Plan {
 
 const waitSecondsOf = ({ spec }: Facts): number => spec.maxRunSeconds ?? DEFAULT_WAIT_SECONDS;
 
-/** All periods without a task add up, so that an agent that refuses every task cannot prolong the run. */
+/**
+ * Returns when the run stops waiting for its remaining agents. All periods without a task count
+ * towards the limit. Otherwise an agent that refuses every task would keep the run open forever.
+ */
 function givesUpAtMs(
   facts: Facts,
   { waitingSince, waitedSeconds = 0, retry, agents }: Status,
@@ -144,7 +151,7 @@ function goingOn(facts: Facts, plan: Plan, { agents, starts }: Standing): Plan {
   return withCondition(facts, next, { ...plan.condition, message });
 }
 
-/** Ends a job whose remaining agents are closed, or have been waited for long enough. */
+/** Ends the job when its remaining agents are closed, or when it has waited long enough for them. */
 function withoutTheRest(facts: Facts, plan: Plan, { agents, starts }: Standing): Plan {
   const { waiting } = agents;
   // Closing an agent must not hide that the task fails there.
@@ -220,7 +227,7 @@ function ended(
     { ...status, result, finishedAt: isoTime(facts.nowMs) },
     { type: 'Succeeded', status: isSuccess ? 'True' : 'False', ...end },
   );
-  // A Pod may go only after its result is stored, which the next decision sees.
+  // A Pod may be deleted only after its result is stored, so the next decision releases the Pods.
   return {
     ...decideAdhocJob({ ...facts, status: recorded }),
     releases: [],

@@ -5,23 +5,28 @@ import type { DemandSlot } from '../shared/types.ts';
 import { agentsWithLostTask } from './decidePerAgent.ts';
 import type { AgentRun, RunAgents } from './runAgents.ts';
 
-/** Each pinned instance costs the scheduler a search of its own, so it sees only this many. */
+/**
+ * The scheduler searches separately for each pinned instance, so a job submits at most this many.
+ */
 const MAX_DEMAND = 128;
-/** If not all full agents can be in the demand, they take turns, so that preemption tries each. */
+/**
+ * More agents may be full than the job can submit instances. They then take turns at this interval,
+ * so that preemption is tried on each of them.
+ */
 const TURN_MS = 60_000;
 
 export interface AgentStarts {
   readonly demand: readonly DemandSlot[];
-  /** Explains the waiting agent with the best prospects. */
+  /** Explains why the instance that is first in line has not started. */
   readonly report?: PendingReport | undefined;
   readonly why: string;
-  /** True if that agent has room, and has not kept refusing the task. */
+  /** True if the agent of that instance has room, and has not repeatedly refused the task. */
   readonly canStart?: boolean;
 }
 
 /**
- * Chooses the instances that may start, and pins each to its agent. Agents with room come first, so
- * that a full agent does not use up `spec.parallelism`. Input: the slots of all vacant instances.
+ * Chooses which of the vacant instances may start, and pins each to its agent. Agents with room
+ * come before full ones, so that waiting for a full agent does not use up `spec.parallelism`.
  */
 export function decideAgentStarts(
   facts: AdhocJobFacts & { readonly run: AgentRun },
@@ -35,7 +40,8 @@ export function decideAgentStarts(
   const pin = (slot: DemandSlot) =>
     pinned(slot, run.matches.get(nameOf(slot))?.attributes['hostname'] ?? nameOf(slot));
   const coming = new Set(facts.coming.map(({ instance }) => instance));
-  // A create that has failed is repeated only while its slot is in the demand.
+  // Instances whose Pods are being created stay in the demand, so that a failed request is
+  // repeated.
   const begun = vacant.filter(({ task }) => coming.has(task.instance)).map(pin);
   const places = Math.min(parallelism - placed.length, starts, MAX_DEMAND);
   if (placed.length >= parallelism)

@@ -12,7 +12,10 @@ export interface MatchingAgent {
   readonly isOpen: boolean;
   /** True if `spec.pools` excludes the agent. Its task stays until it ends, or until an update. */
   readonly isUnlisted?: boolean;
-  /** Why the agent is closed for now: "is cordoned". Unset if its pool or a lasting taint keeps the job away. */
+  /**
+   * Says why the agent is temporarily closed, such as "is cordoned". It is unset if the job may
+   * never use the agent, because of its pool or a permanent taint.
+   */
   readonly whyClosed?: string;
 }
 
@@ -26,18 +29,20 @@ interface Selection {
 }
 
 export interface PerAgentUpdate {
-  /** A task has passed its watch if it has been ready since this time. */
+  /** The update considers a task healthy if it has been ready since this time. */
   readonly watchedSinceMs: number;
-  /** Tasks with these hashes can join the target template without a restart. */
+  /**
+   * Templates with these hashes give the same Pod as the new one, so their tasks need no restart.
+   */
   readonly samePodHashes: ReadonlySet<string> | undefined;
-  /** Returns how many of its agents the update may reach now; undefined if it may finish. */
+  /** Returns how many agents the current step may update, or undefined if the update may finish. */
   readonly limitAmong: (agents: number) => number | undefined;
 }
 
 export interface PerAgentInput {
   readonly tasks: readonly TaskView[];
   readonly status: Pick<NonNullable<ServiceJobObject['status']>, 'numbers' | 'update'>;
-  /** The hash and the selection of the template of new instances. */
+  /** New instances use the template with this hash. `target` holds the agents that it selects. */
   readonly templateHash: string;
   readonly target: Selection;
   /** The selection of the previous template, during an update. */
@@ -49,19 +54,19 @@ export interface PerAgentInput {
 export interface PerAgentInstances {
   /** One number for each agent that has or should get an instance, ascending. */
   readonly numbers: readonly number[];
-  /** The numbers of live tasks that must go. */
+  /** These instances have a live task that must be stopped. */
   readonly surplus: ReadonlySet<number>;
   /** The agents that have an instance once the update is over. */
   readonly targetAgents: ReadonlySet<string>;
 }
 
 /**
- * Decides the instances of a job with `perAgent`. An agent counts if it matches, and either runs a
- * task of the job or is open for one. Vacant numbers are not tied to agents: the job's constraint
- * of one task per agent leads them to the agents without a task.
- * Guarantees: an update that selects other agents gives up no agent before the new template has
- * passed its watch on all of its own and its last step, so a wrong selector stops nothing. The
- * exception is a task that a new MaxPerValue puts in the way of a successor: see `dueAgents`.
+ * Decides which instances a ServiceJob with `perAgent` has. There is one for each matching agent
+ * that runs a task of the job or is open for one. An instance without a task is not tied to an
+ * agent. It reaches a free agent because the job allows only one task on each.
+ * Guarantees: a wrong selector in an update stops no task. The job leaves its former agents only
+ * after the last step, when the new template is healthy on every agent that it selects. The
+ * exception is an old task that blocks a new one under a new MaxPerValue: see `dueAgents`.
  */
 export function decidePerAgent(input: PerAgentInput): PerAgentInstances {
   const { tasks, templateHash } = input;
@@ -111,7 +116,10 @@ function mayFinish({ update, templateHash }: PerAgentInput, { staying, agents }:
   return isCovered && update.limitAmong(agents.size) === undefined;
 }
 
-/** Takes the agents of the live tasks, then the open agents, as far as MaxPerValue allows. */
+/**
+ * Chooses the agents of the new template within its MaxPerValue limits. Agents that already run a
+ * task come first.
+ */
 function chooseAgents(
   { tasks, target, templateHash }: PerAgentInput,
   live: readonly TaskView[],
@@ -127,7 +135,10 @@ function chooseAgents(
   return { staying, agents };
 }
 
-/** Chooses among the agents of both templates. `chosen` is the choice of the target alone. */
+/**
+ * Chooses among the agents of the old and the new template, while an update needs both. `chosen` is
+ * the result for the new template alone.
+ */
 function withFormerAgents(input: PerAgentInput, live: readonly TaskView[], chosen: Choice): Choice {
   const { tasks, target, former = target } = input;
   const matches = new Map([...former.matches, ...target.matches]);
@@ -148,8 +159,9 @@ function withFormerAgents(input: PerAgentInput, live: readonly TaskView[], chose
 }
 
 /**
- * Returns the agents that need a new task within the current step. MaxPerValue counts old tasks
- * too, so the tasks above a new limit must go where these agents are, for example in their racks.
+ * Returns the agents that need a new task in the current step of the update. MaxPerValue counts old
+ * tasks too. With a new limit per rack, for example, the old tasks above that limit must be stopped
+ * in the racks of these agents.
  */
 function dueAgents({ update, templateHash }: PerAgentInput, chosen: Choice): readonly string[] {
   const { updated = [], old = [] } = Object.groupBy(
@@ -172,7 +184,10 @@ function dueAgents({ update, templateHash }: PerAgentInput, chosen: Choice): rea
 const limitsOf = ({ constraints }: Selection): readonly PlacementConstraint[] =>
   constraints.filter(({ operator }) => operator === 'MaxPerValue');
 
-/** `take` adds a matching agent to `agents`, unless it is there already or breaks a given limit. */
+/**
+ * Returns an empty set of agents, and the function `take`, which adds a matching agent to it.
+ * `take` returns false if the agent is already in the set or would exceed one of the given limits.
+ */
 function agentTaker(matches: AgentMatches, allLimits: readonly PlacementConstraint[]) {
   const tally = new ConstraintTally(allLimits);
   const agents = new Set<string>();
@@ -189,7 +204,10 @@ function agentTaker(matches: AgentMatches, allLimits: readonly PlacementConstrai
   return { agents, take };
 }
 
-/** A lost task still runs when its node comes back, until the kubelet has stopped it. */
+/**
+ * Returns the agents on which a lost task may still run. When such a node comes back, its kubelet
+ * must stop that task before another one starts.
+ */
 export function agentsWithLostTask(tasks: readonly TaskView[]): ReadonlySet<string> {
   const lost = tasks.filter(({ pod }) => isLostWithNode(pod) && !hasEnded(pod));
   return new Set(lost.map(({ agent }) => agent));
@@ -201,8 +219,9 @@ function openAgents({ matches }: Selection, tasks: readonly TaskView[]): readonl
 }
 
 /**
- * Orders the previous numbers. Numbers whose last task was on an agent that no longer counts come
- * last, and numbers that an update is replacing come first.
+ * Sorts the previous instance numbers, so that the job keeps the first ones if it shrinks.
+ * Instances that an update is replacing come first. Instances whose agent the job has left come
+ * last.
  */
 function byClaimToStay(
   { tasks, status }: PerAgentInput,

@@ -14,7 +14,7 @@ export interface PerAgentFacts {
   readonly perAgent?: PerAgentInstances;
 }
 
-/** Returns the facts with the number of instances that the agents determine, if they do. */
+/** Sets `spec.instances` to the number of agents. A job without `perAgent` is left unchanged. */
 export function gatherPerAgent(
   facts: Facts,
   matching: MatchingAgents,

@@ -31,10 +31,11 @@ export function matchAgents(world: World, group: TaskGroup): AgentMatches {
     const { name, labels = {} } = node.metadata;
     const agent = world.agents.get({ name });
     const attributes = attributesOf(node, agent);
-    // An Agent that cannot be read may have the attributes, so its instance must not be stopped.
+    // An unreadable Agent object may still match the constraints, so its task must not be stopped.
     const isUnknown = world.agents.isUnreadable({ name });
     if (!isUnknown && brokenConstraint(constraints, attributes, () => 0) !== undefined) continue;
-    // Taints only close an agent. For NoExecute, Kubernetes evicts the Pod when that is due.
+    // A tainted agent still matches, but gets no new task. Kubernetes itself evicts the running Pod
+    // if the taint has the effect NoExecute.
     if (nodeFaultFor(placement, { name, labels, taints: [] }) !== undefined) continue;
     const isUnlisted = pools?.includes(poolOfNode(node)) === false;
     const closure = inMaintenance.has(name)
@@ -93,7 +94,10 @@ export class MatchingAgents {
   readonly #jobs: () => readonly string[];
   readonly #bySelection = new BoundedMap<string, AgentMatches>(MAX_CACHED_SELECTIONS);
 
-  /** `jobs` returns the keys to enqueue when the agents change; by default, those of ServiceJobs. */
+  /**
+   * `jobs` returns the keys of the jobs to reconcile when the agents change. The default is all
+   * ServiceJobs with `perAgent`.
+   */
   constructor(
     world: World,
     jobs = () => perAgentJobs(world).map(({ metadata }) => cacheKey(metadata)),
@@ -102,7 +106,7 @@ export class MatchingAgents {
     this.#world = world;
   }
 
-  /** Assumes: `watches` are running. */
+  /** Returns the agents that match the group. The result is current only while `watches` run. */
   of(group: TaskGroup): AgentMatches {
     const { nodeSelector, nodeAffinity, tolerations, os, labels } = groupPlacement(group);
     const selection = [nodeSelector, nodeAffinity, tolerations, os, labels['kubernetes.io/os']];

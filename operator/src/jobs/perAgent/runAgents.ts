@@ -7,14 +7,17 @@ import type { AdhocJobFacts } from '../adhoc/decideAdhocJob.ts';
 import { newestTasks } from '../shared/decideSlotPlan.ts';
 import type { AgentMatches } from './decidePerAgent.ts';
 
-/** The agent of each instance, or why there is no such list. `name` is its ControllerRevision. */
+/**
+ * Lists the agent of each instance, or says why there is no list. `name` is the name of the
+ * ControllerRevision that stores the list.
+ */
 export type AgentList =
   | { readonly kind: 'stored'; readonly name: string; readonly agents: readonly string[] }
   | { readonly kind: 'lost'; readonly name: string }
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'empty' };
 
-/** What an AdhocJob with `perAgent` knows of the agents. */
+/** Holds the facts about agents that an AdhocJob with `perAgent` needs for its decisions. */
 export interface AgentRun {
   readonly list: AgentList | undefined;
   readonly matches: AgentMatches;
@@ -37,7 +40,7 @@ export type RunAgents = Readonly<
   Record<'failed' | 'placed' | 'waiting' | 'skipped', readonly RunAgent[]>
 >;
 
-/** Groups the agents of a run. `status` must include the ends that `tasks` show. */
+/** Groups the agents of a run by state. `status` must already include the results of `tasks`. */
 export function groupAgents(
   { tasks, coming, status }: Pick<AdhocJobFacts, 'tasks' | 'coming' | 'status'>,
   names: readonly string[],
@@ -83,7 +86,7 @@ export const naming = (
 ): readonly string[] =>
   agents.length === 0 ? [] : [`${words} ${shortList(agents.map(({ name }) => name))}`];
 
-/** Adds to each name why the agent is skipped. */
+/** Adds to the name of each agent the reason why the task cannot run there. */
 export const withCauses = (skipped: readonly RunAgent[], { matches, exists }: AgentRun) =>
   skipped.map(({ name }) => {
     const why =
