@@ -31,7 +31,7 @@ import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
-import { countedSentence, sentenceOf, type Veto, vetoText } from './vetoes.ts';
+import { countedSentence, sentenceAbout, sentenceOf, type Veto, vetoText } from './vetoes.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
 export const WAITING_FOR_TURN = 'waiting for its turn';
@@ -164,18 +164,24 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
   const isAtLimit = limitOnAllAgents(simulation, group) !== undefined;
   const pools = usablePools(simulation, group);
   const poolLimits = describePoolLimits(simulation, group, pools);
+  const own = ownHost(simulation, group);
+  const hosts = own ? [own] : simulation.hosts;
   const verdicts = withSmallPools(
-    verdictsOn(simulation, group, { isAtLimit, poolLimits }),
+    verdictsOn(simulation, group, { hosts, isAtLimit, poolLimits }),
     poolsTooSmall(simulation.hosts, group),
   );
-  const hasPlace = !isAtLimit && verdicts.length < simulation.hosts.length;
+  const hasPlace = !isAtLimit && verdicts.length < hosts.length;
   return {
     fits: hasPlace,
-    tooLarge: hasPlace ? undefined : largerThanAgents(simulation, group),
+    tooLarge: hasPlace
+      ? undefined
+      : own
+        ? largerThanOwnAgent(own, group)
+        : largerThanAgents(simulation, group),
     exceedsAllowed: !hasPlace && exceedsAllowedAgents(simulation, group),
     usablePools: pools,
     sentences: [
-      ...describeAgents(simulation, group, verdicts),
+      ...(own ? describeOwnAgent(verdicts) : describeAgents(simulation, group, verdicts)),
       ...(hasPlace ? [] : poolLimits.values()),
     ],
     heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck), MAX_HELD_BACK_ROWS).map(
@@ -229,7 +235,8 @@ const withSmallPools = (verdicts: readonly Verdict[], tooSmall: ReadonlySet<stri
       : verdict;
   });
 
-interface ReachedLimits {
+interface VerdictScope {
+  readonly hosts: readonly AgentHost[];
   /** True if a limit of the whole cluster refuses the task on all agents. */
   readonly isAtLimit: boolean;
   readonly poolLimits: ReadonlyMap<string, unknown>;
@@ -239,13 +246,13 @@ interface ReachedLimits {
 function verdictsOn(
   simulation: Simulation,
   group: TaskGroup,
-  { isAtLimit, poolLimits }: ReachedLimits,
+  { hosts, isAtLimit, poolLimits }: VerdictScope,
 ): Verdict[] {
   const context = simulation.contextOf(group);
   const { occupancy } = simulation;
   const verdicts: Verdict[] = [];
   const quotaVetoOn = quotaVetoes(simulation, group);
-  for (const host of simulation.hosts) {
+  for (const host of hosts) {
     const check = failedCheck(host, context);
     const passed = checksBefore(check);
     const veto = check?.veto(host, context);
@@ -387,6 +394,30 @@ function describeAgents(
     ...rows.flatMap(({ nearest }) => nearest.details?.() ?? []),
   ];
 }
+
+/** Returns the agent to which `spec.perAgent` ties the task. Its report ignores all other agents. */
+function ownHost(simulation: Simulation, group: TaskGroup): AgentHost | undefined {
+  const pin = group.constraints.find(({ perAgent, operator }) => perAgent && operator === 'In');
+  if (pin === undefined) return undefined;
+  const { attributesOf } = simulation.contextOf(group);
+  return simulation.hosts.find(
+    ({ agent }) => attributesOf(agent.id)[pin.attribute] === pin.values?.[0],
+  );
+}
+
+function describeOwnAgent([verdict]: readonly Verdict[]): readonly string[] {
+  if (verdict === undefined) return [`the agent has room; ${WAITING_FOR_TURN}`];
+  const { veto, lacks } = verdict;
+  const amounts = lacks === undefined ? '' : ` (it lacks ${amountsText(lacks)})`;
+  return [`the agent ${sentenceAbout(veto, sentenceOf(veto))}${amounts}`].concat(
+    verdict.details?.() ?? [],
+  );
+}
+
+const largerThanOwnAgent = ({ agent }: AgentHost, { resources }: TaskGroup): string | undefined =>
+  fits(resources, capacityOf(agent))
+    ? undefined
+    : `the agent is too small for ${amountsText(resources)} even when empty; ask for less, or exclude it in spec.constraints`;
 
 function describeRow({ nearest: { veto, host, lacks }, agents }: Row): string {
   const text = countedSentence(veto, sentenceOf(veto), agents);
