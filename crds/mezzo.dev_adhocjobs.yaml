@@ -2106,6 +2106,12 @@ spec:
                             type: string
                             maxLength: 253
                           x-kubernetes-list-type: atomic
+                    failedBefore:
+                      description: >-
+                        Unfinished instances that have failed at least once, as ranges. The job cannot succeed
+                        by skipping their agents.
+                      type: string
+                      maxLength: 65536
                 finished:
                   description: 'Instances that finished, as ranges: 0-3,5.'
                   type: string
@@ -2119,8 +2125,30 @@ spec:
                   type: integer
                   minimum: 0
                   maximum: 2147483647
+                retrying:
+                  description: How often instances have failed, so that deleting their Pods renews no retries.
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required:
+                      - failures
+                      - instances
+                    properties:
+                      failures:
+                        description: Failed attempts of each of these instances.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      instances:
+                        description: The instances, as ranges.
+                        type: string
+                        maxLength: 65536
+                  x-kubernetes-list-type: atomic
                 settledFailures:
-                  description: Failed attempts of the instances listed in the finished and failed fields.
+                  description: >-
+                    Failed attempts of the instances listed in the finished and failed fields, and all from
+                    before a retry of the job.
                   type: integer
                   minimum: 0
                   maximum: 2147483647

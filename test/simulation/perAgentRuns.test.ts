@@ -57,7 +57,7 @@ class Fleet extends Shop {
     const { metadata, status } = this.sweep;
     const annotations = { 'mezzo.dev/retry': status?.finishedAt };
     this.api.patch(ADHOC_JOBS, metadata, 'merge', { metadata: { annotations } });
-    await this.until('the retry', () => this.sweep.status?.result === undefined);
+    await this.until('the retry', () => this.sweep.status?.retry?.count !== status?.retry?.count);
     return await this.end();
   }
 }
@@ -136,13 +136,46 @@ test('a cordon does not hide that the task has failed on the node', async () => 
   expect(await fleet.end()).toMatch(/^InstancesFailed: .* 1 of 2 agents; failed on node-2/);
 });
 
+test('a repair does not succeed by skipping the node that failed', async () => {
+  const fleet = new Fleet(2);
+  fleet.breaks = ({ spec }) => spec.nodeName === 'node-2';
+  await fleet.begin();
+  await fleet.end();
+  fleet.cordon('node-2');
+  fleet.breaks = () => false;
+  expect(await fleet.retry()).toBe(
+    'InstancesFailed: finished on 1 of 2 agents; failed on node-2 (it is cordoned)',
+  );
+  fleet.cordon('node-2', false);
+  expect(await fleet.retry()).toBe('AllInstancesFinished: 2 of 2 instances finished');
+});
+
+test('a drain and a new leader renew no retries, but a repair does', async () => {
+  const fleet = new Fleet(2);
+  fleet.breaks = () => true;
+  fleet.make(ADHOC_JOBS, 'sweep', { ...SPEC, perAgent: false, maxRetries: 1, ...onNode('node-1') });
+  await fleet.until('the first task', () => fleet.starts.length === 1);
+  fleet.cordon('node-1');
+  await fleet.until('its failure', () => fleet.sweep.status?.failures === 1);
+  fleet.deletePod(fleet.pods[0]);
+  await fleet.until('its Pod is gone', () => fleet.pods.length === 0, 200_000);
+  fleet.replaceOperator('two');
+  fleet.cordon('node-1', false);
+  await fleet.end();
+  expect([fleet.starts.length, fleet.sweep.status?.failures]).toEqual([2, 2]);
+  await fleet.retry();
+  expect([fleet.starts.length, fleet.sweep.status?.failures]).toEqual([4, 4]);
+});
+
 test('a full node delays no other, is named, and fails the run in the end', async () => {
   const fleet = new Fleet();
   await fleet.fill('node-1');
   await fleet.begin({ parallelism: 1, maxRunSeconds: 100 });
   await fleet.clock.advance(60_000);
   expect(fleet.starts).toEqual([2, 3]);
-  expect(fleet.says).toMatch(/2 of 3 agents; waits on node-1: .*cpus/);
+  expect(fleet.says).toMatch(/2 of 3 agents; waits on node-1: the agent has .*cpus/);
+  expect(fleet.says).not.toContain('not meant');
+  expect(fleet.sweep.status?.pending?.heldBack).toMatchObject([{ nearestAgent: 'node-1' }]);
   fleet.replaceOperator('two');
   expect(await fleet.end()).toMatch(/^AgentsUnavailable: .*not start within 100 s on node-1: /);
   fleet.editService('node-1', { instances: 0 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { onNode } from './jobs.ts';
-import { Shop, type ShopChange, shortTemplate } from './shop.ts';
+import { imageOf, Shop, type ShopChange, shortTemplate } from './shop.ts';
 
 /** Tests updates that meet an autoscaler, a refusal or new constraints. */
 
@@ -116,4 +116,23 @@ describe('new constraints', () => {
     expect(starts).toEqual([]);
     expect(shop.ready()).toHaveLength(4);
   });
+});
+
+test('deleting the failed Pods of an update does not renew maxPerInstanceFailures', async () => {
+  const shop = await Shop.running({ instances: 1, update: { maxPerInstanceFailures: 2 } });
+  const starts = shop.watchStarts();
+  const failedPod = () =>
+    shop.pods.find((pod) => imageOf(pod) === 'crashes:2' && pod.status?.phase === 'Failed');
+  shop.change({ image: 'crashes:2' });
+  for (const leader of ['two', 'three']) {
+    await shop.until('a task fails', () => failedPod() !== undefined);
+    for (const node of ['node-1', 'node-2']) shop.cordon(node);
+    shop.deletePod(failedPod());
+    await shop.until('its Pod is gone', () => failedPod() === undefined);
+    shop.replaceOperator(leader);
+    for (const node of ['node-1', 'node-2']) shop.cordon(node, false);
+  }
+  await shop.untilState('ROLLED_BACK', 300_000);
+  expect(starts.filter((image) => image === 'crashes:2')).toHaveLength(3);
+  expect(shop.job.status?.update).not.toHaveProperty('retrying');
 });

@@ -26,7 +26,7 @@ export const OUTLINES: { readonly [page: string]: Outline } = {
     bookkeeping: [
       ...under('status', 'seen config restedAt notices'),
       ...under('status.update', 'targetHash previousHash backTo noSurgeFor pulse pulsedAt'),
-      ...under('status.update', 'replaced behind numbers unproven earlierTasksUntil'),
+      ...under('status.update', 'replaced behind numbers retrying unproven earlierTasksUntil'),
       ...under('status.update', 'acceptedAgents supersededAt'),
     ],
   },
@@ -43,7 +43,10 @@ export const OUTLINES: { readonly [page: string]: Outline } = {
       ...under('spec', 'maxRetries maxRunSeconds ttlSecondsAfterFinished'),
     ],
     bookkeeping: [
-      ...under('status', 'settledFailures waitedSeconds waitingSince retry.of handledStop'),
+      ...under(
+        'status',
+        'retrying agents.failedBefore settledFailures waitedSeconds waitingSince retry.of handledStop',
+      ),
       ...under('status', 'followedBy notices'),
     ],
   },

@@ -33,6 +33,7 @@ import { type CelRule, immutable, kube } from './kubeMeta.ts';
 import { Movable, RecentMoves } from './moves.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
 import { JobPools } from './pool.ts';
+import { Retrying } from './retrying.ts';
 import { InstanceCounts } from './serviceJob.ts';
 import { volumesHaveSource } from './taskInputs.ts';
 
@@ -164,6 +165,10 @@ const RunAgents = z
       'Agents on which the task waits to start, or still waited when the job ended.',
     ),
     skipped: agentGroup('Agents that are closed or gone, or no longer match.'),
+    failedBefore: text(
+      65536,
+      'Unfinished instances that have failed at least once, as ranges. The job cannot succeed by skipping their agents.',
+    ).optional(),
   })
   .describe('The agents of a job with perAgent.');
 
@@ -174,8 +179,9 @@ export const AdhocJobStatus = StatusBase.extend({
   finished: text(65536, 'Instances that finished, as ranges: 0-3,5.').optional(),
   failed: text(65536, 'Instances that failed permanently, as ranges.').optional(),
   failures: count('Failed attempts of all instances so far.').optional(),
+  retrying: Retrying.optional(),
   settledFailures: count(
-    'Failed attempts of the instances listed in the finished and failed fields.',
+    'Failed attempts of the instances listed in the finished and failed fields, and all from before a retry of the job.',
   ).optional(),
   placedAt: time('When the first instance was placed on an agent.').optional(),
   startedAt: time('When the first instance started.').optional(),

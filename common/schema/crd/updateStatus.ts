@@ -3,6 +3,7 @@ import { ResourceAmounts } from './amounts.ts';
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 import { byPool } from './pool.ts';
+import { Retrying } from './retrying.ts';
 
 /** Long enough for the worst case: a range list that names every second instance out of 100,000. */
 export const MAX_RANGES_LENGTH = 400_000;
@@ -76,6 +77,7 @@ export const UpdateStatus = z
       MAX_RANGES_LENGTH,
       'Instance numbers that the job keeps after the update, as ranges. Other instances are extra.',
     ).optional(),
+    retrying: Retrying.optional(),
     unproven: z
       .object({
         instances: text(MAX_RANGES_LENGTH, 'Their numbers, as ranges.'),

@@ -2818,6 +2818,27 @@ spec:
                         extra.
                       type: string
                       maxLength: 400000
+                    retrying:
+                      description: How often instances have failed, so that deleting their Pods renews no retries.
+                      type: array
+                      maxItems: 1000
+                      items:
+                        type: object
+                        required:
+                          - failures
+                          - instances
+                        properties:
+                          failures:
+                            description: Failed attempts of each of these instances.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          instances:
+                            description: The instances, as ranges.
+                            type: string
+                            maxLength: 65536
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
                     unproven:
                       description: The earliest new instances that have not been ready for watchSeconds yet.
                       type: object

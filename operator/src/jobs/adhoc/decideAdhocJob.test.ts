@@ -314,6 +314,20 @@ describe('retries', () => {
     const over = decideAdhocJob(facts([finishedAfter(1, 2)], { change, status: later.status }));
     expect(over.status).toMatchObject({ failures: 5, settledFailures: 5, result: 'Succeeded' });
   });
+  test.each([{}, { gang: { minCount: 2 } }])('a failure counts without its Pod: %j', (more) => {
+    const change = { maxRetries: 2, ...more };
+    const { status } = decideAdhocJob(facts([failed(0, 1), failed(1)], { change }));
+    const drained = decideAdhocJob(facts([], { change, status }));
+    expect(drained.demand.map(({ failures }) => failures)).toEqual([2, 1]);
+    const next = decideAdhocJob(facts([failed(0, 2)], { change, status: drained.status }));
+    expect(next.status).toMatchObject({ failed: '0', failures: 4, settledFailures: 3 });
+    expect(next.status.retrying).toEqual([{ failures: 1, instances: '1' }]);
+  });
+  test('a lowered maxRetries fails an instance without its Pod, and stops no running retry', () => {
+    const { status } = decideAdhocJob(facts([failed(0), failed(1)], { change: { maxRetries: 1 } }));
+    const plan = decideAdhocJob(facts([failed(1, 1, { status: RUNNING })], { status }));
+    expect([plan.status.failed, plan.demand, plan.kills]).toEqual(['0', [], []]);
+  });
   test('the failure count does not decrease when failed Pods disappear', () => {
     const status: Status = { failures: 4 };
     expect(decideAdhocJob(facts([runs(0), runs(1)], { status })).status.failures).toBe(4);

@@ -31,6 +31,7 @@ import {
   type WaitingInstances,
   whyWaiting,
 } from '../shared/whyWaiting.ts';
+import { decideFailures, failuresByInstance } from './decideFailures.ts';
 import { decideSteadyRun } from './decideSteadyRun.ts';
 
 type Spec = AdhocJobObject['spec'];
@@ -100,6 +101,7 @@ const planInstances = (facts: AdhocJobFacts, over: string | undefined): CommonPl
       maxRetries: facts.spec.maxRetries ?? 0,
       finished: facts.status.finished ?? '',
       failed: facts.status.failed ?? '',
+      failures: failuresByInstance(facts),
       ...(facts.spec.parallelism === undefined ? {} : { parallelism: facts.spec.parallelism }),
     },
   });
@@ -141,6 +143,7 @@ function statusOf(
   const {
     pending: _pending,
     recentFailures: _failures,
+    retrying: _retrying,
     waitedSeconds: _waited,
     waitingSince: _since,
     ...kept
@@ -154,7 +157,7 @@ function statusOf(
     counts: made.counts,
     finished: made.finished,
     failed: made.failed,
-    ...failuresOf(facts, made),
+    ...decideFailures(facts, made),
     ...(failures === undefined ? {} : { recentFailures: failures }),
     ...runTime,
     ...(waitingSince === undefined || made.result !== undefined ? {} : { waitingSince }),
@@ -175,32 +178,6 @@ function statusOf(
       nowIso,
     }),
   };
-}
-
-/**
- * Counts the failed runs of all instances. Each Pod stores the number of earlier failures of its
- * instance. An instance's Pods may be deleted after it ends, so the status write that records the
- * end also adds the instance's count to `settledFailures`.
- */
-function failuresOf(
-  { tasks, status }: AdhocJobFacts,
-  ended: { readonly finished: string; readonly failed: string },
-): Pick<Status, 'failures' | 'settledFailures'> {
-  const before = new IndexRanges(status.finished ?? '', status.failed ?? '');
-  const after = new IndexRanges(ended.finished, ended.failed);
-  const maxFailures = new Map<number, number>();
-  for (const task of tasks) {
-    if (before.has(task.instance)) continue;
-    const failures = task.failures + (task.state.state === 'FAILED' ? 1 : 0);
-    maxFailures.set(task.instance, Math.max(maxFailures.get(task.instance) ?? 0, failures));
-  }
-  let closed = status.settledFailures ?? 0;
-  let open = 0;
-  for (const [instance, failures] of maxFailures) {
-    if (after.has(instance)) closed += failures;
-    else open += failures;
-  }
-  return { failures: Math.max(status.failures ?? 0, closed + open), settledFailures: closed };
 }
 
 function resultOf(counts: {

@@ -94,11 +94,12 @@ function markSucceeded(facts: AdhocJobFacts): Plan {
   );
 }
 
-/** Forgets the result, the failed instances and the run time. Finished instances stay finished. */
+/** Forgets the result, the used retries and the run time. Only finished instances keep their result. */
 function reopen(facts: AdhocJobFacts, message: string): Plan {
   const {
     result: _result,
     failed: _failed,
+    retrying: _retrying,
     placedAt: _placedAt,
     startedAt: _startedAt,
     waitedSeconds: _waited,
@@ -111,6 +112,7 @@ function reopen(facts: AdhocJobFacts, message: string): Plan {
     facts,
     {
       ...kept,
+      ...(kept.failures !== undefined && { settledFailures: kept.failures }),
       retry: {
         count: (retry?.count ?? 0) + 1,
         at,

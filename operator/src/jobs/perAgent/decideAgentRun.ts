@@ -4,9 +4,11 @@ import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { MAX_SUMMARY } from '../../placement/decidePendingReport.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type AdhocJobFacts, decideAdhocJob } from '../adhoc/decideAdhocJob.ts';
+import { decideFailures } from '../adhoc/decideFailures.ts';
 import { statusOnlyPlan } from '../dependencies/decideGatedPlan.ts';
 import { findProblemTask } from '../shared/decideCommon.ts';
 import { describeTrouble } from '../shared/describeTask.ts';
@@ -15,8 +17,8 @@ import type { JobPlan } from '../shared/types.ts';
 import { type AgentStarts, decideAgentStarts } from './decideAgentStarts.ts';
 import {
   type AgentRun,
+  agentsStatus,
   groupAgents,
-  namedGroups,
   naming,
   type RunAgents,
   withCauses,
@@ -47,7 +49,7 @@ export function decideAgentRun(facts: Facts, isStopped: boolean): Plan {
   const plan = {
     ...all,
     steady: undefined,
-    status: { ...all.status, agents: { ...record, ...namedGroups(agents) } },
+    status: { ...all.status, agents: { ...record, ...agentsStatus(agents) } },
   };
   if (plan.status.result !== undefined) {
     const message = [
@@ -155,18 +157,22 @@ function goingOn(facts: Facts, plan: Plan, { agents, starts }: Standing): Plan {
 function withoutTheRest(facts: Facts, plan: Plan, { agents, starts }: Standing): Plan {
   const { waiting } = agents;
   // Closing an agent must not hide that the task fails there.
-  const failed = [...agents.failed, ...agents.skipped.filter(({ hasFailed }) => hasFailed)];
+  const closed = agents.skipped.filter(({ hasFailed }) => hasFailed);
+  const failed = [...agents.failed, ...closed];
   const skipped = agents.skipped.filter(({ hasFailed }) => !hasFailed);
   const { list = '', since = '' } = plan.status.agents ?? {};
-  const status = {
+  const results = {
     ...plan.status,
     failed: encodeIndexRanges(failed.map(({ instance }) => instance)),
-    settledFailures: plan.status.failures,
+  };
+  const status = {
+    ...results,
+    ...decideFailures({ ...facts, status: plan.status }, results),
     counts: { ...plan.status.counts, pending: 0, failed: failed.length },
-    agents: { list, since, ...namedGroups({ ...agents, failed, skipped }) },
+    agents: { list, since, ...agentsStatus({ ...agents, failed, skipped }) },
   };
   const message = describe(facts, status, [
-    ...naming('failed on', failed),
+    ...naming('failed on', [...agents.failed, ...withCauses(closed, facts.run)]),
     ...naming(`could not start within ${waitSecondsOf(facts)} s on`, waiting).map(
       (names) => `${names}: ${starts.why}`,
     ),
@@ -222,9 +228,11 @@ function ended(
 ): Plan {
   const isSuccess = end.reason === 'AllInstancesFinished';
   const result = isSuccess ? 'Succeeded' : 'Failed';
+  // A request for a retry names the end of an attempt, so two attempts must not share one.
+  const endMs = Math.max(facts.nowMs, (timeOf(status.retry?.of) ?? 0) + 1000);
   const { status: recorded } = statusOnlyPlan(
     facts,
-    { ...status, result, finishedAt: isoTime(facts.nowMs) },
+    { ...status, result, finishedAt: isoTime(endMs) },
     { type: 'Succeeded', status: isSuccess ? 'True' : 'False', ...end },
   );
   // A Pod may be deleted only after its result is stored, so the next decision releases the Pods.

@@ -1,10 +1,10 @@
-import { IndexRanges } from '../../../../common/model/indexRanges.ts';
+import { encodeIndexRanges, IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { MAX_NAMED_AGENTS } from '../../../../common/schema/crd/adhocJob.ts';
 import { shortList } from '../../capacity/rolePermissions.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { AdhocJobFacts } from '../adhoc/decideAdhocJob.ts';
-import { newestTasks } from '../shared/decideSlotPlan.ts';
+import { failuresByInstance } from '../adhoc/decideFailures.ts';
 import type { AgentMatches } from './decidePerAgent.ts';
 
 /**
@@ -31,7 +31,7 @@ export type AgentRunFacts = AdhocJobFacts & { readonly run?: AgentRun };
 export interface RunAgent {
   readonly name: string;
   readonly instance: number;
-  /** True if an attempt has failed there. */
+  /** True if the task has ever failed on this agent, even before `mezzo job retry`. */
   readonly hasFailed: boolean;
 }
 
@@ -48,18 +48,16 @@ export function groupAgents(
 ): RunAgents {
   const finished = new IndexRanges(status.finished ?? '');
   const failed = new IndexRanges(status.failed ?? '');
-  const newest = newestTasks(tasks);
+  const failures = failuresByInstance({ tasks, status });
+  const failedBefore = new IndexRanges(status.agents?.failedBefore ?? '');
   const placed = new Set(
     [...tasks.filter((task) => !task.terminal), ...coming].map(({ instance }) => instance),
   );
-  const agents = [...finished.missing(names.length)].map((instance) => {
-    const { failures = 0, state } = newest.get(instance) ?? {};
-    return {
-      name: names[instance] ?? '',
-      instance,
-      hasFailed: failures > 0 || state?.state === 'FAILED',
-    };
-  });
+  const agents = [...finished.missing(names.length)].map((instance) => ({
+    name: names[instance] ?? '',
+    instance,
+    hasFailed: failed.has(instance) || failures.has(instance) || failedBefore.has(instance),
+  }));
   const groups = Object.groupBy(agents, ({ name, instance }) => {
     if (failed.has(instance)) return 'failed';
     if (placed.has(instance)) return 'placed';
@@ -68,8 +66,16 @@ export function groupAgents(
   return { failed: [], placed: [], waiting: [], skipped: [], ...groups };
 }
 
-/** Returns the groups for `status.agents`. */
-export const namedGroups = ({ failed, waiting, skipped }: RunAgents) =>
+/** Returns the fields of `status.agents` that change during a run. */
+export function agentsStatus(agents: RunAgents) {
+  const failed = Object.values(agents)
+    .flat()
+    .filter(({ hasFailed }) => hasFailed);
+  const failedBefore = encodeIndexRanges(failed.map(({ instance }) => instance));
+  return { ...namedGroups(agents), ...(failed.length > 0 && { failedBefore }) };
+}
+
+const namedGroups = ({ failed, waiting, skipped }: RunAgents) =>
   Object.fromEntries(
     Object.entries({ failed, waiting, skipped })
       .filter(([, agents]) => agents.length > 0)

@@ -14,6 +14,7 @@ import {
   type UpdateStatus,
 } from './types.ts';
 import { withEvents } from './updateEvents.ts';
+import { withRetrying } from './updateFailures.ts';
 import { type JobInstances, type UpdateProgress, updateProgressOf } from './updateProgress.ts';
 import { absencesStatus, begun, ended, finished, superseded } from './updateStatus.ts';
 import { type StepEnd, stepEnd } from './updateSteps.ts';
@@ -57,7 +58,8 @@ const NONE: ReadonlySet<number> = new Set();
  */
 export function decideRolling(facts: ServiceJobFacts, job: JobInstances): RollingPlan {
   const plan = roll(facts, job);
-  const status = withEvents(facts, facts.status.update, superseded(facts, plan.status));
+  const next = withEvents(facts, facts.status.update, superseded(facts, plan.status));
+  const status = next && withRetrying(facts, next);
   if (status === undefined || status.finishedAt !== undefined) return { ...plan, status };
   return { ...plan, status: { ...status, numbers: encodeIndexRanges(plan.own ?? job.own) } };
 }

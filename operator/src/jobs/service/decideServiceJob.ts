@@ -24,6 +24,7 @@ import { hasFailedBefore } from './rules/readiness.ts';
 import { statusOf } from './serviceJobStatus.ts';
 import { givenUp, nextGivenUpMs } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts, ServiceJobPlan } from './types.ts';
+import { updateFailures } from './updateFailures.ts';
 import { behindOf } from './updateInstances.ts';
 import { configCause, updateProblem, whyHeld } from './updateMessages.ts';
 import { withProbation } from './updateProbation.ts';
@@ -48,7 +49,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
   const behind = behindOf(forRolling, numbers);
   const common = decideCommon(facts, {
     replicas: new Set(instances),
-    restart: { kind: 'service' },
+    restart: { kind: 'service', flaps: updateFailures(forRolling) },
     behind,
     restedAtMs: forgivenUntilMs(forRolling, restedAt),
   });

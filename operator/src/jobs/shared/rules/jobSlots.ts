@@ -5,6 +5,7 @@ import {
   IndexRanges,
 } from '../../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../../common/model/job.ts';
+import { lazy } from '../../../../../common/model/memo.ts';
 import { isTerminal } from '../../../../../common/model/taskState.ts';
 import { isFlap } from './flapping.ts';
 import { releaseAtMs } from './slotRelease.ts';
@@ -133,6 +134,10 @@ function endedInstances({ restart }: SlotsInput, own: readonly SlotPod[]): Ended
   const failed = new Set(decodeIndexRanges(restart.failed));
   for (const pod of own)
     if (pod.state === 'FAILED' && pod.failures + 1 > restart.maxRetries) failed.add(pod.instance);
+  // `maxRetries` may have been lowered after the failed Pod was deleted.
+  const withPod = lazy(() => new Set(own.map(({ instance }) => instance)));
+  for (const [instance, failures] of restart.failures ?? [])
+    if (failures > restart.maxRetries && !withPod().has(instance)) failed.add(instance);
   // An instance with both a finished and a failed attempt counts as finished.
   for (const instance of failed) if (finished.has(instance)) failed.delete(instance);
   return { finished, failed, recorded: new IndexRanges(restart.finished, restart.failed) };
@@ -184,10 +189,19 @@ interface OpenSlot {
   readonly last: SlotPod | undefined;
 }
 
+/** Returns the counts of an instance that outlast its Pods. */
+function countsOf({ restart, otherTemplates }: SlotsInput, instance: number) {
+  if (restart.kind === 'completion')
+    return { flaps: 0, failures: restart.failures?.get(instance) ?? 0 };
+  const flaps = otherTemplates?.has(instance) ? 0 : (restart.flaps?.get(instance) ?? 0);
+  return { flaps, failures: 0 };
+}
+
 function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot): PendingSlot {
   // Reuse the generation of a Pod that is being created. A different name would result in two Pods.
   const generation = Math.max((last?.generation ?? -1) + 1, coming ?? 0);
-  if (last === undefined) return { instance, generation, flaps: 0, failures: 0 };
+  const counted = countsOf(input, instance);
+  if (last === undefined) return { instance, generation, ...counted };
   const { terminalAtMs: endedAtMs = input.nowMs, clockAheadMs = 0 } = last;
   const templateHash = input.otherTemplates?.get(instance) ?? input.templateHash;
   const isForgiven =
@@ -207,9 +221,11 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
       },
       input.backoff,
     );
-  const flaps = flapped ? last.flaps + 1 : 0;
+  const flaps = flapped ? Math.max(last.flaps + 1, counted.flaps) : 0;
   // An update gives the instance a new start, whether or not the old Pod still exists.
-  const failures = last.isReplaced ? 0 : last.failures + (last.state === 'FAILED' ? 1 : 0);
+  const failures = last.isReplaced
+    ? 0
+    : Math.max(last.failures + (last.state === 'FAILED' ? 1 : 0), counted.failures);
   // A failed attempt of a run-to-completion job is retried with back-off, regardless of how long it
   // ran.
   const isRetry = !isForgiven && input.restart.kind === 'completion' && last.state === 'FAILED';

@@ -15,7 +15,7 @@ const SUCCESSOR_MS = 10_000;
  * Returns when a terminated Pod may be deleted and its finalizer removed, or undefined if an event
  * must happen first.
  *
- * Until then, only the Pod records how its instance ended and how often it failed. The Pod also
+ * Until then, the Pod records how its instance ended and how often it failed. The Pod also
  * keeps its name taken, so that a late create fails.
  * - A Pod that is not being deleted stays until it has a successor or needs none. It also stays for
  *   two minutes (`retentionMs`), so that its logs are available.
@@ -103,7 +103,7 @@ function deletedUntilMs(
   return Math.max(readyMs, guardedMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
 }
 
-/** True if the next attempt must read the failure count from this Pod. */
+/** True if the Pod has a failure count. Earlier releases read that count only from the Pod. */
 function countsFailures({ restart }: SlotsInput, { state, failures }: SlotPod): boolean {
   return restart.kind === 'completion' && (state === 'FAILED' || failures > 0);
 }

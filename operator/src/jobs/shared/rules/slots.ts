@@ -44,7 +44,11 @@ export interface SlotPod {
  * retried.
  */
 export type RestartPolicy =
-  | { readonly kind: 'service' }
+  | {
+      readonly kind: 'service';
+      /** The short runs of each instance in an update, including runs whose Pods are gone. */
+      readonly flaps?: ReadonlyMap<number, number>;
+    }
   | {
       readonly kind: 'completion';
       readonly maxRetries: number;
@@ -52,6 +56,8 @@ export type RestartPolicy =
       readonly finished: string;
       /** Instances already recorded as permanently failed. */
       readonly failed: string;
+      /** How often each instance has failed, including attempts whose Pods are gone. */
+      readonly failures?: ReadonlyMap<number, number>;
       /** Maximum number of concurrent instances. If absent, there is no limit. */
       readonly parallelism?: number;
     };
