@@ -35,6 +35,11 @@ const FATES: Readonly<Record<string, readonly PodStep[]>> = {
     { afterMs: 0, ready: false },
     { afterMs: 12_000, exitCode: 1 },
   ],
+  /** Its only container exits, and the kubelet has not yet reported the end of the Pod. */
+  quits: [
+    { afterMs: 0, ready: true },
+    { afterMs: 2_000, firstExits: 1 },
+  ],
   falters: [
     { afterMs: 0, ready: true },
     { afterMs: 5_000, ready: false },

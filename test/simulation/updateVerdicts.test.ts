@@ -16,6 +16,7 @@ test.each([
   ['gets ready late and then exits', 'late:2', /exited with 1/],
   ['exits after the watch without having been ready', 'unstarted:2', /exited with 1/],
   ['loses its readiness within the watch', 'falters:2', /did not stay ready for 10 s/],
+  ['exits before its Pod ends', 'quits:2', /^instance 0 on \S+: Error: exited with 1$/],
   ['passes the watch and keeps crashing', 'tires:2', /exited with 1/],
 ])('a version that %s is rolled back, and is never Ready', async (_what, image, cause) => {
   const shop = await Shop.updatingTo(image, { instances: 8 });

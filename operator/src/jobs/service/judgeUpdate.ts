@@ -2,7 +2,9 @@ import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/i
 import { isSameButConfig, revisionHashOf } from '../../../../common/model/templateHash.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import { decisiveStatusOf, endedWith } from '../../tasks/program.ts';
+import { ENDING } from '../../tasks/rules/podState.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { newestTasks } from '../shared/decideSlotPlan.ts';
 import { isReturning, ownUpdate, watchMsOf } from './currentUpdate.ts';
 import { troubleOf } from './lostImage.ts';
@@ -111,7 +113,10 @@ const isRestartForConfig = (
 const hasLapsed = (facts: ServiceJobFacts, task: TaskView): boolean =>
   facts.readinessOf(task).lapses > 0 || lastCrashOf(task.pod) !== undefined;
 
-function causeOf(facts: ServiceJobFacts, task: TaskView): string {
+/** The cause stays in the status, so it describes a task that is ending as it will have ended. */
+function causeOf(facts: ServiceJobFacts, culprit: TaskView): string {
+  const exited = culprit.state.reason === ENDING ? decisiveStatusOf(culprit.pod) : undefined;
+  const task = exited === undefined ? culprit : taskViewOf(endedWith(culprit.pod, exited));
   const trouble = troubleOf(facts, task);
   if (task.terminal || lastCrashOf(task.pod) !== undefined) return trouble;
   return hasLapsed(facts, task)
