@@ -19,7 +19,7 @@ import {
   withdrawnMemory,
 } from './alertCauses.ts';
 import { AlertWatch, NOTHING } from './alertWatch.ts';
-import type { Drill } from './drill.ts';
+import { type Drill, JOURNAL_AWAY } from './drill.ts';
 import { OperatorSeat } from './operatorSeat.ts';
 import { shortRules } from './shortRules.ts';
 
@@ -29,11 +29,7 @@ const HELD = { firesWithinMs: 13 * 60_000 };
 export const alerts: Drill = {
   judges:
     'an operator gets into all the trouble it has alerts for: in Prometheus each fires once, and resolves',
-  allowedErrors: [
-    'the journal cannot be written; entries are buffered',
-    'the journal cannot be searched for deletions that no operator saw',
-    'old entries of the journal cannot be removed',
-  ],
+  allowedErrors: JOURNAL_AWAY,
   async run(say) {
     const all = await OperatorCluster.start({ fakeNodes: 6 });
     let prometheus: Prometheus | undefined;

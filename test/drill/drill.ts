@@ -24,6 +24,13 @@ export interface Drill {
   readonly clean?: () => Promise<unknown>;
 }
 
+/** The errors of an operator whose journal does not answer. */
+export const JOURNAL_AWAY = [
+  'the journal cannot be written; entries are buffered',
+  'the journal cannot be searched for deletions that no operator saw',
+  'old entries of the journal cannot be removed',
+];
+
 /** The errors of an operator that cannot renew its lease. */
 export const LEASE_LOST = ['leadership lost', 'this process must end'];
 

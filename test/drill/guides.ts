@@ -9,7 +9,7 @@ import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { endCluster } from '../../local-cluster/up/endCluster.ts';
 import { CLUSTER } from './commonNotes.ts';
-import { type Drill, none } from './drill.ts';
+import { type Drill, JOURNAL_AWAY, LEASE_LOST, none } from './drill.ts';
 import { COURSES, NOTES } from './guideNotes.ts';
 import { isReadOnly } from './guidePage.ts';
 import { GuideShell } from './guideShell.ts';
@@ -33,6 +33,8 @@ export const planned = (): ReturnType<typeof readingsOf> =>
 export const guides: Drill = {
   judges:
     'README.md, the guides and the runbooks are followed on new clusters: each command works, and shows what its page says',
+  // A runbook deposes the leader. Helm starts, replaces and removes the journal beside the operators.
+  allowedErrors: [...LEASE_LOST, ...JOURNAL_AWAY],
   async run(say, pages = []) {
     const unknown = pages.filter((page) => !Object.hasOwn(NOTES, page));
     if (unknown.length > 0)

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { clusterDir } from '../../../local-cluster/support/paths.ts';
 import { endCluster } from '../../../local-cluster/up/endCluster.ts';
 import { CLUSTER } from '../commonNotes.ts';
-import { atMost, type Drill, equal, type Finding, none } from '../drill.ts';
+import { atMost, type Drill, equal, type Finding, JOURNAL_AWAY, none } from '../drill.ts';
 import { GuideShell } from '../guideShell.ts';
 import { checkout, follow, planned, readersEnvironment, startCluster } from '../guides.ts';
 import { operatorLogs } from '../operatorLogs.ts';
@@ -49,11 +49,7 @@ export const secondDay: Drill = {
     ];
   },
   // The journal's volume is on one of the drained nodes.
-  allowedErrors: [
-    'old entries of the journal cannot be removed',
-    'the journal cannot be written; entries are buffered',
-    'the journal cannot be searched for deletions that no operator saw',
-  ],
+  allowedErrors: JOURNAL_AWAY,
   clean: () => endCluster(clusterDir(CLUSTER)),
 };
 
