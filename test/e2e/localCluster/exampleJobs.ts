@@ -129,7 +129,8 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
         await shared().cluster.apply(next);
         const isOver = async (): Promise<boolean> => {
           const { status } = await shared().reader.get<UpdatedJob>(SERVICE_JOBS, 'storefront');
-          return status?.update?.state === 'ROLLED_FORWARD';
+          if (status?.update?.state === 'ROLLED_FORWARD') return true;
+          throw new Error(`the status is ${JSON.stringify(status)}`);
         };
         await until('the update to end', isOver, 3 * MINUTE);
         const answers = await callers.stop(2_000);
