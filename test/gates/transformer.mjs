@@ -6,12 +6,12 @@ const swc = createTransformer({
 });
 
 /**
- * Compiles TypeScript for Jest. The result does not depend on the project, so the cache key leaves
- * the project out, and each file is compiled once for all steps.
+ * Compiles TypeScript for Jest. The result depends on the checkout and not on the project, so each
+ * file is compiled once for all steps.
  */
 // oxlint-disable-next-line import/no-default-export -- jest reads a transformer so
 export default {
   ...swc,
   getCacheKey: (source, path, options) =>
-    swc.getCacheKey(source, path, { ...options, configString: '' }),
+    swc.getCacheKey(source, path, { ...options, configString: options.config.rootDir }),
 };
