@@ -10,10 +10,11 @@ import { RELEASES } from './compat/release.ts';
 import { endRunningSteps, type StepOutcome } from './gates/runStep.ts';
 import { runSteps } from './gates/runSteps.ts';
 import { type Step, stepsOf, TIERS, type Tier } from './gates/steps.ts';
+import { SUITES } from './gates/suites.ts';
 
 /**
- * Runs the named tiers, or all. `--short` (`npm test`) and `--long` (`npm run test:long`) each run
- * one suite: see test/gates/suites.ts. With neither or both, the tiers run whole.
+ * Runs the named tiers, or all. `--short` (`npm test`), `--long` and `--extra` each select
+ * a suite: see test/gates/suites.ts. With none of them, the tiers run whole.
  * With `--versions`, the steps that use Kubernetes run on the oldest and the newest supported
  * version.
  * Exits with code 0 only if at least one test ran and none failed.
@@ -26,6 +27,7 @@ async function main(argv: readonly string[]): Promise<number> {
       'keep-going': { type: 'boolean', default: true },
       short: { type: 'boolean', default: false },
       long: { type: 'boolean', default: false },
+      extra: { type: 'boolean', default: false },
       versions: { type: 'boolean' },
       help: { type: 'boolean' },
     },
@@ -34,12 +36,13 @@ async function main(argv: readonly string[]): Promise<number> {
   const unknown = wanted.find((tier) => !TIERS.includes(tier as Tier));
   if (values.help === true || unknown !== undefined) {
     process.stdout.write(
-      `${unknown === undefined ? '' : `there is no tier "${unknown}"\n`}usage: npm test -- [--long] [--versions] [${TIERS.join('|')}]…\n`,
+      `${unknown === undefined ? '' : `there is no tier "${unknown}"\n`}usage: npm test -- [--long] [--extra] [--versions] [${TIERS.join('|')}]…\n`,
     );
     return unknown === undefined ? 0 : 2;
   }
-  const suite = values.short === values.long ? undefined : values.long ? 'long' : 'short';
-  const steps = stepsOf(suite).filter((step) => wanted.includes(step.tier));
+  const named = SUITES.filter((suite) => values[suite]);
+  const suites = named.length === 0 ? SUITES : named;
+  const steps = stepsOf(...suites).filter((step) => wanted.includes(step.tier));
   if (values.versions === true) return runOnVersions(steps.filter((step) => step.usesKubernetes));
   return report(await runSteps(steps, { starts, ended }));
 }
@@ -115,7 +118,7 @@ function report(outcomes: readonly StepOutcome[]): number {
   const failed = outcomes.filter((outcome) => outcome.failed > 0);
   process.stdout.write(`\n${timesOf(outcomes).join('\n')}\n`);
   process.stdout.write(
-    '\nAll tests: npm test, then npm run test:long. One tier: npm run check, test:unit, test:integration, test:e2e\n',
+    '\nAll tests: npm test, then npm run test:long and test:extra. One tier: npm run check, test:unit, test:integration, test:e2e\n',
   );
   for (const { step, failures = [] } of failed) {
     process.stdout.write(`failed: ${nameOf(step)}: ${step.command.join(' ')}\n`);

@@ -20,7 +20,7 @@ export type Lane = 'gates' | 'timed' | 'browser' | 'build' | 'compute';
 
 export interface Step {
   readonly tier: Tier;
-  /** Absent if the step only prepares programs that both suites need. */
+  /** Absent if the step only prepares programs that all suites need. */
   readonly suite?: Suite;
   readonly name: string;
   readonly lane: Lane;
@@ -135,7 +135,7 @@ const jest = ({ group, flags, name, after = [], ...step }: JestSteps): readonly 
   ).map((suite) => ({
     ...step,
     suite,
-    name: suite === 'long' ? `${name} (long)` : name,
+    name: suite === 'short' ? name : `${name} (${suite})`,
     after: [...AFTER_GATES, ...after],
     command: ['jest', '--selectProjects', projectOf({ group, suite }), ...flags],
     counts: 'jest',
@@ -191,7 +191,7 @@ const seeds = (suite: Suite, scenario: string, from: number, count: number): Ste
 const ON_ALL_PROCESSORS = '--maxWorkers=100%';
 const LONGEST_FIRST = ['--testSequencer', './test/gates/longestFirst.ts'];
 
-/** The steps of both suites. Among steps that run in parallel, the longest comes first. */
+/** The steps of all suites. Among steps that run in parallel, the longest comes first. */
 export const STEPS: readonly Step[] = [
   ...GATES,
   ...jest({
@@ -228,8 +228,8 @@ export const STEPS: readonly Step[] = [
     flags: [ON_ALL_PROCESSORS, `--testTimeout=${PATIENT_MINUTES * 60_000}`],
   }),
   seeds('short', 'all', 200, 10),
-  seeds('long', 'all', 210, 30),
-  seeds('long', 'faults', 0, 200),
+  seeds('extra', 'all', 210, 30),
+  seeds('extra', 'faults', 0, 200),
   {
     tier: 'simulation',
     suite: 'long',
@@ -316,6 +316,6 @@ export const STEPS: readonly Step[] = [
   }),
 ];
 
-/** The steps of one suite, or of both. */
-export const stepsOf = (suite?: Suite): readonly Step[] =>
-  STEPS.filter((step) => suite === undefined || (step.suite ?? suite) === suite);
+/** The steps of the given suites. */
+export const stepsOf = (...suites: readonly Suite[]): readonly Step[] =>
+  STEPS.filter(({ suite }) => suite === undefined || suites.includes(suite));

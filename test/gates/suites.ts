@@ -1,5 +1,5 @@
-/** `npm test` runs the short suite, and `npm run test:long` runs the long one. */
-export const SUITES = ['short', 'long'] as const;
+/** `npm test` runs the short suite. `npm run test:long` and `npm run test:extra` run the others. */
+export const SUITES = ['short', 'long', 'extra'] as const;
 export type Suite = (typeof SUITES)[number];
 
 /**
@@ -17,6 +17,8 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [/^test\/integration\/taskFiles\//, 'short'],
   // These show that the simulated API server behaves like the real one.
   [/^test\/contract\//, 'short'],
+  // These keep all processors busy for minutes, which would disturb the tests on real kubelets.
+  [/^test\/e2e\/(install|consoleBench|fullBench)\./, 'extra'],
   [/^test\/(e2e|integration|compat\/integration)\//, 'long'],
   // These test the tests: they plant faults to see that the oracles and rules notice.
   [/^test\/simulation\/harness\./, 'long'],

@@ -130,7 +130,7 @@ describe('the steps of npm test', () => {
   });
 });
 
-describe('npm test and npm run test:long', () => {
+describe('the suites', () => {
   test('run every test file exactly once between them', () => {
     expect(TEST_FILES.map(({ path }) => path)).toContain('test/unit/runSteps.test.ts');
     const steps = SUITES.flatMap((suite) => stepsOf(suite));
