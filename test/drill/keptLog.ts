@@ -12,7 +12,8 @@ const MINUTE = 60_000;
 const LINES = 5_000;
 /** Nothing calls this address. */
 const STORE = 'https://logs.example.com';
-const PROGRAM = { image: BUSYBOX_IMAGE, command: ['sh', '-c', `seq ${LINES}; exit 3`] };
+/** A busy containerd may drop what a program printed just before it ended, so this one pauses. */
+const PROGRAM = { image: BUSYBOX_IMAGE, command: ['sh', '-c', `seq ${LINES}; sleep 10; exit 3`] };
 const RUN = { role: '*', maxRetries: 0 };
 const DISK = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
 
