@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { scaledTimeout } from './scaledTimeout.ts';
 
 export interface WaitOptions {
   readonly timeoutMs: number;
@@ -18,7 +19,8 @@ export async function waitFor<T>(
   check: () => Promise<T | undefined> | T | undefined,
   options: WaitOptions,
 ): Promise<T> {
-  const deadline = Date.now() + options.timeoutMs;
+  const timeoutMs = scaledTimeout(options.timeoutMs);
+  const deadline = Date.now() + timeoutMs;
   let lastError: unknown;
   while (true) {
     const askedMs = Date.now();
@@ -33,7 +35,7 @@ export async function waitFor<T>(
     if (reason !== undefined) throw new Error(`${what}: ${reason}`, { cause: lastError });
     if (Date.now() > deadline) {
       const last = lastError instanceof Error ? ` (last error: ${lastError.message})` : '';
-      throw new Error(`${what}: not within ${options.timeoutMs / 1000} s${last}`, {
+      throw new Error(`${what}: not within ${timeoutMs / 1000} s${last}`, {
         cause: lastError,
       });
     }

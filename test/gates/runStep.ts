@@ -18,12 +18,13 @@ const PRIORITIES: Readonly<Record<Lane, number>> = {
   compute: 15,
 };
 
-/**
- * Makes the Kubernetes binaries collect garbage when their heap has quadrupled instead of doubled.
- * This saves CPU time and costs a few hundred megabytes. Compilers already use gigabytes, so they
- * keep the default.
- */
-const FOR_CLUSTERS = { GOGC: '300' } as const;
+const FOR_CLUSTERS = {
+  // The Kubernetes binaries collect garbage when their heap has quadrupled instead of doubled. This
+  // saves CPU time and costs a few hundred megabytes. Compilers already use gigabytes.
+  GOGC: '300',
+  // A test that shares the processors with other clusters can take three times as long as alone.
+  MEZZO_TEST_TIMEOUT_SCALE: '3',
+} as const;
 
 export interface StepOutcome {
   readonly step: Step;

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { TEST_ASSETS } from '../../local-cluster/assets/catalog.ts';
 import { OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
 import { SUITES, type Suite } from './suites.ts';
@@ -284,7 +285,7 @@ export const STEPS: readonly Step[] = [
     timeoutMinutes: 30,
     usesKubernetes: true,
     // These tests mostly wait, so they can use more workers.
-    flags: ['--maxWorkers=4', ...LONGEST_FIRST],
+    flags: [`--maxWorkers=${Math.min(4, availableParallelism() + 1)}`, ...LONGEST_FIRST],
   }),
   ...jest({
     tier: 'integration',
@@ -302,11 +303,12 @@ export const STEPS: readonly Step[] = [
     group: 'e2e',
     lane: 'timed',
     after: [...AFTER_BUILDS, 'the oldest Kubernetes', 'browser', "the web console's pages"],
-    timeoutMinutes: 40,
+    timeoutMinutes: 60,
     usesKubernetes: true,
     isShown: true,
     flags: [
-      '--maxWorkers=3',
+      // A cluster with real kubelets needs a processor. The `compute` lane uses what it leaves idle.
+      `--maxWorkers=${Math.min(3, availableParallelism())}`,
       ...LONGEST_FIRST,
       '--reporters',
       './test/gates/progressReporter.ts',

@@ -1,6 +1,7 @@
 import { expect } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
+import { scaledTimeout } from '../../../local-cluster/support/scaledTimeout.ts';
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
 import { loginLink, startWebConsole } from '../../../local-cluster/up/webConsole.ts';
 import { faultsOf, launchBrowser } from '../../console/browser.ts';
@@ -25,7 +26,7 @@ interface Started {
 }
 
 const OWNER = { name: 'console-owner', namespace: 'default' };
-const PATIENCE_MS = 60_000;
+const PATIENCE_MS = scaledTimeout(60_000);
 /** Number of characters of a failing page to include in the error. */
 const SHOWN_CHARS = 3_000;
 

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
+import { Semaphore } from '../../../common/system/semaphore.ts';
 import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 import type { Kubectl } from '../../../local-cluster/kubectl.ts';
 import { until } from '../until.ts';
@@ -59,13 +60,15 @@ const WHILE_IT_STAYS = {
 /** Prints markup, a colour code, and the right-to-left override character. */
 const PRINT_TRICKY_TEXT =
   'printf "<b>order</b> accepted\\n\\033[31mrefused\\033[0m invoice \\342\\200\\256fdp.exe\\n"';
-/** Settings that keep a job's instances in place while another walk drains an agent. */
+/** Settings that keep a job's instances in place while an agent is drained. */
 const IMMOVABLE = { instances: 2, sla: { minAvailable: 2 }, update: { maxSurge: 0 } };
+/** A busy containerd may drop what a program printed just before it ended. */
+const FAILS = 'sleep 3; exit 3';
 const JOBS = [
   job('shop/web', `${PRINT_TRICKY_TEXT}; ${STAYS}`, IMMOVABLE),
   job('shop/cart', STAYS, { role: 'small', ...IMMOVABLE }),
   job('shop/search', STAYS),
-  job('lab/flaky', 'echo cannot reach payments; exit 3'),
+  job('lab/flaky', `echo cannot reach payments; ${FAILS}`),
   job('lab/huge', STAYS, {}, { resources: { cpus: '999', mem: '16Mi' } }),
   job('lab/front', STAYS, { sla: { minAvailable: 1 }, update: { watchSeconds: 1 } }),
   job(
@@ -74,7 +77,7 @@ const JOBS = [
     { update: { watchSeconds: 1, maxPerInstanceFailures: 100 } },
     WHILE_IT_STAYS,
   ),
-  job('lab/broken', 'echo no space left; exit 3'),
+  job('lab/broken', `echo no space left; ${FAILS}`),
 ];
 
 const WEB = 'jobs/ServiceJob/shop/web';
@@ -99,6 +102,9 @@ const PATHS = [
   'about',
 ];
 
+/** More pages than these starve each other on two processors. */
+const MAX_WALKS = 3;
+
 export const WEB_CONSOLE = 'the web console';
 
 interface Shared {
@@ -120,10 +126,7 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
   describe(WEB_CONSOLE, () => {
     const walks = new Map<string, () => Promise<void>>();
     const begun = new Map<string, Promise<void>>();
-    /**
-     * All walks start together, because they mostly wait for the cluster. Each test awaits its own
-     * walk, so the first test takes about as long as the whole suite.
-     */
+    /** Walks overlap, because they mostly wait for the cluster. Each test awaits its own walk. */
     const walk = (name: string, go: () => Promise<void>): void => {
       walks.set(name, go);
       test(name, () => begun.get(name) ?? Promise.reject(new Error('not begun')), 6 * MINUTE);
@@ -135,8 +138,9 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
       // Pods are rejected until their namespace has its service account. By this point the accounts
       // exist.
       await web.apply(...JOBS);
+      const places = new Semaphore(MAX_WALKS);
       for (const [name, go] of walks) {
-        const walking = go();
+        const walking = places.acquire().then((release) => go().finally(release));
         walking.catch(() => undefined);
         begun.set(name, walking);
       }
@@ -221,7 +225,7 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
         web.visit('jobs/ServiceJob/lab/front', async (page) => {
           // Wait for a good revision, or there is nothing to roll back to.
           const isGood = '--for=jsonpath={.status.revisions[0].good}=true';
-          await kubectl('wait', 'servicejob/front', '-n', 'lab', isGood, '--timeout=60s');
+          await kubectl('wait', 'servicejob/front', '-n', 'lab', isGood, '--timeout=110s');
           await edit(page, 'front', STAYS, 'exit 3');
           await page.waitForSelector('h2:has-text("rolled back")');
         }),
@@ -312,18 +316,26 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
       }),
     );
 
-    walk('an agent is emptied as far as its jobs allow, and opened again', () =>
-      web.visit(WEB, async (page) => {
-        await page.waitForSelector('.facts dd:has-text("2 of 2")');
-        await page.click('table[aria-label=Tasks] a[href^="/console/agents/"]');
-        await page.click('button:has-text("Drain")');
-        await page.click('.panel button[type=submit]');
-        await page.waitForSelector('.toast:has-text("is being drained")');
-        await page.click('.rail a:has-text("Maintenance")');
-        await page.waitForSelector('.note:has-text("ServiceJob/shop/web")');
-        await page.click('.toast button:has-text("Undo")');
-        await page.waitForSelector('.toast:has-text("Undone")');
-      }),
+    test(
+      'an agent is emptied as far as its jobs allow, and opened again',
+      async () => {
+        // A drain deletes the Pods that the walks look at.
+        await Promise.allSettled(begun.values());
+        await web.visit(WEB, async (page) => {
+          await page.waitForSelector('.facts dd:has-text("2 of 2")');
+          await page.click('table[aria-label=Tasks] a[href^="/console/agents/"]');
+          await page.click('button:has-text("Drain")');
+          await page.click('.panel button[type=submit]');
+          await page.waitForSelector('.toast:has-text("is being drained")');
+          await page.click('.rail a:has-text("Maintenance")');
+          await page.waitForSelector('.note:has-text("ServiceJob/shop/web")');
+          await page.click('button:has-text("End window")');
+          await page.click('.panel button[type=submit]');
+          await page.waitForSelector('.toast:has-text("has ended")');
+          await page.waitForSelector('button:has-text("End window")', { state: 'detached' });
+        });
+      },
+      3 * MINUTE,
     );
 
     test(

@@ -54,7 +54,7 @@ let hook: Hook | undefined;
 let pinning: RunningServer | undefined;
 
 const eventually = (check: () => Promise<unknown>) =>
-  waitFor('the expectation', () => check().then(() => true), { timeoutMs: 30_000, pollMs: 200 });
+  waitFor('the expectation', () => check().then(() => true), { timeoutMs: 60_000, pollMs: 200 });
 const create = (parts: PodParts) => admin.create(PODS, podOf(parts));
 const read = (pod: Pod) => admin.get<Pod>(PODS, keyOf(pod));
 const dryRunAs = (user: string) => ({ dryRun: true, impersonate: { user } });
