@@ -11,6 +11,6 @@ spec:
     image: busybox:1.36
     command: [sh, -c, 'cd /tmp; echo "from the job" > index.html; exec httpd -f -p 8080']
     ports: [{name: http, containerPort: 8080}]
-    health: {http: {path: /, port: http}, initialDelaySeconds: 1, maxConsecutiveFailures: 2}
+    health: {http: {path: /, port: http}, initialDelaySeconds: 1, timeoutSeconds: 5, maxConsecutiveFailures: 2}
     resources: {cpus: 50m, mem: 16Mi}
     killGraceSeconds: 2
