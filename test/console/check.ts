@@ -68,6 +68,7 @@ const views = VIEWS.filter((view) => isChosen(view) && !isLarge(view));
 await Promise.all(
   [0, 1].map(async (half) => {
     const page = await pageForViews(browser);
+    page.setDefaultTimeout(TIMEOUT_MS);
     const own = views.filter((_, index) => index % 2 === half);
     await seeViews(demo, own, (view, url) => judge(page, url, view));
     await page.close();

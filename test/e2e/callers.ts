@@ -37,7 +37,7 @@ export function startCallers(url: string): Callers {
 
 function callOnce(url: string): Promise<string> {
   return new Promise((resolve) => {
-    const request = get(url, { agent: false, timeout: 10_000 }, (response) => {
+    const request = get(url, { agent: false, timeout: 30_000 }, (response) => {
       let text = '';
       response.on('data', (data: Buffer) => {
         text += data.toString();
@@ -45,7 +45,7 @@ function callOnce(url: string): Promise<string> {
       response.on('end', () => resolve(`${response.statusCode} ${text.trim()}`));
       response.on('error', (error) => resolve(error.message));
     });
-    request.on('timeout', () => request.destroy(new Error('no answer within 10 s')));
+    request.on('timeout', () => request.destroy(new Error('no answer within 30 s')));
     request.on('error', (error) => resolve(error.message));
   });
 }

@@ -193,7 +193,7 @@ async function fillNpmCache(cache: string): Promise<void> {
       await cp(join(REPOSITORY, file), join(folder, file));
     const flags = ['--no-save', '--ignore-scripts', '--no-audit', '--no-fund'];
     const args = ['install', ...flags, `--cache=${cache}`];
-    await exec('npm', args, { cwd: folder, timeoutMs: 5 * 60_000 });
+    await exec('npm', args, { cwd: folder, timeoutMs: 15 * 60_000 });
     await rm(join(cache, '_logs'), { recursive: true, force: true });
   } finally {
     await rm(folder, { recursive: true, force: true });

@@ -1,7 +1,8 @@
 /**
  * A custom executor on plain HTTP and JSON, as somebody who has read nothing but Mesos's documents would write it. Runs in
  * the Pod (`node -e`), so it is on its own: no imports but Node's. Its tasks are names that run until a message ends them:
- * `finish <task>`, `finish <task> <ms>`, anything else is answered with what it knows of itself.
+ * `finish <task>`, `finish <task> <ms>`, or `finish-offline <task>`, which waits until the stream from the agent breaks.
+ * Every message is answered with what it knows of itself.
  */
 const http = require('node:http');
 const { randomBytes } = require('node:crypto');
@@ -10,6 +11,7 @@ const { MESOS_FRAMEWORK_ID, MESOS_EXECUTOR_ID, MESOS_AGENT_ENDPOINT } = process.
 const token = process.env.MESOS_EXECUTOR_AUTHENTICATION_TOKEN;
 const tasks = new Map();
 const updates = new Map();
+const finishingOffline = new Set();
 let subscriptions = 0;
 
 function post(body, onReply) {
@@ -53,6 +55,7 @@ function update(task, state) {
 function onMessage(text) {
   const [verb, task, ms = '0'] = text.split(' ');
   if (verb === 'finish') setTimeout(() => update(task, 'TASK_FINISHED'), Number(ms));
+  if (verb === 'finish-offline') finishingOffline.add(task);
   const known = { text, pid: process.pid, subscriptions, started: Math.round(performance.timeOrigin) };
   const data = Buffer.from(JSON.stringify(known)).toString('base64');
   post({ type: 'MESSAGE', message: { data } }, (reply) => reply.resume());
@@ -88,6 +91,8 @@ function subscribe() {
   const again = () => {
     if (!isOver) setTimeout(subscribe, 300);
     isOver = true;
+    for (const task of finishingOffline) update(task, 'TASK_FINISHED');
+    finishingOffline.clear();
   };
   const unacknowledged_tasks = [...tasks.values()];
   const unacknowledged_updates = [...updates.values()];

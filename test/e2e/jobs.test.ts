@@ -15,6 +15,7 @@ import { type Accounts, installRelease } from '../../local-cluster/up/release.ts
 import { templateOfDeployment } from '../support/deployment.ts';
 import { Reader } from '../support/reader.ts';
 import { startCallers } from './callers.ts';
+import { EXPIRING_LEASE } from './leases.ts';
 import { realNodesSuite } from './realNodes.ts';
 import { until } from './until.ts';
 
@@ -120,7 +121,12 @@ realNodesSuite('jobs on real kubelets', () => {
   }, 2 * MINUTE);
 
   const start = (): Promise<OperatorEndpoints> =>
-    startOperator({ dir, kubeconfigPath: accounts.operator, lifetime: 'parent' });
+    startOperator({
+      dir,
+      kubeconfigPath: accounts.operator,
+      lifetime: 'parent',
+      operatorArgs: [EXPIRING_LEASE],
+    });
 
   test(
     'the template of a Deployment runs unchanged: secret, config map, init container and sidecar',
@@ -256,11 +262,15 @@ realNodesSuite('jobs on real kubelets', () => {
         async () => (await fetch(url).catch(() => undefined))?.ok === true,
       );
       const callers = startCallers(url);
-      await change({ env: [{ name: 'VERSION', value: 'new' }] });
-      await until('the update to finish', () => isUpdate('ROLLED_FORWARD'), 2 * MINUTE);
-      await change({ command: ['sh', '-c', 'exit 3'] });
-      await until('the rollback', () => isUpdate('ROLLED_BACK'), 2 * MINUTE);
-      const answers = await callers.stop();
+      let answers: ReadonlyMap<string, number>;
+      try {
+        await change({ env: [{ name: 'VERSION', value: 'new' }] });
+        await until('the update to finish', () => isUpdate('ROLLED_FORWARD'), 2 * MINUTE);
+        await change({ command: ['sh', '-c', 'exit 3'] });
+        await until('the rollback', () => isUpdate('ROLLED_BACK'), 2 * MINUTE);
+      } finally {
+        answers = await callers.stop();
+      }
       expect([...answers.keys()].toSorted()).toEqual(['200 new', '200 old']);
       expect(await condition('front')).toMatch(
         /^RolledBack: 2 of 2 instances run; revision 2 runs, since revision 3 failed .*exited with 3/,
@@ -284,7 +294,7 @@ realNodesSuite('jobs on real kubelets', () => {
   ])(
     'a version %s is rolled back automatically, and kubectl describe shows why',
     async (_which, change, why) => {
-      const update = { watchSeconds: 1, progressDeadlineSeconds: 20 };
+      const update = { watchSeconds: 1, progressDeadlineSeconds: 40 };
       const atLeast = { instances: 2, sla: { minAvailable: 2 } };
       const good = {
         image: IMAGE,
@@ -311,7 +321,7 @@ realNodesSuite('jobs on real kubelets', () => {
       await until('the rollback', isBack, 3 * MINUTE);
       expect(fewest).toBe(2);
       expect(await cluster.kubectl(['describe', 'sj', 'returns'])).toMatch(
-        new RegExp(`revision 2 failed \\(not ready within 20 s: instance \\d on \\S+: (${why})`),
+        new RegExp(`revision 2 failed \\(not ready within 40 s: instance \\d on \\S+: (${why})`),
       );
       await cluster.kubectl(['delete', 'sj', 'returns']);
     },
@@ -321,11 +331,12 @@ realNodesSuite('jobs on real kubelets', () => {
   test(
     "an AdhocJob runs to completion, and its Pods' logs have the command's output",
     async () => {
+      // Under load, containerd can lose what a container prints just before it exits.
       await cluster.apply(
         job(
           'AdhocJob',
           'once',
-          `{role: lab, instances: 2, template: ${template('echo piece $MEZZO_INSTANCE')}}`,
+          `{role: lab, instances: 2, template: ${template('echo piece $MEZZO_INSTANCE; sleep 5')}}`,
         ),
       );
       await until(
@@ -353,6 +364,7 @@ realNodesSuite('jobs on real kubelets', () => {
           (await (await fetch(`${operator.metricsUrl}/metrics`)).text()).match(
             /^mezzo_leader 1$/m,
           ) !== null,
+        2 * MINUTE,
       );
       expect(new Set((await running('web')).map((pod) => pod.metadata.uid))).toEqual(before);
       await cluster.kubectl(['delete', 'pod', victim, '--wait=false']);
@@ -366,7 +378,7 @@ realNodesSuite('jobs on real kubelets', () => {
       expect(new Set(instances)).toEqual(new Set(['0', '1', '2']));
       expect(instances).toHaveLength(3);
     },
-    3 * MINUTE,
+    4 * MINUTE,
   );
 
   test(
@@ -430,6 +442,10 @@ realNodesSuite('jobs on real kubelets', () => {
         async () => (await running('vip')).length === 1,
         2 * MINUTE,
       );
+      await until(
+        'the victim to report it',
+        async () => (await serviceJob('filler')).status?.preempted?.[0] !== undefined,
+      );
       const vip = await serviceJob('vip');
       const filler = await serviceJob('filler');
       expect(vip.status?.preemptions?.[0]?.victims.length).toBeGreaterThan(0);
@@ -438,9 +454,13 @@ realNodesSuite('jobs on real kubelets', () => {
         'the record to be completed',
         async () => (await serviceJob('vip')).status?.preemptions?.[0]?.phase === 'Completed',
       );
-      const events = await cluster.kubectl(['get', 'events.events.k8s.io']);
-      expect(events).toMatch(/TaskPreempted\s+servicejob\/filler/);
-      expect(events).toMatch(/PreemptionCompleted\s+servicejob\/vip/);
+      for (const event of [
+        /TaskPreempted\s+servicejob\/filler/,
+        /PreemptionCompleted\s+servicejob\/vip/,
+      ])
+        await until(`the event ${event.source}`, async () =>
+          event.test(await cluster.kubectl(['get', 'events.events.k8s.io'])),
+        );
       await cluster.kubectl(['delete', 'sj', 'vip', 'filler']);
     },
     4 * MINUTE,

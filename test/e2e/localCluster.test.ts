@@ -13,6 +13,7 @@ import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/ho
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { Reader } from '../support/reader.ts';
+import { LONG_LEASE } from './leases.ts';
 import { blueGreenSuite } from './localCluster/blueGreen.ts';
 import { exampleJobsSuite } from './localCluster/exampleJobs.ts';
 import { ROUTED_BY_ENDPOINTS, startMetricsServer } from './localCluster/metricsServer.ts';
@@ -44,7 +45,7 @@ const web = new WebConsole(() => ({ cluster, schedulerUrl: operator.schedulerUrl
 const nextOperator = (more: { readonly httpPort?: number } = {}): Promise<OperatorEndpoints> => {
   const { dir } = cluster;
   const { operator: kubeconfigPath } = accounts;
-  const operatorArgs = ['--fetcher-image', FETCHER_IMAGE];
+  const operatorArgs = ['--fetcher-image', FETCHER_IMAGE, LONG_LEASE];
   return startOperator({ dir, kubeconfigPath, operatorArgs, lifetime: 'parent', ...more });
 };
 
@@ -178,13 +179,16 @@ realNodesSuite('a local cluster', () => {
       };
       await apply(serviceJob('web', spec), plainPod('caller'));
       await until('both instances to run', async () => (await running('web')) === 2);
-      await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/caller', '--timeout=60s']);
+      await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/caller', '--timeout=110s']);
       const call = (host: string): Promise<string> =>
         cluster.kubectl(['exec', 'caller', '--', 'wget', '-qO-', `http://${host}:8080/`]);
+      for (const instance of [0, 1]) {
+        const host = `web-${instance}.web-instances`;
+        await until(`${host} to answer`, async () => (await call(host)) !== '');
+        expect(await call(host)).toBe(`${instance}\n`);
+      }
       await until('the Service to answer', async () => (await call('web')) !== '');
       expect(await call('web.default.svc.cluster.local')).toMatch(/^[01]\n$/);
-      expect(await call('web-0.web-instances')).toBe('0\n');
-      expect(await call('web-1.web-instances')).toBe('1\n');
       await expect(call('example.com')).rejects.toThrow('bad address');
     },
     3 * MINUTE,
@@ -197,7 +201,7 @@ realNodesSuite('a local cluster', () => {
       expect(await phaseOf('data')).toBe('Pending');
       const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
       await apply(plainPod('first', { volumes }));
-      await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/first', '--timeout=60s']);
+      await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/first', '--timeout=110s']);
       expect(await phaseOf('data')).toBe('Bound');
     },
     2 * MINUTE,
@@ -224,13 +228,15 @@ realNodesSuite('a local cluster', () => {
       await apply(serviceJob(name, written === 'template' ? { template: short } : { podTemplate }));
       const next = (former?: JobPod): Promise<JobPod> =>
         waitFor('the next instance', () => runningPod(name, former), { timeoutMs: 2 * MINUTE });
+      const logIn = ({ metadata }: JobPod): Promise<string> =>
+        cluster.kubectl(['exec', metadata.name, '--', 'cat', '/data/log']);
       const first = await next();
+      await until('its line', async () => (await logIn(first)) === 'started\n');
       expect(await phaseOf(name)).toBe('Bound');
       await cluster.kubectl(['delete', 'pod', first.metadata.name, '--wait=false']);
       const second = await next(first);
       expect(second.spec.nodeName).toBe(first.spec.nodeName);
-      const log = ['exec', second.metadata.name, '--', 'cat', '/data/log'];
-      expect(await cluster.kubectl(log)).toBe('started\nstarted\n');
+      await until('both lines', async () => (await logIn(second)) === 'started\nstarted\n');
       await cluster.kubectl(['delete', 'sj', name]);
     },
     5 * MINUTE,

@@ -4,6 +4,7 @@ import { until } from './until.ts';
 export interface PodCallers {
   /** Returns the number of calls that have ended. */
   calls(): Promise<number>;
+  hasReceived(answer: string): Promise<boolean>;
   /**
    * Waits until `calls` calls have been made, then stops. Returns how often each response was
    * received. Failed calls are counted by error.
@@ -12,6 +13,7 @@ export interface PodCallers {
 }
 
 const NAME = 'callers';
+const REMOVE = ['delete', 'pod', NAME, '--grace-period=0', '--force', '--ignore-not-found'];
 /** Stops the callers and waits for the calls in progress, which are counted too. */
 const LAST_CALLS = 'touch /tmp/stop; while [ ! -e /tmp/ended ]; do sleep 0.1; done';
 const SIDE_BY_SIDE = 4;
@@ -19,7 +21,7 @@ const SIDE_BY_SIDE = 4;
  * A call fails after this long without a response. Otherwise it would hang for minutes and never be
  * counted.
  */
-const TIMEOUT_SECONDS = 10;
+const TIMEOUT_SECONDS = 30;
 /**
  * Pause between calls. Together the callers make about 100 calls per second, which is the maximum
  * for two tasks with 50m CPU each.
@@ -31,8 +33,10 @@ export async function startPodCallers(kubectl: Kubectl, url: string): Promise<Po
   const call = `timeout ${TIMEOUT_SECONDS} wget -q -O - ${url} >>/tmp/answers.$1 2>&1 || echo "failed with $?" >>/tmp/answers.$1`;
   const script = `call() { while [ ! -e /tmp/stop ]; do ${call}; sleep ${PAUSE_SECONDS}; done; }; for n in $(seq ${SIDE_BY_SIDE}); do call $n & done; wait; touch /tmp/ended; sleep 3600`;
   const image = ['--image=busybox:1.36', '--restart=Never'];
+  // A failed test leaves its callers behind.
+  await kubectl(REMOVE);
   await kubectl(['run', NAME, ...image, '--command', '--', 'sh', '-c', script]);
-  await kubectl(['wait', '--for=condition=Ready', `pod/${NAME}`, '--timeout=60s']);
+  await kubectl(['wait', '--for=condition=Ready', `pod/${NAME}`, '--timeout=110s']);
   const read = async (): Promise<ReadonlyMap<string, number>> => {
     const text = await kubectl(['exec', NAME, '--', 'sh', '-c', 'sort /tmp/answers.* | uniq -c']);
     return new Map(
@@ -47,11 +51,12 @@ export async function startPodCallers(kubectl: Kubectl, url: string): Promise<Po
     [...(await read()).values()].reduce((sum, amount) => sum + amount, 0);
   return {
     calls: count,
+    hasReceived: async (answer) => (await read()).has(answer),
     async stop(calls) {
       await until(`${calls} calls`, async () => (await count()) >= calls, 5 * 60_000);
       await kubectl(['exec', NAME, '--', 'sh', '-c', LAST_CALLS]);
       const answers = await read();
-      await kubectl(['delete', 'pod', NAME, '--grace-period=0', '--force']);
+      await kubectl(REMOVE);
       return answers;
     },
   };

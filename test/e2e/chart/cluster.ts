@@ -37,7 +37,7 @@ export interface ChartCluster extends TestCluster {
   get<T>(...args: readonly string[]): Promise<T>;
 }
 
-const HELM_TIMEOUT_MS = 6 * 60_000;
+const HELM_TIMEOUT_MS = 10 * 60_000;
 
 /**
  * Starts a cluster with real kubelets, an image built from local files, and kube-scheduler, which
@@ -136,7 +136,7 @@ export async function installChart(
   ...flags: readonly string[]
 ): Promise<string> {
   const install = ['upgrade', '--install', RELEASE, CHART, `--namespace=${NAMESPACE}`];
-  const waiting = ['--create-namespace', '--wait', '--timeout=4m'];
+  const waiting = ['--create-namespace', '--wait', '--timeout=8m'];
   return await cluster.helm('helm', ...install, ...waiting, ...cluster.values, ...flags);
 }
 

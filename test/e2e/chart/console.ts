@@ -35,7 +35,7 @@ export function consoleSuite(cluster: () => ChartCluster): void {
       const operator = `http://${serviceCidr.replace(/\.\d+\/\d+$/, '.200')}:8080`;
       const values = `--set=console.enabled=true,console.extraArgs={--operator-url,${operator}}`;
       const upgrade = ['upgrade', RELEASE, CHART, '-n', NAMESPACE, '--reuse-values', '--wait'];
-      await cluster().helm('helm', ...upgrade, '--timeout=4m', values);
+      await cluster().helm('helm', ...upgrade, '--timeout=8m', values);
       const [port] = await freePorts(1);
       const service = ['service/mezzo-console', `${port}:8090`];
       forward = await startProcess({

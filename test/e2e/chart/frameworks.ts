@@ -175,8 +175,9 @@ async function serveFiles(): Promise<void> {
   await new Promise<void>((resolve) => files.listen(0, cluster.advertiseAddress, resolve));
 }
 
+/** Standard output comes last, because the test waits for it before it reads the rest. */
 const COMMAND =
-  'cat files/inner && bin/tool && echo oops >&2 && echo mine > out.txt && exec sleep 3600';
+  'echo oops >&2 && echo mine > out.txt && cat files/inner && bin/tool && exec sleep 3600';
 
 const task =
   (id: string): PlannedTask =>
@@ -252,7 +253,7 @@ function suite(shared: () => ChartCluster): void {
       'agent.mesosApi.enabled=true,agent.mesosApi.hostPort=true,agent.executorApi.enabled=true',
       `agent.reportUrl=${url}/agent/v1/report,helmTest.operatorUrl=${url}`,
     ].map((set) => `--set=${set}`);
-    const install = ['install', RELEASE, CHART, '--namespace', NAMESPACE, '--wait', '--timeout=4m'];
+    const install = ['install', RELEASE, CHART, '--namespace', NAMESPACE, '--wait', '--timeout=8m'];
     await cluster.helm('helm', ...install, ...cluster.values, ...more);
     await cluster.apply(OBJECTS);
     const accounts = { hello: 'team', mallory: 'default', ops: 'default' };

@@ -127,6 +127,13 @@ async function awaitFiring(name: string): Promise<readonly Alert[]> {
   return seen;
 }
 
+function awaitInactive(name: string): Promise<void> {
+  return eventually(`no alert ${name}`, 60_000, async () => {
+    const left = await prometheus.alerts(name);
+    return left.length === 0 || JSON.stringify(left);
+  });
+}
+
 export function prometheusSuite(shared: () => ChartCluster): void {
   describe('Prometheus', () => suite(shared));
 }
@@ -153,7 +160,10 @@ function suite(shared: () => ChartCluster): void {
     const health = await prometheus.ruleHealth();
     expect(health.length).toBeGreaterThan(10);
     expect(health.filter((state) => state === 'err')).toEqual([]);
-    expect(await prometheus.valueOf('sum(mezzo_leader)')).toBe(1);
+    await eventually('one leader', 60_000, async () => {
+      const leaders = await prometheus.valueOf('sum(mezzo_leader)');
+      return leaders === 1 || `${leaders} leaders`;
+    });
   }, 90_000);
 
   test('records the allocated and used resources of roles', async () => {
@@ -199,14 +209,12 @@ function suite(shared: () => ChartCluster): void {
     const small = '{"spec":{"instances":1}}';
     const patch = ['patch', 'servicejob', 'idle', '-n', 'default', '--type=merge', '-p', small];
     await cluster.kubectl(patch);
-    await eventually('no alert', 60_000, async () => {
-      const left = await prometheus.alerts('AllocatedCpuUnused');
-      return left.length === 0 || JSON.stringify(left);
-    });
+    await awaitInactive('AllocatedCpuUnused');
   }, 90_000);
 
   test('MezzoNoLeader fires when the operator is gone, and not before', async () => {
-    expect(await prometheus.alerts('MezzoNoLeader')).toEqual([]);
+    // One scrape that takes over a second makes the alert pending.
+    await awaitInactive('MezzoNoLeader');
     const upgrade = ['upgrade', RELEASE, CHART, `--namespace=${NAMESPACE}`, '--reuse-values'];
     await cluster.helm('helm', ...upgrade, '--set=operator.replicas=0');
     const [alert] = await awaitFiring('MezzoNoLeader');

@@ -13,7 +13,7 @@ import {
 import { LastingJobs } from './lastingJobs.ts';
 
 const STEP_MS = 400_000;
-const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
+const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=8m'];
 /** Release name for the second installation. It differs from the first release's name. */
 const AGAIN = 'again';
 

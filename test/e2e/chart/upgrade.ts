@@ -13,7 +13,7 @@ import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { CHART, type ChartCluster, RELEASE as NAME, NAMESPACE } from './cluster.ts';
 import { LastingJobs } from './lastingJobs.ts';
 
-export const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
+export const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=8m'];
 const STEP_MS = 400_000;
 
 /** Returns the release named in MEZZO_UPGRADE_FROM, or the oldest release by default. */

@@ -126,7 +126,7 @@ function suite(): void {
     async () => {
       const before = await ask('hello');
       // The task finishes while its agent is down.
-      await ask('finish a 3000');
+      await ask('finish-offline a');
       await mezzo.agent.kill('SIGKILL');
       await new Promise((resolve) => setTimeout(resolve, 5_000));
       expect(isNow('a', 'TASK_RUNNING')()).toBe(true);
@@ -167,6 +167,7 @@ function suite(): void {
         agent_id: { value: 'mezzo-node-1' },
       });
       await until('e to be reported as failed', isNow('e', 'TASK_FAILED'));
+      await until('the end of the executor', () => framework.failures.length > 0);
       expect(framework.failures).toContainEqual({
         agent_id: { value: 'mezzo-node-1' },
         executor_id: { value: OWN },

@@ -17,6 +17,7 @@ import {
 } from '../../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../../local-cluster/up/release.ts';
 import { Reader } from '../../support/reader.ts';
+import { LONG_LEASE } from '../leases.ts';
 
 const MINUTE = 60_000;
 
@@ -144,7 +145,7 @@ export class HostMezzo {
       kubeconfigPath: accounts.operator,
       lifetime: 'parent',
       httpPort,
-      operatorArgs: ['--fetcher-image', image],
+      operatorArgs: ['--fetcher-image', image, LONG_LEASE],
     });
     const { schedulerUrl } = this.#operator;
     // Send an invalid call: a ready operator rejects it as invalid rather than as unavailable.

@@ -5,7 +5,7 @@ import {
   type WireOfferView,
 } from '../../support/mesosHttpClient.ts';
 import { until } from '../until.ts';
-import { type FrameworkPod, type HostMezzo } from './hostMezzo.ts';
+import { type FrameworkPod, type HostMezzo, UNTIL_STOPPED } from './hostMezzo.ts';
 
 /**
  * Tests the life cycle of a framework's tasks on real kubelets, and the status updates that the
@@ -206,7 +206,7 @@ function suite(): void {
 
       const secret = { type: 'REFERENCE', reference: { name: 'db', key: 'password' } };
       const command = {
-        value: 'cat files/inner && bin/tool && echo "$PASSWORD"; sleep 2',
+        value: `cat files/inner && bin/tool && echo "$PASSWORD"; ${UNTIL_STOPPED}`,
         environment: { variables: [{ name: 'PASSWORD', type: 'SECRET', secret }] },
         uris: [
           { value: `${base}/files.tar.gz` },
@@ -224,6 +224,7 @@ function suite(): void {
         'its output',
         async () => (await mezzo.cluster.kubectl(['logs', reader])) === 'packed\ntool\nxyzzy\n',
       );
+      await mezzo.letEnd(reader);
       await until('it to finish', () => hasEnded('reader'));
       expect(framework.statesOf('reader')).toEqual([
         'TASK_STARTING',

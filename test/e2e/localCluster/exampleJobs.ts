@@ -74,9 +74,12 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
         // Use a timeout: a call to the address of a just-deleted Pod hangs for two minutes.
         const page = (): Promise<string> =>
           kubectl('exec', 'caller', '--', 'timeout', '5', 'wget', '-qO-', 'http://notes:8080/');
-        await until('the page', async () => (await page().catch(() => '')) !== '');
-        expect(await page()).toMatch(/^(started by .+, signed by the secret\n)+$/);
-        const pageOfOne = await page();
+        let pageOfOne = '';
+        await until('the page', async () => {
+          pageOfOne = await page();
+          return pageOfOne !== '';
+        });
+        expect(pageOfOne).toMatch(/^(started by .+, signed by the secret\n)+$/);
         await kubectl('delete', 'pod', ...(await running('notes')), '--wait=false');
         // A container that starts twice writes twice, so the lines are not counted.
         const isOfBoth = async (): Promise<boolean> => {
@@ -121,9 +124,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
         const selector = { app: null, 'mezzo.dev/job': 'storefront' };
         const change = JSON.stringify({ spec: { selector } });
         await kubectl('patch', 'service', 'web', '--type=merge', '-p', change);
-        await until('the job to answer', async () =>
-          (await (await fetch(url)).text()).includes('job'),
-        );
+        await until('the job to answer', () => callers.hasReceived('from the job'));
         await kubectl('delete', 'deployment', 'web');
         const next = (await read('from-deployment/after.yaml')).replace('the job"', 'version 2"');
         await shared().cluster.apply(next);

@@ -94,8 +94,8 @@ export function taskFilesSuite(started: () => TestCluster, web: WebConsole): voi
       await kubectl('create rolebinding viewer --clusterrole=view --user=viewer');
       const isPrepared = async () =>
         (await kubectl('logs -l mezzo.dev/job=site')).includes('compute/0 Running');
-      await kubectl('wait --for=condition=Ready sj/site pod/pair --timeout=110s');
       await until('the files', isPrepared, 3 * MINUTE);
+      await kubectl('wait --for=condition=Ready sj/site pod/pair --timeout=110s');
       pod = await kubectl('get pods -l mezzo.dev/job=site -o jsonpath={.items[0].metadata.name}');
       checksum = (await kubectl(`exec ${pod} -- cat /.mezzo/sandbox/heap.sha256`)).slice(0, 64);
     }, 10 * MINUTE);
