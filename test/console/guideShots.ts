@@ -9,7 +9,16 @@ import { openView, seeViews, VIEWS } from './views.ts';
 
 const FOLDER = fileURLToPath(new URL('../../docs/guide/console/', import.meta.url));
 /** Views to capture. Each file is named after its view. */
-const SHOWN = ['overview', 'job', 'job-graph', 'task', 'roles', 'agents', 'activity'];
+const SHOWN = [
+  'overview',
+  'job',
+  'job-graph',
+  'task',
+  'task-processes',
+  'roles',
+  'agents',
+  'activity',
+];
 const chosen = process.argv.length > 2 ? process.argv.slice(2) : SHOWN;
 const QUALITY = 82;
 
