@@ -233,3 +233,11 @@
   text: if (object.spec.tier !== 'preemptible') return undefined;
   replacement: return undefined;
   scenario: sharing
+
+- name: raisedTierIsIgnored
+  bug: running tasks stay preemptible although the limit of their new tier has room for them
+  file: scheduler/passes/tierChanges.ts
+  text: if (findOverrun(use, charge) !== undefined) return false;
+  replacement: if (findOverrun(use, charge) === undefined) return false;
+  scenario: swarm
+  caughtBy: victim
