@@ -1,9 +1,16 @@
 import { type GuestOwner, UNOWNED } from '../model/guest.ts';
-import type { OwnerReference } from '../ports/kubeApi.ts';
+import type { KubeObject, OwnerReference } from '../ports/kubeApi.ts';
 import type { Pod } from './kubeObjects.ts';
 
 export const controllerOf = ({ metadata }: Pick<Pod, 'metadata'>): OwnerReference | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true);
+
+export const owningPodOf = ({ metadata }: KubeObject): string | undefined =>
+  metadata.ownerReferences?.find(({ kind }) => kind === 'Pod')?.name;
+
+/** Returns the name of the Pod that owns this Pod, as a Spark driver does, or owns its controller. */
+export const parentNameOf = (pod: Pod, reading = pod.guest?.reading): string | undefined =>
+  owningPodOf(pod) ?? reading?.parent;
 
 /** The label that distinguishes runs of a Spark application. */
 export const SPARK_RUN = 'spark-app-selector';

@@ -14,6 +14,7 @@ import { TaskIndex } from '../../operator/src/placement/preemption/taskIndex.ts'
 import { VictimOrder } from '../../operator/src/placement/preemption/victimOrder.ts';
 import { quotaUseOf } from '../../operator/src/placement/quotaChecks.ts';
 import { seenPodOf } from '../../operator/src/placement/seenPod.ts';
+import type { ShareBooks } from '../../operator/src/sharing/shareBooks.ts';
 import type { TaskView } from '../../operator/src/tasks/taskView.ts';
 import { recountingCluster } from './placement/handCluster.ts';
 
@@ -98,6 +99,8 @@ export interface ClusterSetting {
   readonly agents: readonly AllocatorAgent[];
   readonly tasks: readonly TaskView[];
   readonly roles?: readonly RoleSpec[];
+  /** Enables reclaim. */
+  readonly sharesOf?: (index: TaskIndex) => ShareBooks;
   readonly offers?: readonly RescindableOffer[];
   readonly budgets?: readonly DisruptionBudget[];
   readonly refused?: ReadonlyMap<string, string>;
@@ -120,10 +123,12 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     0,
   );
   const allocations = index.condensed(agents);
+  const books = cluster.sharesOf?.(index);
   const forecast = new Forecast({
     agents,
     index,
     offers,
+    shares: books && (() => books),
     quota: quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, []),
     cluster: seenCluster(cluster),
   });

@@ -1,7 +1,7 @@
 import type { GuestOwner, OwnerReading } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
-import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
+import { controllerOf, guestOwnerOf, owningPodOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { World } from '../runtime/world.ts';
 import { TRAIN_JOBS } from '../tasks/gangKinds/jobSet.ts';
@@ -10,7 +10,7 @@ import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { decideMembership } from './decideMembership.ts';
 import { maxRunSecondsOf } from './decideRunSeconds.ts';
 import { isLive } from './rules/members.ts';
-import { isInGang, owningPodOf, readableOwnerOf } from './rules/owners.ts';
+import { isInGang, readableOwnerOf } from './rules/owners.ts';
 import { priorityClassOf, queueLabelOf } from './rules/queues.ts';
 import { enabledGangOwnerOf } from './rules/readings.ts';
 

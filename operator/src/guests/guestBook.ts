@@ -19,6 +19,7 @@ import {
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
+import { owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
@@ -38,7 +39,7 @@ import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest, type GuestFacts } from './decideGuest.ts';
 import { isLive } from './rules/members.ts';
-import { ordinalOf, owningPodOf, parentNameOf } from './rules/owners.ts';
+import { ordinalOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
 import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
 import { readingKeysOf } from './rules/readings.ts';

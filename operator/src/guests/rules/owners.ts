@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { controllerOf, guestOwnerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
@@ -10,13 +10,6 @@ export const GANG_PREFIX = 'gang-';
 /** True if the Pod was released as a member of a gang, or can still become one. */
 export const isInGang = (pod: Pod): boolean =>
   hasAdmissionGate(pod) || admittedAsOf(pod)?.set.startsWith(GANG_PREFIX) === true;
-
-export const owningPodOf = ({ metadata }: KubeObject): string | undefined =>
-  metadata.ownerReferences?.find(({ kind }) => kind === 'Pod')?.name;
-
-/** Returns the name of the Pod that owns this Pod, as a Spark driver does, or owns its controller. */
-export const parentNameOf = (pod: Pod, reading = pod.guest?.reading): string | undefined =>
-  owningPodOf(pod) ?? reading?.parent;
 
 /** Returns the kind of the Pod's owner, if the operator may always read that kind. */
 export function readableOwnerOf(pod: Pod): ResourceRef | undefined {

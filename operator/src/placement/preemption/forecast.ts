@@ -168,6 +168,15 @@ export class Forecast {
     else books.in(task.pool).change(books.classOfRunning(task), by, grade);
   }
 
+  /** Calls `read` while these tasks count in no share. Assumes: they are staying. */
+  withoutSharesOf<T>(tasks: readonly TaskView[], read: () => T): T {
+    this.visits += tasks.length;
+    for (const task of tasks) this.#flip(task);
+    const result = read();
+    for (const task of tasks.toReversed()) this.#flip(task);
+    return result;
+  }
+
   /** Returns the agents that could run a task of the group if they had no other tasks. */
   agentsFor(group: TaskGroup): readonly AllocatorAgent[] {
     const { possibleAgents = new PossibleAgents(), agents: all } = this.#input;

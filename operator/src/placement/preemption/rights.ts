@@ -10,6 +10,7 @@ import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { ruleForMember } from './ruleForMember.ts';
+import { ruleInFamily } from './ruleInFamily.ts';
 import { arePeers, type PreemptionRule, type Rank, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
@@ -291,7 +292,10 @@ export class Rights {
       if (rule !== undefined) return rule;
     }
     if (this.taker === undefined) return this.#ruleByRank(order.standingOf(task), grade);
-    const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running, grade));
+    const rule = ruleInFamily(this.#state, task, (each) => {
+      const own = each === task ? grade : forecast.essentials.judge(each).grade;
+      return ruleForMember(this.#state, each, (running) => this.#ruleForClass(running, own));
+    });
     const isInBurst =
       rule === 'ReclaimFairShare' && forecast.bursts.needs(task, order.standingOf(task).gang);
     if (isInBurst && !this.#passesBurstOf(task.role)) return undefined;

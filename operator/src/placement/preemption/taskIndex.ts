@@ -27,6 +27,7 @@ import type { RunningTasks } from '../../sharing/shareBooks.ts';
 import { type CountedClass, classOf, countFrom } from '../../sharing/taskClasses.ts';
 import { type OwnerTerms, type Stake, stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { Families } from './families.ts';
 import { Quorums } from './quorums.ts';
 import type { Rank } from './rules.ts';
 import { type JobRules, twinKey, twinOf } from './twins.ts';
@@ -110,6 +111,7 @@ const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: []
  */
 export class TaskIndex {
   readonly quorums: Quorums;
+  readonly families = new Families();
   readonly #stocks = new Map<AgentId, Stock>();
   readonly #kinds = new Map<string, TaskKind>();
   readonly #byJob = new Map<string | undefined, Map<TaskView, Entry>>();
@@ -346,6 +348,7 @@ export class TaskIndex {
     running.count += by;
     if (!task.deleting) running.staying += by;
     if (!task.deleting) this.quorums.count(task, entry, by);
+    if (!task.deleting) this.families.count(task, by);
     if (running.count === 0) this.#emptied.push(entry);
     kind.tasks[by === 1 ? 'add' : 'delete'](task);
     const ofJob = this.#byJob.get(task.jobUid) ?? new Map<TaskView, Entry>();

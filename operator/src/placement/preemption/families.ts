@@ -1,0 +1,55 @@
+import { entryOf } from '../../../../common/model/memo.ts';
+import { parentNameOf } from '../../../../common/schema/guestOwner.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+
+/**
+ * Indexes the guests that end with another guest. The *children* of a *parent* are the Pods that it
+ * owns, or, if it has `mezzo.dev/children`, the other Pods of its PodSet.
+ */
+export class Families {
+  readonly #parents = new Map<string, Set<TaskView>>();
+  readonly #children = new Map<string, Set<TaskView>>();
+
+  /** Adds a task (1), or removes it (-1). */
+  count(task: TaskView, by: 1 | -1): void {
+    if (task.pod.guest === undefined) return;
+    for (const [byKey, keys] of [
+      [this.#parents, keysAsParent(task)],
+      [this.#children, keysAsChild(task)],
+    ] as const)
+      for (const key of keys) {
+        const tasks = entryOf(byKey, key, () => new Set<TaskView>());
+        tasks[by === 1 ? 'add' : 'delete'](task);
+        if (tasks.size === 0) byKey.delete(key);
+      }
+  }
+
+  parentsOf(task: TaskView): readonly TaskView[] {
+    return tasksAt(this.#parents, keysAsChild(task));
+  }
+
+  childrenOf(task: TaskView): readonly TaskView[] {
+    return tasksAt(this.#children, keysAsParent(task));
+  }
+
+  get isEmpty(): boolean {
+    return this.#parents.size === 0;
+  }
+}
+
+const tasksAt = (byKey: ReadonlyMap<string, ReadonlySet<TaskView>>, keys: readonly string[]) => [
+  ...new Set(keys.flatMap((key) => [...(byKey.get(key) ?? [])])),
+];
+
+const keysAsParent = ({ pod: { guest, metadata }, jobUid }: TaskView): readonly string[] => [
+  ...(guest?.ownsPods ? [`Pod/${metadata.namespace}/${metadata.name}`] : []),
+  ...(guest?.gang?.childResources && jobUid ? [jobUid] : []),
+];
+
+function keysAsChild({ pod, jobUid }: TaskView): readonly string[] {
+  const parent = parentNameOf(pod);
+  return [
+    ...(parent === undefined ? [] : [`Pod/${pod.metadata.namespace}/${parent}`]),
+    ...(!pod.guest?.gang?.childResources && jobUid ? [jobUid] : []),
+  ];
+}

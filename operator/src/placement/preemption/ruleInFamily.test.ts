@@ -1,0 +1,63 @@
+import { describe, expect, test } from '@jest/globals';
+import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
+import {
+  agentWith,
+  preemptionState,
+  roleWith,
+  runningTask,
+  waitingGroup,
+} from '../../../../test/support/preemptionState.ts';
+import { entitlementsOf, reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import type { PoolShare } from '../../sharing/pools/decidePoolEntitlements.ts';
+import { ShareBooks } from '../../sharing/shareBooks.ts';
+import type { CountedClass } from '../../sharing/taskClasses.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { Rights } from './rights.ts';
+import { expectEnd } from './state.ts';
+import type { TaskIndex } from './taskIndex.ts';
+
+const OWNED = { ownerReferences: [{ kind: 'Pod', name: 'head' }] };
+
+describe.each([
+  { link: 'expects', head: { gang: { size: 2, childResources: { cpus: 1 } } }, job: 'head' },
+  { link: 'owns', head: { ownsPods: true }, job: 'workers' },
+])('a parent that $link children, under a guarantee of 8 CPUs', ({ head, job }) => {
+  function member(cpus: number, at: number): TaskView {
+    const task = runningTask(at ? `worker-${at}` : 'head', { cpus }, { job: at ? job : 'head' });
+    const guest = { isEvictable: true, isTierNamed: true, owner: {}, ...(at === 0 && head) };
+    const metadata = { ...task.pod.metadata, ...(at > 0 && job === 'workers' && OWNED) };
+    return { ...task, pod: { ...task.pod, metadata, guest } } as unknown as TaskView;
+  }
+
+  test.each([
+    { sizes: [500, 4000, 4000], taken: ['worker-1'] },
+    { sizes: [3000, 3000, 3000], taken: ['worker-1'] },
+    { sizes: [500, 4000, 3500], taken: [] },
+    { sizes: [9000, 1000], taken: ['head'] },
+  ])('loses $taken of $sizes', ({ sizes, taken }) => {
+    const tasks = sizes.map(member);
+    const roles = [reclaiming('FairShare'), roleWith('batch', { guarantees: { cpus: 8000 } })];
+    const state = preemptionState({
+      agents: [agentWith('A', { cpus: 12_000 })],
+      tasks,
+      roles,
+      sharesOf: (index) => booksOf(index, roles, [tasksOf('web', 4)]),
+    });
+    const rights = new Rights(state, waitingGroup({ cpus: 1000 }, { tier: 'preemptible' }));
+    const victims: string[] = [];
+    for (const task of tasks) {
+      if (rights.ruleFor(task) !== 'ReclaimFairShare') continue;
+      victims.push(task.key);
+      expectEnd(state, task);
+    }
+    expect(victims).toEqual(taken);
+  });
+});
+
+function booksOf(index: TaskIndex, roles: readonly RoleSpec[], waiting: readonly CountedClass[]) {
+  const running = index.kinds().flatMap(({ classes }) => [...classes.values()]);
+  const entitlements = entitlementsOf({ roles, demand: [...running, ...waiting] });
+  const pools = new Map([[DEFAULT_POOL.name, { entitlements } as PoolShare]]);
+  return new ShareBooks({ roles, running, entitlements: pools, waitingIn: () => waiting });
+}
