@@ -12,6 +12,7 @@ import {
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import type { Offer } from '../../offers/types.ts';
 import { copiesIn } from '../../placement/roomWhenEmpty.ts';
+import { ownPath } from '../../sharing/decideEntitlements.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 
@@ -57,7 +58,9 @@ export function gatherBorrowing(sources: BorrowingSources): Borrowing | undefine
     );
   const isEntitled: Borrowing['isEntitled'] = ({ role, resources }, pool, unused = {}) => {
     const { allocated = {} } = shareTree(pool).nodesOf(role).at(-1) ?? {};
-    return fits(add(subtract(allocated, unused), resources), books().in(pool).entitlementOf(role));
+    // Reclaim reads this bound too. It includes what related roles cannot use in whole tasks.
+    const bound = books().in(pool).entitlements.ofTasks.entitled.get(ownPath(role)) ?? {};
+    return fits(add(subtract(allocated, unused), resources), bound);
   };
   const waiting = lazy(() =>
     (sources.frameworks?.() ?? []).flatMap(({ pending }) => reclaimingGroups(pending)),
