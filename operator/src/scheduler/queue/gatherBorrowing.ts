@@ -57,10 +57,10 @@ export function gatherBorrowing(sources: BorrowingSources): Borrowing | undefine
       ({ rule }) => rule === 'ReclaimFairShare',
     );
   const isEntitled: Borrowing['isEntitled'] = ({ role, resources }, pool, unused = {}) => {
-    const { allocated = {} } = shareTree(pool).nodesOf(role).at(-1) ?? {};
+    const owned = shareTree(pool).ownedBy(role);
     // Reclaim reads this bound too. It includes what related roles cannot use in whole tasks.
     const bound = books().in(pool).entitlements.ofTasks.entitled.get(ownPath(role)) ?? {};
-    return fits(add(subtract(allocated, unused), resources), bound);
+    return fits(add(subtract(owned, unused), resources), bound);
   };
   const waiting = lazy(() =>
     (sources.frameworks?.() ?? []).flatMap(({ pending }) => reclaimingGroups(pending)),

@@ -122,7 +122,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
     log: silentLog,
     starts,
     jobUse: { held: () => ({}), average: () => ({}) },
-    shareTree: () => ({ total: {}, nodesOf: () => [] }),
+    shareTree: () => ({ total: {}, nodesOf: () => [], ownedBy: () => ({}) }),
     ...more,
   });
 

@@ -186,7 +186,7 @@ function withClients({ world }: PlanTools, tree: ShareTree, { role }: TaskGroup)
     return sumOf(jobs.map(([, tally]) => tally.sums().allocated));
   };
   return {
-    total: tree.total,
+    ...tree,
     nodesOf: (path) =>
       path.startsWith(' ')
         ? [
