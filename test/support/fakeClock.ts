@@ -169,8 +169,13 @@ export class ProcessClock implements Clock {
   }
 
   nowMs(): number {
-    const drift = (this.world.monotonicMs() - this.#bornMs) * (this.#rate - 1);
-    return Math.floor(this.world.nowMs() + this.#offsetMs + drift);
+    return this.readingAgo(0);
+  }
+
+  /** Returns what `nowMs` showed when the world was `agoMs` younger. Assumes: no step since then. */
+  readingAgo(agoMs: number): number {
+    const drift = (this.world.monotonicMs() - agoMs - this.#bornMs) * (this.#rate - 1);
+    return Math.floor(this.world.nowMs() - agoMs + this.#offsetMs + drift);
   }
 
   monotonicMs(): number {

@@ -33,7 +33,7 @@ import {
   stopIntent,
 } from './facts/podRecord.ts';
 import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
-import { stuckGangDueMs } from './facts/stuckGang.ts';
+import { stuckGangLeftMs } from './facts/stuckGang.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
 import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.ts';
 
@@ -61,7 +61,7 @@ export const victims = (books: Books): Check => ({
     const needsNoTaker =
       makesWayForMezzo(facts, victim) ||
       followsItsGang(facts, victim) ||
-      (stuckGangDueMs(facts, victim) ?? Infinity) <= facts.nowMs + REACTION_MS ||
+      (stuckGangLeftMs(facts, victim) ?? Infinity) <= REACTION_MS ||
       isOverLimit(books, victim) ||
       repaysForDatabase(books, victim.pod) ||
       makesWayForRollout(facts, victim);

@@ -15,6 +15,7 @@ import {
   type RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
+import type { ProcessClock } from '../../../support/fakeClock.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
 import { Cases } from '../cases.ts';
 import { readAmounts } from './amounts.ts';
@@ -90,7 +91,7 @@ export class Facts {
   readonly gangOwners = new GangOwners();
   /** The frameworks of a story, by name. `suppressedMs` is unset while one takes offers. */
   readonly frameworks = new Map<string, { suppressedMs: number | undefined }>();
-  readonly operatorClocks = new Map<string, { nowMs(): number }>();
+  readonly operatorClocks = new Map<string, ProcessClock>();
   readonly windows = new Windows();
   readonly rejections = new Rejections();
   readonly moves = new MoveClaims();
@@ -107,8 +108,12 @@ export class Facts {
   readonly failedCreations: { readonly name: string; readonly atMs: number }[] = [];
   /** The operator that wrote last, and the time of its first write since another one wrote. */
   leader: { readonly name: string; readonly sinceMs: number } | undefined;
-  /** The periods in which no operator is known to have led. */
-  readonly #outages: { readonly fromMs: number; readonly untilMs: number }[] = [];
+  /** The periods in which no operator is known to have led, and who led next. */
+  readonly #outages: {
+    readonly fromMs: number;
+    readonly untilMs: number;
+    readonly next: string;
+  }[] = [];
   #leaderWroteMs = 0;
   readonly #startedMs: ReadonlyMap<string, number> | undefined;
   readonly #pods = new Map<string | undefined, PodRecord>();
@@ -277,6 +282,21 @@ export class Facts {
     return sinceMs;
   }
 
+  /** Returns the longest time that leaders can have measured since `sinceMs`, each on its own clock. */
+  measuredSince(sinceMs: number): number {
+    const { nowMs, lagMs, api } = this;
+    let [earliestMs, longestMs] = [Infinity, 0];
+    for (const [at, { next, untilMs }] of this.#outages.entries()) {
+      const endMs = this.#outages[at + 1]?.untilMs ?? nowMs;
+      if (endMs < sinceMs) continue;
+      const read = (ms: number): number =>
+        this.operatorClocks.get(next)?.readingAgo(nowMs - ms) ?? api.clock.nowMs() - nowMs + ms;
+      earliestMs = Math.min(earliestMs, read(Math.max(sinceMs, untilMs - lagMs)));
+      longestMs = Math.max(longestMs, read(endMs) - earliestMs);
+    }
+    return longestMs;
+  }
+
   /** Whether the present leader has had `durationMs` and the lag to act on an event at `sinceMs`. */
   hasHad(durationMs: number, sinceMs: number): boolean {
     const startMs = Math.max(sinceMs, this.leader?.sinceMs ?? Infinity);
@@ -308,7 +328,7 @@ export class Facts {
     if (!isOperator(by)) return;
     const { nowMs } = this;
     if (by !== this.leader?.name) {
-      this.#outages.push({ fromMs: this.#leaderWroteMs, untilMs: nowMs });
+      this.#outages.push({ fromMs: this.#leaderWroteMs, untilMs: nowMs, next: by });
       this.leader = { name: by, sinceMs: nowMs };
     }
     this.#leaderWroteMs = nowMs;

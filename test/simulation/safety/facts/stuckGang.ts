@@ -10,10 +10,11 @@ function takesRequests({ pod: { metadata } }: PodRecord): boolean {
 }
 
 /**
- * Returns when the gang of a guest times out, if it lacks a stuck member and does not serve.
+ * Returns the time that the gang of a guest has left by the leaders' clocks, if it lacks a stuck
+ * member and does not serve.
  * Source: docs/reference/guest-rules.md, "Stuck members".
  */
-export function stuckGangDueMs(facts: Facts, member: PodRecord): number | undefined {
+export function stuckGangLeftMs(facts: Facts, member: PodRecord): number | undefined {
   const pods = member.kind === 'guest' ? facts.podsOf(member.owner ?? '') : [];
   const sinceMs = Math.min(...pods.map(({ firstErrorMs = Infinity }) => firstErrorMs));
   if (sinceMs === Infinity) return undefined;
@@ -23,8 +24,6 @@ export function stuckGangDueMs(facts: Facts, member: PodRecord): number | undefi
   const needed = writtenGangSize(member.pod) ? quorum : quorumOfParts(facts, member, sound);
   if (quorum < 1 || needed - sound.length <= Math.max(0, quorum - members.length)) return undefined;
   const startMs = Math.min(...members.map(({ placed }) => placed?.atMs ?? 0));
-  return (
-    Math.max(sinceMs, startMs) +
-    1000 * Number(settingOf(member.pod, 'gang-timeout-seconds') ?? 1800)
-  );
+  const timeoutMs = 1000 * Number(settingOf(member.pod, 'gang-timeout-seconds') ?? 1800);
+  return timeoutMs - facts.measuredSince(Math.max(sinceMs, startMs));
 }

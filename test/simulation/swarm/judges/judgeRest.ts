@@ -6,7 +6,7 @@ import { placeOf } from '../../podFacts.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import { isActive, type PodRecord, showsError } from '../../safety/facts/podRecord.ts';
-import { stuckGangDueMs } from '../../safety/facts/stuckGang.ts';
+import { stuckGangLeftMs } from '../../safety/facts/stuckGang.ts';
 import { ownerOf } from '../../sharing/scene.ts';
 import { isOpen, sum } from '../../untidy/cluster.ts';
 import { Run } from '../run.ts';
@@ -98,7 +98,7 @@ const judgeStuckMembers = ({ facts }: Rest): readonly Verdict[] =>
     .filter((record) => isActive(record) && showsError(record.pod))
     .map((record) => ({
       subject: record.pod.metadata.name,
-      fault: stuckGangDueMs(facts, record) !== undefined && 'a stuck member holds its gang',
+      fault: stuckGangLeftMs(facts, record) !== undefined && 'a stuck member holds its gang',
       excuse: readGang(facts, record)?.isProtected === true && 'a member cannot be evicted',
     }));
 
