@@ -162,6 +162,28 @@ describe('preemption', () => {
     expect(NAMES.flatMap(phasesOf)).toEqual(['Completed', 'Completed']);
   });
 
+  test.each([
+    { what: 'stops nothing if a task takes', cpus: '2', phases: [] },
+    { what: 'goes on if a task starts beside', cpus: '1', phases: ['Completed'] },
+  ])('a gang $what the room of a member during the dry runs', async ({ cpus, phases }) => {
+    addNode('node-2', { cpu: '4' });
+    addJob('web', { tier: 'production', instances: 2, gang: { minCount: 2 } }, { cpus: '3' });
+    await world.clock.advance(500);
+    let storedAtOnce = -1;
+    onDryRun = async () => {
+      onDryRun = () => Promise.resolve();
+      const late = { ...template, resources: { cpus, mem: '64Mi' } };
+      world.make(SERVICE_JOBS, 'web/late', { role: 'web', tier: 'production', template: late });
+      await sleep(world.clock, 500);
+      world.clock.setTimer(50, () => {
+        storedAtOnce = phasesOf('web/web').length;
+      });
+    };
+    await world.clock.advance(45_000);
+    expect(world.serviceStatus('web/late').counts?.running).toBe(1);
+    expect([storedAtOnce, phasesOf('web/web')]).toEqual([phases.length, phases]);
+  });
+
   test('a victim that ends during the dry runs leaves its quota to the plan', async () => {
     addNode('node-2', {});
     world.quota('batch', { limits: { cpus: '3' } });

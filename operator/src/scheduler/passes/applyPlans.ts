@@ -35,6 +35,7 @@ import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
 import type { ReclaimPace } from './reclaimPace.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
 import { taskShareOf } from './taskShare.ts';
+import { watchRoom } from './watchRoom.ts';
 
 export interface PlanTools extends PreemptionSources, RecordTools {
   readonly kube: KubeApi;
@@ -127,6 +128,7 @@ export async function applyWhole(
   state: GatheredState,
 ): Promise<string | undefined> {
   const { jobKey } = (planned[0] as PlannedTask).task.group;
+  const isRoomTaken = watchRoom(tools, planned, state.forecast);
   const { agreed, refusal } = await askServer(tools, jobKey, planned);
   const workload = tools.workloads.get(jobKey);
   if (workload === undefined || agreed.length < planned.length) return refusal;
@@ -137,6 +139,8 @@ export async function applyWhole(
   );
   if (evicting.length > free)
     return `by its size: the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
+  // The room is held only from here on. If one member has lost it, all victims would stop in vain.
+  if (evicting.length > 0 && isRoomTaken()) return undefined;
   const { holds, clock } = tools;
   holds.expect(evicting.map((entry) => ({ target: requestFor(tools, entry), state: 'waiting' })));
   const gathering: Gathering = {
