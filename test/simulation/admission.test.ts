@@ -162,18 +162,28 @@ describe('preemption', () => {
     expect(NAMES.flatMap(phasesOf)).toEqual(['Completed', 'Completed']);
   });
 
+  /** A Pod that requests `cpu`, and perhaps a port of its node. */
+  const podOf = (cpu: string, hostPort?: number) => {
+    const ports = hostPort === undefined ? [] : [{ containerPort: 80, hostPort }];
+    const resources = { requests: { cpu, memory: '64Mi' } };
+    return { spec: { containers: [{ name: 'main', image: 'shop:1', resources, ports }] } };
+  };
+
   test.each([
-    { what: 'stops nothing if a task takes', cpus: '2', phases: [] },
-    { what: 'goes on if a task starts beside', cpus: '1', phases: ['Completed'] },
-  ])('a gang $what the room of a member during the dry runs', async ({ cpus, phases }) => {
-    addNode('node-2', { cpu: '4' });
-    addJob('web', { tier: 'production', instances: 2, gang: { minCount: 2 } }, { cpus: '3' });
+    { what: 'stops nothing if a task takes the room', late: podOf('2'), phases: [] },
+    { what: 'stops nothing if a task takes the host port', late: podOf('1', 8080), phases: [] },
+    { what: 'stops nothing if a task takes the last slot', late: podOf('1'), pods: 1, phases: [] },
+    { what: 'goes on if a task starts on the node', late: podOf('1', 9090), phases: ['Completed'] },
+  ])('a gang $what of a member during the dry runs', async ({ late, pods = 2, phases }) => {
+    addNode('node-2', { cpu: '4', pods: String(pods) });
+    const production = { role: 'web', tier: 'production' };
+    const gang = { instances: 2, gang: { minCount: 2 }, podTemplate: podOf('3', 8080) };
+    world.make(SERVICE_JOBS, 'web/web', { ...production, ...gang });
     await world.clock.advance(500);
     let storedAtOnce = -1;
     onDryRun = async () => {
       onDryRun = () => Promise.resolve();
-      const late = { ...template, resources: { cpus, mem: '64Mi' } };
-      world.make(SERVICE_JOBS, 'web/late', { role: 'web', tier: 'production', template: late });
+      world.make(SERVICE_JOBS, 'web/late', { ...production, podTemplate: late });
       await sleep(world.clock, 500);
       world.clock.setTimer(50, () => {
         storedAtOnce = phasesOf('web/web').length;
