@@ -30,7 +30,11 @@ export function ruleInFamily(
   return undefined;
 }
 
-/** Whether a relative stays, with the task's rank and pool. The members of a gang have `ruleForMember`. */
+/**
+ * Whether two relatives compete for the same place in their role's share. They do if the relative is
+ * no victim yet, and both have the same role, tier, priority and pool. Members of a gang never do,
+ * because `ruleForMember` orders them.
+ */
 function countsBeside({ forecast, order }: PreemptionState, relative: TaskView, task: TaskView) {
   const [left, right] = [forecast.index.classOf(relative), forecast.index.classOf(task)];
   return (
