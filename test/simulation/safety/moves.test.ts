@@ -4,8 +4,8 @@ import { POOLS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts
 import type { Commit } from '../../support/fakeApiServer.ts';
 import { MadeUpCluster } from './madeUpCluster.ts';
 
-/** Moves `web-INSTANCE` to node 2 for the job `large`. The new instance has the next number. */
-function move(cluster: MadeUpCluster, instance: number, node = 'node-2'): void {
+/** Announces that `web-INSTANCE` moves to node 2 for the job `large`. The new instance has the next number. */
+function announce(cluster: MadeUpCluster, instance: number): void {
   const { api, safety, clock } = cluster;
   const name = `web-${instance}`;
   const { uid } = api.get(PODS, { namespace: 'apps', name }).metadata;
@@ -15,6 +15,11 @@ function move(cluster: MadeUpCluster, instance: number, node = 'node-2'): void {
     status: { preemptions: [{ id: name, phase: 'Evicting', moves }] },
   };
   safety.books.facts.moves.note({ change: { object } } as Commit, clock.monotonicMs());
+}
+
+function move(cluster: MadeUpCluster, instance: number, node = 'node-2'): void {
+  const name = `web-${instance}`;
+  announce(cluster, instance);
   cluster.launch(`web-${instance + 1}`, { node });
   cluster.stop(name, 'drain');
   cluster.end(name);
@@ -61,3 +66,30 @@ test.each([
   move(cluster, 1);
   expect(cluster.found).toEqual(expected);
 });
+
+const NO_PLACE = ['a moved task gets no place'];
+
+test.each([
+  { taker: 'outranks it', spec: {}, expected: [] },
+  { taker: 'has the same rank', spec: { tier: 'preemptible' }, expected: NO_PLACE },
+  { taker: 'leaves enough room', spec: { cpus: 2 }, expected: NO_PLACE },
+  { taker: 'completes a gang', spec: { gang: { minCount: 2 } }, expected: NO_PLACE },
+  { taker: 'joins a complete gang', spec: { gang: { minCount: 1 } }, expected: [] },
+])(
+  'judges a moved task whose place goes to another waiting instance that $taker',
+  async ({ spec, expected }) => {
+    const cluster = new MadeUpCluster();
+    cluster.job('web', { movable: true, strictNumbers: true });
+    cluster.job('large', { cpus: 3, instances: 2, tier: 'production', ...spec });
+    cluster.launch('web-0');
+    await cluster.lead(5);
+    announce(cluster, 0);
+    cluster.stop('web-0', 'drain');
+    cluster.end('web-0');
+    cluster.launch('large-0');
+    await cluster.lead(1);
+    cluster.launch('large-1', { node: 'node-2' });
+    await cluster.lead(60);
+    expect(cluster.found).toEqual(expected);
+  },
+);

@@ -3,7 +3,8 @@ import { isIrreplaceable } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
-import { jobRank, neededMembers, ranksOf } from './facts/demand.ts';
+import { copiesIn, perResource, readAmounts, sum } from './facts/amounts.ts';
+import { jobRank, neededMembers, outranks, ranksOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import type { MoveClaim } from './facts/moveClaims.ts';
@@ -15,6 +16,7 @@ import {
   type PodRecord,
   settingOf,
 } from './facts/podRecord.ts';
+import { totalOf } from './facts/reservations.ts';
 
 const HOUR_MS = 3_600_000;
 /** The waiting task and the new tasks start within this time after the old ones have ended. */
@@ -179,9 +181,54 @@ function findExcuse(books: Books, claim: MoveClaim, atMs: number): string | unde
   });
 }
 
+/** Whether a node had no unreserved room for a task at `atMs`, even without its terminating Pods. */
+function wasFull({ facts, reservations }: Books, node: string, task: PodRecord, atMs: number) {
+  const allocatable = readAmounts(facts.node(node)?.status?.allocatable);
+  const staying = facts
+    .aliveSince(atMs)
+    .filter((record) => record.node === node && (record.placed?.atMs ?? 0) <= atMs)
+    .filter(({ stopped }) => (stopped?.atMs ?? Infinity) > atMs);
+  const free = perResource(
+    (name) =>
+      (allocatable[name] ?? 0) -
+      totalOf(reservations.possibleOn(node, atMs), name) -
+      sum(staying, ({ amounts, reserved }) => (amounts[name] ?? 0) - (reserved[name] ?? 0)),
+  );
+  return copiesIn(free, task.amounts) === 0;
+}
+
+/**
+ * Whether the new place of a stopped task went to a task that may preempt it, which can be another
+ * instance of the waiting job. The moved tasks and the minimum of a gang are planned together with
+ * that place, so they never need it. Source: docs/adr/0004-holds-follow-victims.md.
+ */
+function hasYielded(books: Books, claim: MoveClaim, old: PodRecord): boolean {
+  const { facts } = books;
+  const { to = '' } = claim.tasks.find(({ uid }) => uid === old.pod.metadata.uid) ?? {};
+  const stoppedMs = old.stopped?.atMs ?? 0;
+  const placedMs = ({ placed }: PodRecord): number => placed?.atMs ?? -1;
+  const isPlanned = (record: PodRecord): boolean => {
+    const { members = [], quorum = 0 } = readGang(facts, record) ?? {};
+    return (
+      members.filter((member) => placedMs(member) < placedMs(record)).length < quorum ||
+      stoppedBy(facts, claim).some(({ owner }) => owner === record.owner)
+    );
+  };
+  const isSenior = (record: PodRecord): boolean =>
+    ranksOf(facts, record, stoppedMs).some((rank) =>
+      ranksOf(facts, old, stoppedMs).some((own) => outranks(rank, own)),
+    );
+  const arrivals = facts.pods.filter((one) => one.node === to && placedMs(one) >= stoppedMs);
+  return (
+    arrivals.some((record) => isSenior(record) && !isPlanned(record)) &&
+    arrivals.some((record) => wasFull(books, to, old, placedMs(record)))
+  );
+}
+
 /** Returns what a move has not achieved. The tasks of one owner may swap their places. */
-function shortfalls(facts: Facts, claim: MoveClaim): readonly string[] {
-  const moved = stoppedBy(facts, claim);
+function shortfalls(books: Books, claim: MoveClaim): readonly string[] {
+  const { facts } = books;
+  const moved = stoppedBy(facts, claim).filter((old) => !hasYielded(books, claim, old));
   const held = facts.moves.since(claim.openedMs).flatMap(({ tasks }) => tasks.map(({ to }) => to));
   const isAstray = (next: PodRecord | undefined): boolean =>
     next !== undefined && !held.includes(next.firstNode);
@@ -196,7 +243,8 @@ function shortfalls(facts: Facts, claim: MoveClaim): readonly string[] {
 
 /**
  * Only a movable task moves, at most once an hour, and a service keeps its ready instances. The
- * waiting task then starts, and so does the moved one, in a held place in its pool.
+ * waiting task then starts, and so does the moved one, in a held place in its pool, unless that
+ * place yields to a task that may preempt it.
  */
 export function moves(books: Books): Check {
   const { facts } = books;
@@ -215,7 +263,7 @@ export function moves(books: Books): Check {
     *overdue() {
       for (const claim of unfinished) {
         const moved = stoppedBy(facts, claim);
-        const kinds = shortfalls(facts, claim);
+        const kinds = shortfalls(books, claim);
         const isStuck = moved.some((old) => facts.stuckMs(old) < facts.nowMs);
         const endMs = Math.max(...moved.map(({ endedMs = Infinity }) => endedMs));
         if (kinds.length > 0 && !isStuck && !facts.hasHad(PATIENCE_MS, endMs)) continue;
