@@ -1,10 +1,12 @@
 import type { OfferId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { isWhole, PURPOSES } from '../../capacity/hold.ts';
+import { isLaunchCached } from '../../capacity/ledger.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
@@ -12,7 +14,7 @@ import { MAX_VICTIMS } from '../../placement/preemption/searchVictims.ts';
 import { type PreemptionState } from '../../placement/preemption/state.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
@@ -134,7 +136,7 @@ export async function applyWhole(
   if (workload === undefined || agreed.length < planned.length) return refusal;
   const free = MAX_OPEN - workload.records.preemptions.filter(isOpen).length;
   const evicting = inFewRecords(
-    planned.filter(({ plan }) => plan.victims.length > 0),
+    agreed.filter(({ plan }) => plan.victims.length > 0),
     free,
   );
   if (evicting.length > free)
@@ -178,8 +180,8 @@ function inFewRecords(planned: readonly PlannedTask[], most: number): readonly P
 
 /**
  * Asks the API server, with dry runs, whether it would admit the new Pods and evict the victims.
- * Returns the plans up to the first refused one. Later plans are dropped too, because they may
- * count on the room that the refused plan would have made.
+ * Returns the plans up to the first that is refused, or has a victim whose Pod does not exist yet.
+ * Later plans are dropped too, because they may count on the room that this plan would have made.
  */
 export async function askServer(
   tools: PlanTools,
@@ -197,9 +199,33 @@ export async function askServer(
   );
   const refusals = victims.length === 0 ? undefined : await refusalsAmong(tools, victims);
   const refused = victims.find((victim) => refusals?.has(victim));
-  if (refused === undefined) return { agreed: admitted };
+  if (refused === undefined) return { agreed: withCreatedVictims(tools, admitted) };
   const count = admitted.findIndex(({ plan }) => plan.victims.includes(refused));
-  return { agreed: admitted.slice(0, count), refusal: refusals?.get(refused) };
+  const agreed = withCreatedVictims(tools, admitted.slice(0, count));
+  return { agreed, refusal: refusals?.get(refused) };
+}
+
+/**
+ * Gives each victim that was chosen during its launch the Pod that has been created since. The result
+ * ends before the first plan that still lacks one: a record names its victims by uid, so that task
+ * would never be evicted. The next pass decides again.
+ */
+function withCreatedVictims(
+  { world: { pods } }: PlanTools,
+  planned: readonly PlannedTask[],
+): readonly PlannedTask[] {
+  const hasUid = ({ pod }: TaskView): boolean => pod.metadata.uid !== undefined;
+  const created = (victim: TaskView): TaskView => {
+    const isNew = !hasUid(victim) && isLaunchCached(pods, victim.pod);
+    const pod = isNew ? pods.get(keyOf(victim.pod)) : undefined;
+    return pod ? taskViewOf(pod) : victim;
+  };
+  const current = planned.map((entry) => ({
+    ...entry,
+    plan: { ...entry.plan, victims: entry.plan.victims.map(created) },
+  }));
+  const count = current.findIndex(({ plan }) => !plan.victims.every(hasUid));
+  return count < 0 ? current : current.slice(0, count);
 }
 
 /**
