@@ -1,7 +1,8 @@
 /**
  * A hold begins when a source requests it. Whatever its source, it ends for good when its instance
  * gets a task, when its gang cannot start, or when it yields to a task that could preempt or reclaim
- * its own (`gatherYielding`). A source may withdraw it earlier. It is in one of three states:
+ * its own (`gatherYielding`). A larger successor yields only its extra room, if that is enough.
+ * A source may withdraw a hold earlier. It is in one of three states:
  *
  *              a source requests room
  *                │                  │

@@ -2,11 +2,12 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import { fits, type Resources } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { type Hold, holdKey } from '../../capacity/hold.ts';
+import { type Hold, holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
@@ -23,6 +24,7 @@ import {
   successorOf,
 } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
+import type { HoldRequest } from './holdBook.ts';
 import { ownerOfOld, ReplacementTable } from './replacementTable.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
@@ -304,7 +306,7 @@ export class Replacements {
     if (!isTakenGuest(old.pod)) this.addGuest(old, old.agent);
     else if (this.#sources.hasEvicted?.(uid)) {
       const ofOwner = this.byInstance.ofOwner(ownerOfOld(old) ?? '');
-      if (!ofOwner.some((each) => each.old.pod.metadata.uid === uid)) this.countTaken(old);
+      if (!ofOwner.some((each) => each.old.pod.metadata.uid === uid)) this.#countTaken(old);
     } else if (!this.#stored.has(uid) && this.#leavesAnything(old))
       this.addGuest(old, old.agent, evictionOf(old.pod));
   }
@@ -325,7 +327,22 @@ export class Replacements {
     return this.#sources.clock.nowMs() - endedAtMs >= holdMs;
   }
 
-  countTaken(old: OldTask): void {
+  /**
+   * A larger successor keeps the room of its old task, if that size has room beside the work to
+   * which it yields. The former template can then start again.
+   */
+  yieldRoom(hold: HoldRequest, hasRoom: (size: Resources) => boolean): 'shrunk' | 'lost' {
+    const replacement = this.byInstance.get(holdKey(hold));
+    if (replacement === undefined) return 'lost';
+    const { old } = replacement;
+    this.#countTaken(old);
+    const isInPlace = hold.purpose === PURPOSES.successor && hold.agent === old.agent;
+    if (!isInPlace || fits(hold.resources, old.resources) || !hasRoom(old.resources)) return 'lost';
+    this.byInstance.set(holdKey(hold), { ...replacement, successor: old, heir: undefined });
+    return 'shrunk';
+  }
+
+  #countTaken(old: OldTask): void {
     const key = ownerOfOld(old);
     if (key !== undefined) this.taken.set(key, (this.taken.get(key) ?? 0) + 1);
   }

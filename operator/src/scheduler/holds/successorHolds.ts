@@ -5,6 +5,7 @@ import {
   max,
   min,
   NO_RESOURCES,
+  type Resources,
   sumOf,
 } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -305,10 +306,9 @@ export class SuccessorHolds implements HoldSource {
     return this.#replacements.taken.get(ownerKey) ?? 0;
   }
 
-  /** Call this before a hold ends because it yields to other work. */
-  noteYielded(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
-    const { old } = this.#replacements.byInstance.get(holdKey(hold)) ?? {};
-    if (old) this.#replacements.countTaken(old);
+  /** Call this when a hold yields to other work. Unless it has `shrunk`, the caller ends it. */
+  yieldRoom(hold: HoldRequest, hasRoom: (size: Resources) => boolean): 'shrunk' | 'lost' {
+    return this.#replacements.yieldRoom(hold, hasRoom);
   }
 
   /** True if the task replaces one that was evicted from a closed node, but not for other work. */

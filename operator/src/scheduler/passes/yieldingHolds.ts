@@ -2,6 +2,7 @@ import { isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { type HoldTarget, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
@@ -115,20 +116,25 @@ export function gatherYielding(
       .filter((hold) => hold.jobKey === group.jobKey)
       .filter((hold) => isWhole(hold) || hold.purpose === PURPOSES.startingGang).length;
   const formerHolds = firmHolds();
-  const isInTheWay = (hold: HoldRequest, agents: readonly string[]): boolean => {
+  const isInTheWay = (hold: HoldRequest, agents: readonly string[], resources?: Resources) => {
     const held = placedFor(holdKey(hold));
     if (held === undefined) return false;
     for (const victim of hold.victims) expectEnd(without, victim);
-    const obstacle = obstacleOn(without.forecast, held.group, held.agent);
+    // With `replaces`, the old size would pass a limit whose quota the group needs.
+    const needs = resources ? { ...held.group, resources, replaces: undefined } : held.group;
+    const obstacle = obstacleOn(without.forecast, needs, held.agent);
     const sharesLimit = obstacle?.limitOf !== undefined && isWithin(group.role, obstacle.limitOf);
     if (obstacle && (sharesLimit || agents.includes(hold.agent))) return true;
-    without.forecast.place(held.group, held.agent, held);
+    without.forecast.place(needs, held.agent, held);
     return false;
   };
-  /** Ends the holds that do not fit beside the group's places on these agents. */
+  /** Ends or shrinks the holds that do not fit beside the group's places on these agents. */
   const clear = async (agents: readonly string[]): Promise<void> => {
-    const lost = yielding.filter((hold) => isInTheWay(hold, agents));
-    for (const hold of lost) holds.successors.noteYielded(hold);
+    const lost: HoldRequest[] = [];
+    for (const hold of yielding.filter((each) => isInTheWay(each, agents))) {
+      const hasRoom = (size: Resources) => !isInTheWay(hold, agents, size);
+      if (holds.successors.yieldRoom(hold, hasRoom) === 'lost') lost.push(hold);
+    }
     const cause = { why: `leaves its room to ${group.jobKey}, which goes first` };
     for (const hold of lost) holds.end(hold, cause);
     for (const [key, owners] of Map.groupBy(lost.map(ownerOf), ({ jobKey }) => jobKey)) {
