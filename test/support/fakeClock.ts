@@ -178,6 +178,11 @@ export class ProcessClock implements Clock {
     return Math.floor(this.world.nowMs() - agoMs + this.#offsetMs + drift);
   }
 
+  /** Returns how long ago `nowMs` showed `readingMs`, in the world's time. Assumes: no step since. */
+  ageOf(readingMs: number): number {
+    return (this.nowMs() - readingMs) / this.#rate;
+  }
+
   monotonicMs(): number {
     return (this.world.monotonicMs() - this.#bornMs) * this.#rate;
   }

@@ -177,7 +177,7 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
 export function watchGuestWrites(books: Books, report: (finding: Finding) => void): void {
   books.facts.api.onCommit(({ ref, change, by }) => {
     if (!isOperator(by)) return;
-    if (ref.plural === EVENTS.plural) judgeEvent(books, change.object).forEach(report);
+    if (ref.plural === EVENTS.plural) judgeEvent(books, change.object, by).forEach(report);
     const [after, before] = [change.object as Pod, change.previous as Pod | undefined];
     if (ref.plural !== PODS.plural || !before || isMezzo(after)) return;
     if (isPlaceholder(after) || isStandIn(after)) return;

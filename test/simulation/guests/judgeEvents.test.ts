@@ -5,10 +5,18 @@ import type { StoredEvent } from './guestFacts.ts';
 import { GuestWorld } from './guestWorld.ts';
 import { judgeEvent } from './judgeEvents.ts';
 
-test('a repeated event is judged at its last observation, and not at its write', async () => {
+test.each([
+  { name: 'is right', skew: {} },
+  { name: 'is behind', skew: { offsetMs: -60_000 } },
+  { name: 'is ahead', skew: { offsetMs: 60_000 } },
+  { name: 'runs slow', skew: { rate: 0.5 } },
+  { name: 'runs fast', skew: { rate: 2 } },
+])('an event is judged at its last observation, by a clock that $name', async ({ skew }) => {
   const world = await GuestWorld.start({ nodes: [1] });
+  const clock = world.clock.forProcess(skew);
+  world.books.facts.operatorClocks.set('writer', clock);
   await world.pass(20);
-  const whileEmptyMs = world.clock.nowMs();
+  const whileEmptyMs = clock.nowMs();
   await world.pass(1);
   await world.deploy('batch/first', 1);
   world.run(Deployment, 'batch/second', 1);
@@ -24,10 +32,10 @@ test('a repeated event is judged at its last observation, and not at its write',
       eventTime: microTime(0),
       series: { lastObservedTime: microTime(observedMs) },
     };
-    return judgeEvent(world.books, event).length === 0;
+    return judgeEvent(world.books, event, 'writer').length === 0;
   };
   const verdicts = (note: string) =>
-    [whileEmptyMs, world.clock.nowMs()].map((atMs) => isTrue(note, atMs));
+    [whileEmptyMs, clock.nowMs()].map((atMs) => isTrue(note, atMs));
   expect(verdicts('1 of 1 agents has room')).toEqual([true, false]);
   expect(verdicts('1 agent is filled by Pods that Mezzo does not manage')).toEqual([false, true]);
 });

@@ -264,19 +264,24 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
 
 export const explainsWaiting = ({ reason }: StoredEvent): boolean => reason in REASONS;
 
-/** Returns when the operator last observed what the event says. The write may come later. */
-function observedMs({ facts }: Books, { eventTime, series }: StoredEvent): number {
-  const delayMs = facts.api.clock.nowMs() - Date.parse(series?.lastObservedTime ?? eventTime);
+/**
+ * Returns when the operator last observed what the event says. The write may come later.
+ * The times in an event are readings of that operator's clock.
+ */
+function observedMs({ facts }: Books, { eventTime, series }: StoredEvent, by: string): number {
+  const readingMs = Date.parse(series?.lastObservedTime ?? eventTime);
+  const clock = facts.operatorClocks.get(by);
+  const delayMs = clock?.ageOf(readingMs) ?? facts.api.clock.nowMs() - readingMs;
   return facts.nowMs - Math.min(Math.max(0, delayMs), MAX_WRITE_DELAY_MS);
 }
 
 /** Judges an event that an operator has written, at the time that the event shows to its reader. */
-export function judgeEvent(books: Books, object: KubeObject): readonly Finding[] {
+export function judgeEvent(books: Books, object: KubeObject, by: string): readonly Finding[] {
   const { facts } = books;
   const { regarding, reason, note } = object as StoredEvent;
   const guest = facts.recordOf({ metadata: { name: '', ...regarding } });
   if (guest?.kind !== 'guest' || guest.node !== '') return [];
-  const atMs = observedMs(books, object as StoredEvent);
+  const atMs = observedMs(books, object as StoredEvent, by);
   const [sinceMs, untilMs] = [atMs - facts.lagMs - REPORT_AGE_MS, atMs + facts.lagMs];
   const subject = { ...books, guest, sinceMs, untilMs };
   // The members of a gang share one report, which may be about any of its parts.
