@@ -86,6 +86,12 @@ export const isReleased = (pod: Pod): boolean =>
 /** Whether the Pod has lost its gate to Mezzo, but has no place. */
 export const isUnplaced = (pod: Pod): boolean => isReleased(pod) && placeOf(pod) === '';
 
+/** Whether the Pod still waits after a release without a node. One that has lost its room does not count. */
+export const hasPromisedQuota = (pod: Pod): boolean =>
+  isUnplaced(pod) &&
+  isActive(pod) &&
+  pod.metadata.annotations?.['mezzo.dev/admitted-as']?.includes('"unplaced":true') === true;
+
 /** Whether a change removes a Pod's gate so that it starts, or chooses an agent for a Pod that waited without one. */
 export function isRelease({ object, previous }: Commit['change']): boolean {
   if (previous?.kind !== PODS.kind || isGated(object as Pod)) return false;

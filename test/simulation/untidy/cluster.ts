@@ -20,6 +20,7 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { type FrameworkHabits, frameworkJobs, habitsOf } from '../frameworkJobs.ts';
 import {
   hasNamedTier,
+  hasPromisedQuota,
   isGated,
   isIrreplaceable,
   isLostGuest,
@@ -163,6 +164,8 @@ export interface Budget {
 export interface Cluster {
   readonly agents: readonly Agent[];
   readonly pods: readonly LivePod[];
+  /** The guests that were released without a node. They are in no pool, and count only in limits. */
+  readonly unplaced?: readonly LivePod[];
   readonly jobs: readonly Job[];
   readonly quotas: readonly Quota[];
   readonly reservations: readonly Reservation[];
@@ -193,7 +196,7 @@ export const poolOf = (agent: Agent | undefined): NodePool => agent?.pool ?? DEF
 export function onlyPool<Whole extends Cluster>(cluster: Whole, pool: string): Whole {
   const agents = cluster.agents.filter((agent) => poolOf(agent).name === pool);
   const pods = cluster.pods.filter(({ node }) => agents.some(({ name }) => name === node));
-  return { ...cluster, agents, pods, quotas: quotasIn(cluster.quotas, pool) };
+  return { ...cluster, agents, pods, unplaced: [], quotas: quotasIn(cluster.quotas, pool) };
 }
 
 /** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */
@@ -213,11 +216,13 @@ export function readCluster(api: FakeApiServer): Cluster {
   const all = <T extends KubeObject>(ref: ResourceRef): T[] => [...api.all(ref)] as T[];
   const roles = all<RoleObject>(ROLES);
   const reservations = all<ReservationObject>(RESERVATIONS).map(readReservation);
+  const pods = all<Pod>(PODS);
   const cluster: Cluster = {
     agents: all<Node>(NODES).map((node) => readAgent(node, all<PoolObject>(POOLS))),
-    pods: all<Pod>(PODS)
+    pods: pods
       .filter((pod) => !isTerminal(pod) && !isGated(pod) && (isMezzo(pod) || placeOf(pod) !== ''))
       .map((pod) => readPod(pod, api)),
+    unplaced: pods.filter(hasPromisedQuota).map((pod) => readPod(pod, api)),
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
       .concat(frameworkJobs(api))
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)

@@ -126,6 +126,28 @@ const CASES: readonly Case[] = [
     answer: 'none',
   },
   {
+    name: 'leaves the quota of a Pod without a node',
+    cluster: { unplaced: [pod(LOW, '')], quotas: ENG_LIMIT },
+    waiting: { tier: 'preemptible' },
+    answer: 'none',
+  },
+  {
+    name: 'gives the quota of a Pod without a node to a higher rank',
+    cluster: { unplaced: [pod(LOW, '')], quotas: ENG_LIMIT },
+    answer: 'n1',
+  },
+  {
+    name: 'counts a Pod without a node only in the limits of its own role',
+    cluster: { unplaced: [pod(OPS, '')], quotas: ENG_LIMIT },
+    waiting: { tier: 'preemptible' },
+    answer: 'n1',
+  },
+  {
+    name: 'lets a Pod without a node use its own quota',
+    cluster: { unplaced: [pod(job('urgent', { tier: 'production' }), '')], quotas: ENG_LIMIT },
+    answer: 'n1',
+  },
+  {
     name: 'frees nothing by a victim within its guarantee',
     cluster: {
       agents: [agent('n2')],

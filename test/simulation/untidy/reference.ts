@@ -124,17 +124,28 @@ const keptFrom = ({ jobs, pods }: Cluster, job: Job, role: string, name: Resourc
     return Math.max(0, (other.update?.held[name] ?? 0) - has);
   });
 
+/** The Pods without a node whose quota the job must leave. A job that outranks one may take its quota. */
+const promisedBeside = ({ jobs, unplaced = [] }: Cluster, job: Job, role: string) =>
+  unplaced.filter(({ task }) => {
+    const owner = jobs.find(({ name }) => name === task?.job);
+    if (!task || !owner || owner.name === job.name || !isWithin(task.role, role)) return false;
+    return task.tier === 'production' || !outranks(job, owner);
+  });
+
 const limitFaults: Rule = (cluster, job, agent) =>
   cluster.quotas
     .filter(({ role }) => isWithin(job.role, role))
     .flatMap(({ role, limits, tierLimits }) =>
       requested(job).flatMap((name) => {
         const extra = unreservedPart(cluster, job, agent, name);
-        const inTier = heldByTier(cluster, role, job.tier, name) + (job.amounts[name] ?? 0);
+        const promised = promisedBeside(cluster, job, role);
+        const inTier =
+          heldByTier(cluster, role, job.tier, name) +
+          sum(promised, ({ task, amounts }) => (task?.tier === job.tier ? amounts[name] : 0)) +
+          (job.amounts[name] ?? 0);
+        const kept = keptFrom(cluster, job, role, name) + sum(promised, (pod) => pod.amounts[name]);
         const isOver =
-          extra > 0 &&
-          consumed(cluster, role, name) + keptFrom(cluster, job, role, name) + extra >
-            (limits[name] ?? Infinity);
+          extra > 0 && consumed(cluster, role, name) + kept + extra > (limits[name] ?? Infinity);
         return [
           // Reserved room that has not returned is not free.
           ...when(
