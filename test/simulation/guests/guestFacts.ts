@@ -160,6 +160,10 @@ export const DO_NOT_DISRUPT = [
   ['cluster-autoscaler.kubernetes.io/safe-to-evict', 'false'],
 ] as const;
 
+/** Whether a guest belongs to a service. A RayCluster's Pods never end either, but they are a training gang. */
+export const isOfService = ({ metadata, spec }: Pod): boolean =>
+  spec.restartPolicy === 'Always' && metadata.ownerReferences?.[0]?.kind !== 'RayCluster';
+
 const REPEATERS = /^(Job|ReplicaSet|StatefulSet|RayCluster|PyTorchJob|MPIJob)$/;
 
 /** Whether a guest is essential however many Pods its owner has. */

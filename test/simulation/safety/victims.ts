@@ -12,6 +12,7 @@ import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
 import {
   type DeploymentObject,
   isEvicted,
+  isOfService,
   isRunning,
   rolloutSizeOf,
 } from '../guests/guestFacts.ts';
@@ -222,7 +223,7 @@ function mayBeEssential(
   sinceMs: number,
 ): boolean {
   const isService = guests
-    ? guests.some(({ pod }) => pod.spec.restartPolicy === 'Always')
+    ? guests.some(({ pod }) => isOfService(pod))
     : isServiceJob(facts, owner);
   if (!isService) return false;
   const recent = facts.pods.filter(

@@ -24,6 +24,7 @@ import {
   isGated,
   isIrreplaceable,
   isLostGuest,
+  isOfService,
   isReleased,
   rolloutSizeOf,
 } from '../guests/guestFacts.ts';
@@ -232,7 +233,10 @@ export function readCluster(api: FakeApiServer): Cluster {
           ...readJob(job, roles),
           isGuest: true,
           isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
-          needed: Math.max(neededBy(job), rolloutSizeOf(api, job.pods)),
+          needed: Math.max(
+            isOfService(job.spec.podTemplate as unknown as Pod) ? neededBy(job) : 0,
+            rolloutSizeOf(api, job.pods),
+          ),
           isRollingOut: rolloutSizeOf(api, job.pods) > 0,
           sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
           rolloutNodes: rolloutNodesOf(api, job.metadata.name),
