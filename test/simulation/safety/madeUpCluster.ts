@@ -105,6 +105,12 @@ export class MadeUpCluster {
     this.api.patch(PODS, key, 'merge', { status }, { subresource: 'status', by: 'kubelet' });
   }
 
+  reject(name: string): void {
+    const status = { phase: 'Failed', reason: 'OutOfcpu', message: 'Pod was rejected: no CPU' };
+    const options = { subresource: 'status', by: 'kubelet' } as const;
+    this.api.patch(PODS, keyFor(PODS, name), 'merge', { status }, options);
+  }
+
   annotate(name: string, annotations: object): void {
     const patch = { metadata: { annotations } };
     this.api.patch(PODS, keyFor(PODS, name), 'merge', patch, { by: this.operator });

@@ -70,6 +70,9 @@ function domainsFor({ agents, pods }: Cluster, { gang, owner }: Need): readonly 
   );
 }
 
+const withoutRejecting = (agents: readonly Agent[], { rejectedBy }: Need): readonly Agent[] =>
+  agents.filter(({ name }) => !rejectedBy?.includes(name));
+
 /** Adds the tasks that fit, the largest first. A gang gets its minimum or nothing. */
 function withNeed(cluster: Cluster, need: Need): Cluster {
   const tasks = need.tasks.toSorted(
@@ -77,7 +80,8 @@ function withNeed(cluster: Cluster, need: Need): Cluster {
       (b.gpus ?? 0) - (a.gpus ?? 0) || (b.cpus ?? 0) - (a.cpus ?? 0),
   );
   let best = cluster;
-  for (const agents of need.gang ? domainsFor(cluster, need) : [cluster.agents]) {
+  for (const group of need.gang ? domainsFor(cluster, need) : [cluster.agents]) {
+    const agents = withoutRejecting(group, need);
     let state = cluster;
     for (const task of tasks) {
       const agent = agents.find(fits.bind(undefined, state, task));
@@ -151,7 +155,9 @@ export function surelyFits(moment: Moment, taker: Need): boolean {
       );
   return domainsFor(cluster, taker).some((group) => {
     const pool = poolOf(group[0]);
-    const agents = group.filter(({ name }) => !facts.hasChanged(name, sinceMs));
+    const agents = withoutRejecting(group, taker).filter(
+      ({ name }) => !facts.hasChanged(name, sinceMs),
+    );
     const room = Math.min(
       ...taker.shapes.map((shape) =>
         waitsBefore(pool, shape)

@@ -379,6 +379,27 @@ describe('victims', () => {
     expect(cluster.found).toEqual(expected);
   });
 
+  test.each([
+    { node: 'node-2', job: 'web', seconds: 30, expected: [] },
+    { node: 'node-2', job: 'web', seconds: 50, expected: NEEDLESS },
+    { node: 'node-2', job: 'other', seconds: 30, expected: NEEDLESS },
+    { node: 'node-1', job: 'web', seconds: 30, expected: NEEDLESS },
+  ])(
+    'judges a victim of web $seconds s after $node rejected a Pod of $job',
+    async ({ node, job, seconds, expected }) => {
+      cluster.job('web', URGENT);
+      cluster.job('other', { cpus: 1 });
+      cluster.launch(`${job}-0`, { node });
+      cluster.reject(`${job}-0`);
+      cluster.job('batch', { cpus: 4 });
+      cluster.launch('batch-0');
+      cluster.edit(SERVICE_JOBS, 'other', { instances: 0 });
+      await cluster.lead(seconds);
+      cluster.stop('batch-0', 'preempt');
+      expect(cluster.found).toEqual(expected);
+    },
+  );
+
   const needing = (rules: object, hostPort?: number) => {
     const container = { name: 'main', image: 'a:1', resources: { requests: { cpu: '2' } } };
     const ports = [{ containerPort: 80, hostPort }];

@@ -32,7 +32,12 @@ export interface Need extends Waiter {
   readonly gang?: { readonly missing: number; readonly topologyKey?: string | undefined };
   /** Whether it has placement rules that the reference does not know. */
   readonly isOpaque?: boolean;
+  /** The nodes that it may not use yet, because they have rejected one of its Pods. */
+  readonly rejectedBy?: readonly string[];
 }
+
+/** A job or guest waits this long before it tries such a node again. Source: docs/guide/pending.md. */
+const REJECTION_MS = 45_000;
 
 const OPAQUE =
   /"(nodeAffinity|matchExpressions|topologySpreadConstraints|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims|values)"|\{"operator":"Exists"/;
@@ -114,13 +119,34 @@ const frameworkNeeds = (facts: Facts, sinceMs: number): readonly Need[] =>
     }));
   });
 
+/** The wait begins at the Pod's creation, and the leader measures it on its own clock. */
+function rejectingNodes(facts: Facts, { owner = '' }: Waiter, sinceMs: number): readonly string[] {
+  const agoMs = facts.nowMs - sinceMs;
+  const clock = facts.operatorClocks.get(facts.leader?.name ?? '');
+  const readingMs = clock?.readingAgo(agoMs) ?? facts.api.clock.nowMs() - agoMs;
+  return facts
+    .podsOf(owner)
+    .filter(
+      ({ pod: { metadata, status } }) =>
+        status?.message?.startsWith('Pod was rejected') &&
+        metadata.ownerReferences?.[0]?.kind !== FRAMEWORKS.kind &&
+        readingMs < Date.parse(metadata.creationTimestamp ?? '') + REJECTION_MS,
+    )
+    .map(({ node }) => node);
+}
+
+function needOf(facts: Facts, waiter: Waiter, sinceMs: number): Need {
+  if (waiter.guests) return ofGuests(facts, waiter, waiter.guests);
+  // A rollback returns to an earlier revision.
+  const jobs = facts.jobs.get(waiter.owner ?? '')?.since(waiter.isUpdating ? 0 : sinceMs);
+  return jobs ? ofJob(facts, waiter, jobs) : ofSize(waiter);
+}
+
 /** Returns all work that may have asked for room since `sinceMs`. */
 export const needsSince = (facts: Facts, sinceMs: number): readonly Need[] => [
-  ...waitersSince(facts, sinceMs).map((waiter) => {
-    if (waiter.guests) return ofGuests(facts, waiter, waiter.guests);
-    // A rollback returns to an earlier revision.
-    const jobs = facts.jobs.get(waiter.owner ?? '')?.since(waiter.isUpdating ? 0 : sinceMs);
-    return jobs ? ofJob(facts, waiter, jobs) : ofSize(waiter);
-  }),
+  ...waitersSince(facts, sinceMs).map((waiter) => ({
+    ...needOf(facts, waiter, sinceMs),
+    rejectedBy: rejectingNodes(facts, waiter, sinceMs),
+  })),
   ...frameworkNeeds(facts, sinceMs),
 ];
