@@ -1,4 +1,7 @@
+import { GRADE } from '../../../common/model/grade.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import {
+  add,
   capTo,
   isEmpty,
   type Resources,
@@ -14,6 +17,7 @@ import { guaranteesOf } from './levels.ts';
 import type { ShareBook } from './shareBook.ts';
 import {
   boundAfter,
+  countFrom,
   countWithin,
   type Filling,
   fill,
@@ -27,20 +31,41 @@ import {
  * Does not: know disruption budgets, or how the room is scattered.
  */
 export function canMove(book: ShareBook, taskClass: TaskClass): boolean {
-  const { resources, pools = [], minCount } = taskClass;
+  const { pools = [], minCount } = taskClass;
   const places = pools
     .map((pool) => book.scope?.cluster.in(pool) ?? book)
     .filter((other) => other !== book)
-    .map((other) => obtainable(other, taskClass))
-    .map((room) =>
-      countWithin(
-        resources,
-        mapBound(resources, (_size, name) => room[name] ?? 0),
-      ),
-    );
+    .map((other) => placesIn(obtainable(other, taskClass), taskClass));
   if (minCount > 1) return places.some((count) => count >= minCount);
   return places.reduce((sum, count) => sum + count, 0) > Math.max(0, -book.surplusOf(taskClass));
 }
+
+/**
+ * Whether a task could get no room in any of these pools. Only a guarantee gets the room of exempt tasks.
+ * Assumes: the books never change.
+ */
+export const isShutOutOf = (books: readonly ShareBook[], taskClass: TaskClass): boolean =>
+  books.every((book) => placesIn(obtainable(book, taskClass, exemptExcess(book)), taskClass) === 0);
+
+const placesIn = (room: Resources, { resources }: TaskClass): number =>
+  countWithin(
+    resources,
+    mapBound(resources, (_size, name) => room[name] ?? 0),
+  );
+
+/** What the exempt tasks of a branch hold beyond their roles' entitlements. No path means the whole pool. */
+type ExemptExcess = ReadonlyMap<string | undefined, Resources>;
+
+const exemptExcess = memoize((book: ShareBook): ExemptExcess => {
+  const sums = new Map<string | undefined, Resources>();
+  for (const [role, classes] of Map.groupBy(book.classes(), (tasks) => tasks.role)) {
+    const held = classes.map((tasks) => times(tasks.resources, countFrom(tasks, GRADE.exempt)));
+    const excess = subtract(sumOf(held), book.entitlementOf(ownPath(role)));
+    for (const path of isEmpty(excess) ? [] : [...pathAndAncestors(ownPath(role)), undefined])
+      sums.set(path, add(sums.get(path) ?? {}, excess));
+  }
+  return sums;
+});
 
 /** Returns the room of the role's lower priorities that its entitlement leaves out at full demand. */
 function outranked(book: ShareBook, { role, priority }: TaskClass): Resources {
@@ -65,7 +90,7 @@ function outranked(book: ShareBook, { role, priority }: TaskClass): Resources {
  * Returns the free room of a pool, plus what the task may preempt in its role, and what is borrowed
  * at the levels where the role reclaims.
  */
-function obtainable(book: ShareBook, taskClass: TaskClass): Resources {
+function obtainable(book: ShareBook, taskClass: TaskClass, exempt?: ExemptExcess): Resources {
   const { role } = taskClass;
   const { capacity } = book.entitlements.input;
   const parts = [subtract(capacity, book.heldByAll())];
@@ -77,9 +102,12 @@ function obtainable(book: ShareBook, taskClass: TaskClass): Resources {
     if (reclaim === 'Never' || (reclaim === 'Guarantee' && !hasGuarantee)) continue;
     const held = parent === undefined ? book.heldByAll() : book.heldBy(parent);
     const entitled = parent === undefined ? capacity : book.entitlementOf(parent);
-    parts.push(
-      subtract(subtract(held, book.heldBy(branch)), subtract(entitled, book.entitlementOf(branch))),
+    const borrowed = subtract(
+      subtract(held, book.heldBy(branch)),
+      subtract(entitled, book.entitlementOf(branch)),
     );
+    const kept = subtract(exempt?.get(parent) ?? {}, exempt?.get(branch) ?? {});
+    parts.push(hasGuarantee ? borrowed : subtract(borrowed, kept));
   }
   const { limits = {} } = guaranteedRoles(book.roles).specs.get(role) ?? {};
   const own = outranked(book, taskClass);

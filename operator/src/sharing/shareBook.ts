@@ -15,6 +15,7 @@ import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideE
 import type { PoolShare, Totals } from './pools/decidePoolEntitlements.ts';
 import {
   type CountedClass,
+  countCovered,
   counted,
   countFrom,
   type Filling,
@@ -29,6 +30,8 @@ type Excesses = { readonly parent: string | undefined } & { [cover in Cover]?: b
 interface PoolScope extends PoolShare {
   /** The roles with the pool's own guarantees, without any part of the cluster's. */
   readonly written: readonly RoleSpec[];
+  /** Whether a flexible class could get no room in its other pools. The answer never changes. */
+  readonly isStranded: (taskClass: TaskClass) => boolean;
   readonly cluster: {
     readonly roles: readonly RoleSpec[];
     readonly pools: ReadonlyMap<string, ShareBook>;
@@ -115,14 +118,26 @@ export class ShareBook {
     return wanted?.minCount ?? minCount;
   }
 
-  /** Returns how many tasks of a class run here although they are entitled in another pool. Exempt tasks belong where they run. */
+  /**
+   * Returns how many tasks of a class run here although they are entitled in another pool. Exempt
+   * tasks belong where they run. So do stranded essential ones, as far as the role's entitlement goes.
+   */
   misplacedOf(taskClass: TaskClass): number {
     const belonging = this.scope?.belonging.get(taskClass.key);
     if (belonging === undefined) return 0;
-    return Math.max(
-      0,
-      this.countOf(taskClass) - Math.max(belonging, this.countOf(taskClass, GRADE.exempt)),
-    );
+    const settled = Math.max(belonging, this.countOf(taskClass, GRADE.exempt));
+    const essential = this.#essentialWithinShare(taskClass);
+    const staying = essential > settled && this.scope?.isStranded(taskClass) ? essential : settled;
+    return Math.max(0, this.countOf(taskClass) - staying);
+  }
+
+  /** Leaves out gangs, which count only whole. */
+  #essentialWithinShare(taskClass: TaskClass): number {
+    const { role, resources: size, minCount } = taskClass;
+    const count = minCount > 1 ? 0 : this.countOf(taskClass, GRADE.essential);
+    if (count === 0) return 0;
+    const bound = this.entitlements.ofTasks.entitled.get(ownPath(role)) ?? {};
+    return Math.min(count, countCovered(size, bound));
   }
 
   /** Returns the tasks of a flexible class in all pools, less the number that are covered. */

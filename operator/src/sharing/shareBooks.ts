@@ -6,6 +6,7 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { rolesIn } from '../allocator/poolRoles.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
+import { isShutOutOf } from './canMove.ts';
 import { decideEntitlements } from './decideEntitlements.ts';
 import { sumOfSupplies } from './pools/allotment.ts';
 import type { PoolEntitlements, PoolShare } from './pools/decidePoolEntitlements.ts';
@@ -67,7 +68,11 @@ export class ShareBooks {
     this.waitingIn = waitingIn;
     this.#routeOf = routeOf;
     const byPool = routeOf && Map.groupBy(running, ({ pool }) => pool);
-    const open = (name: string, share: PoolShare): ShareBook => {
+    const open = (
+      name: string,
+      share: PoolShare,
+      isStranded: (tasks: TaskClass) => boolean,
+    ): ShareBook => {
       if (byPool === undefined) return new ShareBook(roles, share.entitlements, running);
       const here = byPool.get(name) ?? [];
       return new ShareBook(
@@ -77,10 +82,29 @@ export class ShareBooks {
           ...counted(runningClassOf(tasks, routeOf), tasks.count),
           graded: tasks.graded,
         })),
-        { ...share, written: rolesIn(roles, name), cluster: this },
+        { ...share, written: rolesIn(roles, name), isStranded, cluster: this },
       );
     };
-    this.pools = new Map(Array.from(entitlements, ([name, share]) => [name, open(name, share)]));
+    // A search changes the books, but must not change where a task belongs. So copies decide that.
+    const copies = lazy(() =>
+      Array.from(entitlements, ([name, share]) => ({ name, book: open(name, share, () => false) })),
+    );
+    const strandedIn = (pool: string) => {
+      const known = new Map<string, boolean>();
+      return (tasks: TaskClass): boolean =>
+        entryOf(known, tasks.key, () => {
+          const others = copies().filter(
+            ({ name }) => name !== pool && tasks.pools?.includes(name),
+          );
+          return isShutOutOf(
+            others.map(({ book }) => book),
+            tasks,
+          );
+        });
+    };
+    this.pools = new Map(
+      Array.from(entitlements, ([name, share]) => [name, open(name, share, strandedIn(name))]),
+    );
   }
 
   get hasPools(): boolean {

@@ -206,6 +206,27 @@ describe('a cluster guarantee whose pool a disruption budget protects', () => {
   });
 });
 
+test('a service that can get no room in the pool that owes it keeps the room of a spare peer in another', async () => {
+  const world = await World.with([4]);
+  world.role('c');
+  const spec = { selector: { matchLabels: { [LABEL.role]: 'c' } }, minAvailable: 4 };
+  world.apply({ kind: 'create', of: 'budget', name: 'c', spec });
+  await world.add('c', 4, CHEAP);
+  await world.add('a-dear', 4, DEAR);
+  await world.add('a-any', 1);
+  expect(world.outcome('a-any', 'a-dear')).toEqual([{ dear: 1 }, { dear: 3 }, 1]);
+  await world.add('b', 4, DEAR);
+  expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([{ dear: 1 }, { dear: 1 }, { dear: 2 }, 3]);
+  world.node('cheap', 1);
+  await world.pass(30);
+  expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([
+    { cheap: 1 },
+    { dear: 2 },
+    { dear: 2 },
+    4,
+  ]);
+});
+
 test('misplaced tasks that cannot move keep their weighted share', async () => {
   const world = await World.with([12], 'Never');
   world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });
