@@ -298,17 +298,20 @@ test.each<[string, Partial<JobPlan>, number]>([
 });
 
 test.each([
-  { guaranteed: 2, started: 2 },
-  { guaranteed: 3, started: 0 },
+  { how: 'evicted', guaranteed: 2, started: 2 },
+  { how: 'evicted', guaranteed: 3, started: 0 },
+  { how: 'deleted', guaranteed: 2, started: 2 },
+  { how: 'deleted', guaranteed: 3, started: 0 },
 ])(
-  'while the victim of another job stops, a gang gets $started of 4 free CPUs beside a guarantee of $guaranteed',
-  async ({ guaranteed, started }) => {
+  'while another job awaits the room of a task that was $how, a gang gets $started of 4 free CPUs beside a guarantee of $guaranteed',
+  async ({ how, guaranteed, started }) => {
     const world = await new QueueWorld({ web: {}, batch: {}, db: {} }).nodes('large', 1).start();
     const large = taskOf(0, { cpus: '2' });
     world.stopMs.set('victim', 100_000);
     const template = { ...large.template, killGraceSeconds: 120 };
     world.service('victim', 'batch', 1, { tier: 'preemptible', template });
     await world.clock.advance(5_000);
+    if (how === 'deleted') world.api.delete(SERVICE_JOBS, { name: 'victim', namespace: 'apps' });
     world.service('shop', 'web', 1, { tier: 'production', ...large });
     await world.clock.advance(30_000);
     world.nodes('small', 4, { cpu: '1' });

@@ -82,7 +82,7 @@ export function enterHolds(
   );
   const [partial, all] = [new Map<string, Placed>(), new Map<string, Placed>()];
   const hasWaited = new Set<string>();
-  const handovers = new Handovers(forecast);
+  const handovers = new Handovers(forecast, new Set(victimsOnOwnAgent(whole)));
   const enter = (request: HoldRequest): CheckedHold => {
     const { state, placed } = enterPart(forecast, request, workloads);
     if (request.purpose.hasWaited) hasWaited.add(holdKey(request));
@@ -133,9 +133,7 @@ function enterWhole(
   const withFreeHold = new Set<string>();
   // Collect the victims of all whole holds, so that `awaitedRoom` ignores them. Their room is
   // already subtracted from their own hold (`holdOf`), if that is on the same agent.
-  const victims = requests.flatMap((request) =>
-    request.victims.filter(({ agent }) => agent === request.agent),
-  );
+  const victims = victimsOnOwnAgent(requests);
   const verdicts = requests.map((request): CheckedHold => {
     const pending = request.group ?? pendingGroupOf(workloads, request);
     const { replaces } = request;
@@ -163,6 +161,9 @@ function enterWhole(
   for (const group of groups) forecast.forget(group);
   return verdicts;
 }
+
+const victimsOnOwnAgent = (requests: readonly HoldRequest[]) =>
+  requests.flatMap((request) => request.victims.filter(({ agent }) => agent === request.agent));
 
 const awaitsOnlyItsOldTask = ({ victims: [old, other], movedPod }: HoldRequest): boolean =>
   other === undefined && old?.deleting === false && old.pod.metadata.uid === movedPod;
