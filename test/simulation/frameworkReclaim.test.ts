@@ -22,7 +22,7 @@ let framework: PretendFramework;
 let operator: Operator;
 /** The operator's requests get no further once this is true. */
 let killsAfter: (call?: keyof KubeApi) => boolean;
-let restart: () => Promise<void>;
+let restart: (subscribes?: boolean) => Promise<void>;
 
 beforeEach(() => {
   // Victims end one by one, so that their room comes in pieces.
@@ -43,12 +43,12 @@ async function start(reclaim: Sharing['reclaim'], identity = 'first'): Promise<v
   });
   const sharing = { reclaim, afterMs: 5_000, minRunMs: 0 };
   operator = await world.startLeader({ kube, config: { identity, sharing } });
-  restart = async () => {
+  restart = async (subscribes = true) => {
     isDead = true;
     void operator.stop();
     await start(reclaim, 'second');
     await world.clock.advance(2_000);
-    await framework.subscribe(operator);
+    if (subscribes) await framework.subscribe(operator);
   };
 }
 
@@ -73,6 +73,26 @@ const records = () => object().status?.reclaim?.preemptions ?? [];
 const outcomes = () => records().map((it) => `${it.phase} ${it.rule} ${it.victims.length}`);
 const setTier = (tier: string) =>
   world.api.patch(FRAMEWORKS, object().metadata, 'merge', { spec: { tier } });
+
+test.each([
+  ['5 s after a framework has subscribed again', true, 5_000],
+  ['a minute later if a framework stays away', false, 38_000],
+])('a new leader reclaims fair shares only %s', async (_, returns, waitMs) => {
+  await start('FairShare');
+  await addJob(6);
+  await framework.subscribe(operator, { suppressed_roles: ['spark'] });
+  const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
+  world.make(SERVICE_JOBS, 'late', { role: 'idle', instances: 1, template });
+  await world.clock.advance(1_000);
+  await restart(false);
+  await world.clock.advance(20_000);
+  expect(world.serviceStatus('late').pending?.summary).toContain('have told the new leader');
+  if (returns) await framework.subscribe(operator, { suppressed_roles: ['spark'] });
+  await world.clock.advance(waitMs - 2_000);
+  expect(counts().batch).toBe(6);
+  await world.clock.advance(5_000);
+  expect(counts().batch).toBe(5);
+});
 
 describe('a framework on a full cluster', () => {
   async function arrive(reclaim: Sharing['reclaim'], wanted: number, more = {}, tasks = 6) {

@@ -24,7 +24,7 @@ import type { Demand, Workload, WorkloadSource } from '../workload.ts';
 import { FrameworkDemand } from './frameworkDemand.ts';
 import type { FrameworkSources } from './gatherAssumed.ts';
 import { runningOf } from './gatherAssumed.ts';
-import { PATIENCE_MS } from './heldOffers.ts';
+import { PATIENCE_MS, SUPPRESS_MS } from './heldOffers.ts';
 import {
   budgetOver,
   frameworkKey,
@@ -69,6 +69,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly #views = new WeakMap<FrameworkObject, Workload>();
   /** The frameworks of which a task has finished by itself. */
   readonly #finishing = new Set<FrameworkId>();
+  /** The frameworks of the former leader, and until when this one waits to learn their demand. */
+  readonly #awaitedUntilMs = new Map<FrameworkId, number>();
 
   constructor(options: Options) {
     this.#options = options;
@@ -87,6 +89,11 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   /** A new leader calls this method before it places anything. */
   inherit(): void {
     const { world, clock, allocation } = this.#options;
+    for (const [id, { status }] of byId(world.frameworks.list())) {
+      const seenMs = status?.connected ? clock.nowMs() : timeOf(status?.disconnectedAt);
+      if (seenMs !== undefined && !status?.completed)
+        this.#awaitedUntilMs.set(id, Math.min(seenMs, clock.nowMs()) + PATIENCE_MS);
+    }
     const noteEnd = (pod: Pod): void => {
       if (!isOfFramework(pod) || !hasEnded(pod) || !hasReclaim(allocation().roles())) return;
       const task = taskViewOf(pod);
@@ -99,6 +106,18 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     world.pods.subscribeToChanges((event) => {
       if (event.kind === 'modified' && !hasEnded(event.previous)) noteEnd(event.object);
     });
+  }
+
+  /**
+   * True while a new leader cannot know what its frameworks wait for. One that has not subscribed
+   * again seems to want nothing, and one that has not yet suppressed seems to want a task.
+   */
+  awaitsDemand(): boolean {
+    for (const [id, untilMs] of this.#awaitedUntilMs) {
+      if (this.#options.clock.nowMs() < untilMs && this.#objectOf(id)) return true;
+      this.#awaitedUntilMs.delete(id);
+    }
+    return false;
   }
 
   get(key: string): Workload | undefined {
@@ -183,6 +202,9 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   onSubscribe(id: FrameworkId): void {
     this.#demands.get(id)?.noteSubscription();
+    const untilMs = this.#awaitedUntilMs.get(id);
+    if (untilMs !== undefined)
+      this.#awaitedUntilMs.set(id, Math.min(untilMs, this.#options.clock.nowMs() + SUPPRESS_MS));
   }
 
   onRevive(id: FrameworkId, roles: Iterable<RolePath>): void {

@@ -24,8 +24,8 @@ import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
 export const PATIENCE_MS = 60_000;
 /** How long room is gathered for a task that the framework may not have. */
 const PROBE_MS = 300_000;
-/** After a launch in the room of victims, a framework has this long to call SUPPRESS. */
-const SUPPRESS_MS = 5_000;
+/** A framework has this long to call SUPPRESS, after a launch in the room of victims or a change of leader. */
+export const SUPPRESS_MS = 5_000;
 /** A series of launches ends after a pause of this length. */
 const SERIES_MS = 600_000;
 /** Without a REQUEST the last victims may be needless, so a launch counts only this much. */

@@ -146,7 +146,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     isWhole,
     agents: plans.map(({ agent }) => agent.id),
     hasPlans: plans.length > 0,
-    noPlan: isExplained ? noPlan : withoutVictims(group, terms, victims),
+    noPlan: isExplained ? noPlan : withoutVictims(tools, group, terms, victims),
     changesAtMs: Math.min(changesAtMs, victims.changesAtMs, turns.changesAtMs, split.changesAtMs),
     awaitsOffers,
     hasChangedState: ownRoom.length > 0 || plans.length < found.length,
@@ -220,6 +220,10 @@ const PACED: NoPlan = {
   kind: 'waiting',
   why: 'reclaim for fair shares has reached its limit of tasks per minute, and continues after a pause',
 };
+const AWAITS_DEMAND: NoPlan = {
+  kind: 'waiting',
+  why: 'reclaim for fair shares pauses for up to a minute, until the frameworks have told the new leader what they wait for',
+};
 
 /**
  * Explains why the group has no possible victims. Returns undefined unless a user would expect a
@@ -227,12 +231,13 @@ const PACED: NoPlan = {
  * reclaim protects the running tasks.
  */
 function withoutVictims(
+  { pace }: PlanTools,
   group: TaskGroup,
   { stopsNothing }: Terms,
   { isPaced, sparesLowerPriority }: ReturnType<typeof hasVictims>,
 ): NoPlan | undefined {
   const { role } = group;
-  if (isPaced) return PACED;
+  if (isPaced) return pace.awaitsDemand() ? AWAITS_DEMAND : PACED;
   if (sparesLowerPriority)
     return {
       kind: 'waiting',

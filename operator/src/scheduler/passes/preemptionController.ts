@@ -167,7 +167,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     bursts: new Bursts({ ...options, shares, index, pastUse: () => options.allocation.pastUse() }),
     obstacles,
     backlogReasons: new BacklogReasons({ ...options, backlogs, obstacles }),
-    pace: new ReclaimPace(options.clock),
+    pace: new ReclaimPace(clock, () => frameworks?.workloads.awaitsDemand() === true),
     refusedEvictions: new RefusedEvictions(options.clock),
   };
   const moves = options.moves && new MovePasses(tools, options.moves);

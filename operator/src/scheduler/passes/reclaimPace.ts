@@ -9,10 +9,13 @@ const PART_OF_ALL_TASKS = 1 / 20;
  * weight cannot empty a cluster. The count is kept in memory, so a new leader starts from zero.
  */
 export class ReclaimPace {
+  /** True while the shares lack the demand of a framework. Nothing is reclaimed for them then. */
+  readonly awaitsDemand: () => boolean;
   readonly #clock: Clock;
   #recent: { readonly atMs: number; readonly victims: number }[] = [];
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, awaitsDemand: () => boolean) {
+    this.awaitsDemand = awaitsDemand;
     this.#clock = clock;
   }
 
@@ -21,6 +24,7 @@ export class ReclaimPace {
    * cluster.
    */
   left(tasks: number): number {
+    if (this.awaitsDemand()) return 0;
     this.#recent = this.#recent.filter(({ atMs }) => this.#clock.monotonicMs() - atMs < WINDOW_MS);
     const most = Math.max(MIN_TASKS, Math.floor(tasks * PART_OF_ALL_TASKS));
     return this.#recent.reduce((left, { victims }) => left - victims, most);
