@@ -66,6 +66,8 @@ export interface PromisedStart
   extends Omit<HeldInstance, 'tier'>,
     Pick<TaskGroup, 'jobKey' | 'role' | 'tier' | 'priority'> {
   readonly agent: AgentId;
+  /** Set if the instance has no agent that names its pool. */
+  readonly pool?: string;
 }
 
 /** The promises that no hold carries. */
@@ -88,7 +90,7 @@ interface Cluster {
 export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger {
   const instances = new Map<string, Resources>();
   const entries: LedgerEntry[] = [];
-  const enter = (to: Promisee, room: Allocation, instance: HeldInstance): void => {
+  const enter = (to: Promisee, room: Allocation, instance: Instance): void => {
     for (const entry of entriesOf(cluster, room, instance)) {
       const key = `${to.jobKey}#${instance.instance} ${entry.limit.key}`;
       const promised = subtract(entry.promised, instances.get(key) ?? {});
@@ -128,14 +130,17 @@ export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger
 
 const NO_ROOM = { kind: 'hold', framework: JOBS_FRAMEWORK, resources: {}, revocable: {} } as const;
 
-function entriesOf({ roles, factsOf }: Cluster, room: Allocation, instance: HeldInstance) {
+type Instance = HeldInstance & Pick<PromisedStart, 'pool'>;
+
+function entriesOf({ roles, factsOf }: Cluster, room: Allocation, instance: Instance) {
   const { agent, allocations = [] } = factsOf(room.agent) ?? {};
-  const { tier, replaces, inherits } = instance;
-  const limits = limitsOn(roles, { role: room.role, tier, pool: poolOf(agent).name });
+  const { tier, replaces, inherits, pool = poolOf(agent).name } = instance;
+  const limits = limitsOn(roles, { role: room.role, tier, pool });
   if (limits.length === 0) return [];
   const chargeFor = (size: Size, others: () => readonly Allocation[]) => ({
     ...chargeOn(agent, asTask(room, size), others),
     tier,
+    pool,
   });
   // Reserved room goes to the tasks first, and then to the holds in their order.
   const { task: tasks = [], hold: holds = [] } = Object.groupBy(

@@ -146,6 +146,27 @@ describe('a Pod that suits no node', () => {
     expect([counts(large, small), large.created]).toEqual([[1, 2], 1]);
   });
 
+  test.each<{ by: string; plan: GuestPlan }>([
+    { by: 'list', plan: { annotations: { 'mezzo.dev/pools': 'fast' } } },
+    { by: 'selector', plan: { podSpec: { nodeSelector: { speed: 'fast' } } } },
+  ])('keeps quota in the pool of its $by, and not in the default pool', async ({ plan }) => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const labels = { speed: 'fast' };
+    world.apply({ kind: 'node', name: 'small', cpus: 2, labels });
+    world.apply({ kind: 'create', of: 'pool', name: 'fast', spec: { selector: labels } });
+    const pools = ['default', 'fast'].map((name) => ({ name, limits: { cpus: 6 } }));
+    world.quota('web', { pools });
+    const large = world.run(Deployment, 'web/large', 1, { ...plan, cpus: 5 });
+    await world.until(() => large.pods.some(isUnplaced), 30);
+    const plain = world.run(BatchJob, 'web/plain', 4, { podSpec: onHost('node-1') });
+    const fast = world.run(BatchJob, 'web/fast', 2, plan);
+    await world.pass(15);
+    expect(counts(plain, fast)).toEqual([4, 1]);
+    world.apply({ kind: 'node', name: 'large', cpus: 5, labels });
+    await world.pass(15);
+    expect([counts(large, plain, fast), large.created]).toEqual([[1, 4, 1], 1]);
+  });
+
   test('keeps its gate without quota', async () => {
     const world = await GuestWorld.start({ nodes: [4], limits: { web: 8 } });
     await world.deploy('web/small', 3);

@@ -31,7 +31,12 @@ import {
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
-import { DEFAULT_POOL, type NodePool, poolFor } from '../safety/facts/nodePools.ts';
+import {
+  DEFAULT_POOL,
+  type NodePool,
+  poolFor,
+  poolsRequiredBy,
+} from '../safety/facts/nodePools.ts';
 import { type Quota, quotasIn, readQuota } from '../safety/facts/quotaRules.ts';
 import type { BudgetObject } from './disruptionController.ts';
 
@@ -165,8 +170,8 @@ export interface Budget {
 export interface Cluster {
   readonly agents: readonly Agent[];
   readonly pods: readonly LivePod[];
-  /** The guests that were released without a node. They are in no pool, and count only in limits. */
-  readonly unplaced?: readonly LivePod[];
+  /** The guests that were released without a node. They count only in limits, also in those of `pools`. */
+  readonly unplaced?: readonly (LivePod & { readonly pools?: readonly string[] })[];
   readonly jobs: readonly Job[];
   readonly quotas: readonly Quota[];
   readonly reservations: readonly Reservation[];
@@ -197,7 +202,8 @@ export const poolOf = (agent: Agent | undefined): NodePool => agent?.pool ?? DEF
 export function onlyPool<Whole extends Cluster>(cluster: Whole, pool: string): Whole {
   const agents = cluster.agents.filter((agent) => poolOf(agent).name === pool);
   const pods = cluster.pods.filter(({ node }) => agents.some(({ name }) => name === node));
-  return { ...cluster, agents, pods, unplaced: [], quotas: quotasIn(cluster.quotas, pool) };
+  const unplaced = (cluster.unplaced ?? []).filter(({ pools }) => pools?.includes(pool));
+  return { ...cluster, agents, pods, unplaced, quotas: quotasIn(cluster.quotas, pool) };
 }
 
 /** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */
@@ -223,7 +229,10 @@ export function readCluster(api: FakeApiServer): Cluster {
     pods: pods
       .filter((pod) => !isTerminal(pod) && !isGated(pod) && (isMezzo(pod) || placeOf(pod) !== ''))
       .map((pod) => readPod(pod, api)),
-    unplaced: pods.filter(hasPromisedQuota).map((pod) => readPod(pod, api)),
+    unplaced: pods.filter(hasPromisedQuota).map((pod) => ({
+      ...readPod(pod, api),
+      pools: poolsRequiredBy(all<PoolObject>(POOLS), pod),
+    })),
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
       .concat(frameworkJobs(api))
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)

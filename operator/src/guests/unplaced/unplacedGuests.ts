@@ -10,6 +10,7 @@ import { podSetKeysOf, UNPLACED } from '../guestBook.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { needsOf } from '../rules/needs.ts';
 import { PodPriorities } from './podPriorities.ts';
+import { requiredPools } from './requiredPools.ts';
 
 /** Covers the default grace period of kube-scheduler's victims. */
 const SCHEDULER_PATIENCE_MS = 45_000;
@@ -20,10 +21,12 @@ export class UnplacedGuests {
   /** The uids of the waiting Pods that the last round has considered. */
   considered: ReadonlySet<string | undefined> = new Set();
   readonly #pods: World['pods'];
+  readonly #pools: World['pools'];
   readonly #releasing = new Set<GuestPod>();
 
-  constructor({ pods }: Pick<World, 'pods'>, ownNamespace: string) {
+  constructor({ pods, pools }: Pick<World, 'pods' | 'pools'>, ownNamespace: string) {
     this.#pods = pods;
+    this.#pools = pools;
     this.priorities = new PodPriorities(pods, ownNamespace);
   }
 
@@ -64,13 +67,15 @@ export class UnplacedGuests {
     return [...this.#pods.byIndex(UNPLACED, UNPLACED).filter(isGuestPod), ...this.#releasing];
   }
 
+  /** A Pod has one promise for each of its pools. The ledger counts it once under every limit. */
   promises(): readonly PromisedStart[] {
-    return this.list().map((pod) => {
+    return this.list().flatMap((pod) => {
       const { jobKey, role, tier, priority, resources, revocable } = needsOf(pod).group;
       const start = { jobKey, role, tier, resources, revocable, instance: pod.guest.instance };
       // A production Pod may not be evictable, so no higher priority gets its quota.
       const rank = tier === 'production' ? Number.MAX_SAFE_INTEGER : priority;
-      return { ...start, priority: rank, agent: agentId(NO_AGENT), replaces: [] };
+      const promise = { ...start, priority: rank, agent: agentId(NO_AGENT), replaces: [] };
+      return requiredPools(this.#pools.list(), pod).map((pool) => ({ ...promise, pool }));
     });
   }
 }

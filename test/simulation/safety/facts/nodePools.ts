@@ -34,6 +34,18 @@ export function poolFor(
   return { name: first.metadata.name + suffix, order, fallbackMs: 1000 * fallbackSeconds };
 }
 
+/** Returns the pools of the nodes that have only the labels which a Pod requires. */
+export function poolsRequiredBy(objects: readonly PoolObject[], { spec }: Pod): readonly string[] {
+  const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  return (required?.nodeSelectorTerms ?? [{}]).flatMap(({ matchExpressions = [] }) => {
+    let nodes: Record<string, string>[] = [{}];
+    for (const { key, operator, values = [] } of matchExpressions)
+      if (operator === 'In')
+        nodes = nodes.flatMap((labels) => values.map((value) => ({ ...labels, [key]: value })));
+    return nodes.map((labels) => poolFor(objects, { ...labels, ...spec.nodeSelector }).name);
+  });
+}
+
 /** Returns a guest's own list of pools, if it has one. */
 export const listedPools = ({ metadata: { labels, annotations } }: Pod): string[] | undefined =>
   (labels?.['mezzo.dev/pools'] ?? annotations?.['mezzo.dev/pools'])
