@@ -9,7 +9,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { controllerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { isKnownOwner, isReplica, ownerKindOf } from './ownerKinds.ts';
+import { inGangService, isKnownOwner, isReplica } from './ownerKinds.ts';
 import { forbidsDisruption } from './scaleDownHints.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 import type { TaskView } from './taskView.ts';
@@ -46,6 +46,7 @@ export interface OwnerTerms extends Pick<TaskGroup, 'gang'> {
 
 const BY_ITSELF: readonly (readonly [why: string, applies: (guest: Pod) => boolean])[] = [
   ['owns other Pods', ({ guest }) => guest?.ownsPods === true],
+  ['is the head of its service', (pod) => inGangService(pod)?.isHead === true],
   ['tells autoscalers not to disrupt it', forbidsDisruption],
   ['has no controller that is known to repeat it', (pod) => !isRepeated(pod)],
 ];
@@ -120,7 +121,7 @@ export function quorumsOfWaiting(
 
 /** Returns the `ownerKeyOf` a guest's service. */
 export const serviceOfGuest = (pod: Pod): string | undefined =>
-  isReplica(pod) || ownerKindOf(pod.guest?.owner).servesInGangs ? ownerKeyOfPod(pod) : undefined;
+  isReplica(pod) || inGangService(pod) ? ownerKeyOfPod(pod) : undefined;
 
 /** No consent lets a fair share take the last disruption, because every drain would then stop. */
 const budgetQuorum = (

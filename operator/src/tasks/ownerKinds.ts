@@ -181,6 +181,12 @@ export function isReplica(pod: Pod): boolean {
   return kind === UNKNOWN && controller !== undefined && !isInfrastructure(pod);
 }
 
+/** Returns what a guest is to its service, if an owner of gangs runs one. A training gang is none. */
+export const inGangService = (pod: {
+  readonly metadata: Pod['metadata'];
+  readonly guest?: Pick<Guest, 'owner'> | undefined;
+}) => ownerKindOf(pod.guest?.owner).gangs?.inService?.(pod.metadata);
+
 /**
  * True if a guest's room is held for a successor, unless Mezzo has evicted the guest. That is so for
  * a replica or a member of a gang that is deleted or evicted, and for a member that fails.

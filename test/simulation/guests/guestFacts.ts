@@ -160,9 +160,11 @@ export const DO_NOT_DISRUPT = [
   ['cluster-autoscaler.kubernetes.io/safe-to-evict', 'false'],
 ] as const;
 
-/** Whether a guest belongs to a service. A RayCluster's Pods never end either, but they are a training gang. */
+/** Whether a guest belongs to a service. A RayCluster's Pods never end either, but without a RayService they are a training gang. */
 export const isOfService = ({ metadata, spec }: Pod): boolean =>
-  spec.restartPolicy === 'Always' && metadata.ownerReferences?.[0]?.kind !== 'RayCluster';
+  metadata.ownerReferences?.[0]?.kind === 'RayCluster'
+    ? metadata.labels?.['ray.io/serve'] !== undefined
+    : spec.restartPolicy === 'Always';
 
 const REPEATERS = /^(Job|ReplicaSet|StatefulSet|RayCluster|PyTorchJob|MPIJob)$/;
 

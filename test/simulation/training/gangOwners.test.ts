@@ -16,6 +16,7 @@ import {
   JobSet,
   LeaderWorkerSet,
   RayCluster,
+  RayService,
 } from './gangOwners.ts';
 
 async function start(nodes: readonly number[], gangsOf: readonly string[] = GANG_OWNER_KINDS) {
@@ -82,12 +83,13 @@ test.each([
   { Owner: JobSet, replicas: 4, isDrain: false },
   { Owner: LeaderWorkerSet, replicas: 1, isDrain: false },
   { Owner: LeaderWorkerSet, replicas: 1, isDrain: true },
+  { Owner: RayService, replicas: 3, isDrain: true },
 ])(
   'an evicted member of a $Owner.name keeps its quota (drain: $isDrain)',
   async ({ Owner, replicas, isDrain }) => {
     const world = await start([4]);
     world.quota('batch', { limits: { cpus: 4 } });
-    const set = world.run<JobSet | LeaderWorkerSet>(Owner, 'batch/a', replicas);
+    const set = world.run<JobSet | LeaderWorkerSet | RayService>(Owner, 'batch/a', replicas);
     await world.until(() => set.running.length === 4, 20);
     world.apply({ kind: 'node', name: 'node-2', cpus: 4 });
     const backlog = world.run(BatchJob, 'batch/backlog', 2);
@@ -182,6 +184,35 @@ test('a RayCluster starts with its minimum, and loses its elastic workers first'
   expect(ray.running.length).toEqual(3);
   expect(ray.running[0]?.metadata.name).toEqual('a-head');
   expect(ray.created).toEqual(13);
+});
+
+test.each([
+  { rival: 'batch/peer', workers: 2, gangsOf: ['RayCluster'], runs: [3, 0] },
+  { rival: 'web/rival', workers: 2, gangsOf: ['RayCluster'], runs: [3, 0] },
+  { rival: 'web/rival', workers: 4, gangsOf: ['RayCluster'], runs: [3, 2] },
+  { rival: 'web/rival', workers: 2, gangsOf: [], runs: [1, 2] },
+])(
+  'a RayService with $workers workers keeps its head and its minimum from $rival (gangs: $gangsOf)',
+  async ({ rival, workers, gangsOf, runs }) => {
+    const sharing = { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } as const;
+    const world = await GuestWorld.start({ nodes: [workers + 1], config: { gangsOf, sharing } });
+    installOwnerCrds(world.api);
+    world.apply({ kind: 'edit', of: 'role', name: 'web', spec: { weight: 9 } });
+    const ray = world.run(RayService, 'batch/a', workers);
+    await world.until(() => ray.running.length === workers + 1, 20);
+    const [head] = ray.running.map(({ metadata }) => metadata.uid);
+    const other = world.run(Deployment, rival, 4);
+    await world.pass(40);
+    expect([running(ray, other), ray.running[0]?.metadata.uid]).toEqual([runs, head]);
+  },
+);
+
+test('a RayService without a Pod takes the room of a Job of its role', async () => {
+  const world = await start([3]);
+  const job = await world.launch(BatchJob, 'batch/job', 3);
+  const ray = world.run(RayService, 'batch/a', 2);
+  await world.pass(40);
+  expect(running(ray, job)).toEqual([3, 0]);
 });
 
 test('a new leader releases no member before it has read the owner', async () => {

@@ -130,6 +130,16 @@ export class RayCluster extends GangOwner {
   }
 }
 
+/** The cluster of a RayService. Its head takes no requests, as with `excludeHeadPodFromServeSvc`. */
+export class RayService extends RayCluster {
+  protected override wanted(): readonly WantedPod[] {
+    return super.wanted().map(({ labels, ...pod }) => ({
+      ...pod,
+      labels: { ...labels, 'ray.io/serve': String(labels['ray.io/node-type'] === 'worker') },
+    }));
+  }
+}
+
 /** Puts Kueue's group settings on the Pods of a controller. */
 export const inKueueGroup = (name: string, size: number | string) => ({
   labels: { 'kueue.x-k8s.io/pod-group-name': name },

@@ -8,7 +8,7 @@ import { GANG_BACK_OFF } from '../../jobs/gang/decideGang.ts';
 import { admittedAsOf } from '../../tasks/admittedAs.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { stateOf } from '../../tasks/containerFacts.ts';
-import { isReplica, ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { inGangService, isReplica } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs, readySince, timeOf } from '../../tasks/podTimes.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { waitingErrorOf } from '../../tasks/waitingError.ts';
@@ -84,8 +84,7 @@ function isStuck(pod: GuestPod): boolean {
 const timeoutOf = ({ gang }: Facts): number => gang?.head.guest.gang?.timeoutMs ?? TIMEOUT_MS;
 
 const serves = (pod: GuestPod): boolean =>
-  readySince(pod) !== undefined &&
-  (isReplica(pod) || ownerKindOf(pod.guest.owner).gangs?.takesRequests?.(pod.metadata) === true);
+  readySince(pod) !== undefined && (isReplica(pod) || inGangService(pod)?.takesRequests === true);
 
 /** Returns why a gang has no time-out, if it has none. */
 function whyExempt(staying: readonly GuestPod[]): string | undefined {

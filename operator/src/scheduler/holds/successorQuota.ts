@@ -4,7 +4,7 @@ import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { replacedBy } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
-import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { inGangService, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { HoldRequest } from './holdBook.ts';
 import { promisedStart } from './promisedStarts.ts';
 import type { Replacement } from './replacements.ts';
@@ -15,7 +15,7 @@ export const isOfReplica = ({ old: { pod } }: Replacement): boolean =>
   pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember;
 
 export const isOfService = (replacement: Replacement): boolean =>
-  isOfReplica(replacement) || ownerKindOf(replacement.old.pod.guest?.owner).servesInGangs === true;
+  isOfReplica(replacement) || inGangService(replacement.old.pod) !== undefined;
 
 /** True if a service keeps its quota without its room, until its successor has had time to start. */
 const keepsOnlyQuota = (replacement: Replacement): boolean =>

@@ -39,8 +39,15 @@ export interface GangKind<Owner extends KubeObject = KubeObject> {
   isStopped(owner: Owner): boolean;
   /** True if the owner fails with the first failure of a member. */
   hasNoRetries?(owner: Owner): boolean;
+  /** Returns undefined unless the Pod belongs to a service. */
+  inService?(pod: Pod['metadata']): ServiceMember | undefined;
+}
+
+interface ServiceMember {
   /** True if the gang serves while this member is ready. */
-  takesRequests?(pod: Pod['metadata']): boolean;
+  readonly takesRequests: boolean;
+  /** True if the whole service ends with this member, however many others run. */
+  readonly isHead?: boolean;
 }
 
 /** The fields that limit the retries of a Job. */

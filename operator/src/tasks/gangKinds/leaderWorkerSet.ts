@@ -20,7 +20,7 @@ const PREFIX = 'leaderworkerset.sigs.k8s.io';
 export const LEADER_WORKER_SET: GangKind<LeaderWorkerSet> = {
   ref: customKind('leaderworkerset.x-k8s.io', 'v1', 'LeaderWorkerSet'),
   isStopped: ({ spec }) => spec?.replicas === 0,
-  takesRequests: ({ labels }) => labels?.[`${PREFIX}/worker-index`] === '0',
+  inService: ({ labels }) => ({ takesRequests: labels?.[`${PREFIX}/worker-index`] === '0' }),
   gangOf({ metadata, spec = {} }, { name, annotations }) {
     const { size: latest = 1, workerTemplate, leaderTemplate } = spec.leaderWorkerTemplate ?? {};
     // A group that an update has not reached yet has the size with which it was created.

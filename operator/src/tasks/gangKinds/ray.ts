@@ -85,7 +85,12 @@ export const RAY_CLUSTER: GangKind<RayCluster> = {
   ref: customKind('ray.io', 'v1', 'RayCluster'),
   isStopped: ({ spec }) => spec?.suspend === true,
   hasNoRetries: ({ job }) => job !== undefined && !job.spec?.backoffLimit,
-  takesRequests: ({ labels }) => labels?.['ray.io/serve'] === 'true',
+  inService({ labels = {} }) {
+    // Every Pod of a RayService has this label from its creation. Only its value changes.
+    const serve = labels['ray.io/serve'];
+    if (serve === undefined) return undefined;
+    return { takesRequests: serve === 'true', isHead: labels['ray.io/node-type'] === 'head' };
+  },
   gangOf(cluster, { labels = {}, ownerReferences }) {
     const isSubmitter = ownerReferences?.some(({ kind }) => kind === 'Job');
     const type = isSubmitter ? 'submitter' : labels['ray.io/node-type'];
