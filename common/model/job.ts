@@ -86,6 +86,8 @@ export interface TaskGroup {
   readonly growsTo?: number;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
   readonly service?: string;
+  /** The `namespace/name` of the Pod with which a guest ends. That Pod is no victim either. */
+  readonly parent?: string;
   /** The PodDisruptionBudget or namespace label that could keep the tasks from being reclaimed. They borrow no guarantee. */
   readonly protectedBy?: string | undefined;
   /** Set for the tasks of an external framework. They start only where it gets an offer. */

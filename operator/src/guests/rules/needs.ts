@@ -9,7 +9,7 @@ import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import { controllerOf, parentNameOf } from '../../../../common/schema/guestOwner.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
@@ -68,9 +68,11 @@ function readNeeds(pod: GuestPod): Needs {
   );
   // Controllers give each Pod labels of its own, such as an index, which would split the group.
   const rules = { ...placement, labels: controllerOf(pod)?.uid ?? placement.labels };
+  const parentName = parentNameOf(pod);
+  const parent = parentName !== undefined && { parent: `${namespace}/${parentName}` };
   return {
     shape: shortHash(JSON.stringify([terms, rules, claims, pod.spec.resourceClaims]), 10),
-    group: { ...terms, jobKey, jobUid: jobKey, constraints, placement },
+    group: { ...terms, ...parent, jobKey, jobUid: jobKey, constraints, placement },
   };
 }
 

@@ -32,10 +32,20 @@ export class Families {
     return tasksAt(this.#children, keysAsParent(task));
   }
 
+  /** Returns all tasks that end with this one: its children, their children, and so on. */
+  descendantsOf(task: TaskView): readonly TaskView[] {
+    const family = new Set([task]);
+    for (const member of family) for (const child of this.childrenOf(member)) family.add(child);
+    return [...family].slice(1);
+  }
+
   get isEmpty(): boolean {
     return this.#parents.size === 0;
   }
 }
+
+/** True even if none of its children runs yet. */
+export const isParent = (task: TaskView): boolean => keysAsParent(task).length > 0;
 
 const tasksAt = (byKey: ReadonlyMap<string, ReadonlySet<TaskView>>, keys: readonly string[]) => [
   ...new Set(keys.flatMap((key) => [...(byKey.get(key) ?? [])])),

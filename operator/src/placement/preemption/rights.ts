@@ -285,6 +285,7 @@ export class Rights {
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
     if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
+    if (task.key === this.#group.parent) return undefined;
     if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
     const { grade } = forecast.essentials.judge(task);
     if (this.#growth && forecast.essentials.yieldsToGrowth(task)) {
@@ -292,10 +293,11 @@ export class Rights {
       if (rule !== undefined) return rule;
     }
     if (this.taker === undefined) return this.#ruleByRank(order.standingOf(task), grade);
-    const rule = ruleInFamily(this.#state, task, (each) => {
+    const ruleAlone = (each: TaskView) => {
       const own = each === task ? grade : forecast.essentials.judge(each).grade;
       return ruleForMember(this.#state, each, (running) => this.#ruleForClass(running, own));
-    });
+    };
+    const rule = ruleInFamily(this.#state, task, { taker: this.taker, ruleAlone });
     const isInBurst =
       rule === 'ReclaimFairShare' && forecast.bursts.needs(task, order.standingOf(task).gang);
     if (isInBurst && !this.#passesBurstOf(task.role)) return undefined;

@@ -55,6 +55,26 @@ describe.each([
   });
 });
 
+test('a parent stays if only its grandchild, of a higher priority, takes it beyond a guarantee', () => {
+  const member = (name: string, cpus: number, parent?: string): TaskView => {
+    const task = runningTask(name, { cpus }, { job: name, priority: cpus > 500 ? 5 : 0 });
+    const guest = { isEvictable: true, isTierNamed: true, owner: {}, ownsPods: cpus === 500 };
+    const ownerReferences = parent ? [{ kind: 'Pod', name: parent }] : [];
+    const metadata = { ...task.pod.metadata, ownerReferences };
+    return { ...task, pod: { ...task.pod, metadata, guest } } as unknown as TaskView;
+  };
+  const head = member('head', 500);
+  const roles = [reclaiming('FairShare'), roleWith('batch', { guarantees: { cpus: 8000 } })];
+  const state = preemptionState({
+    agents: [agentWith('A', { cpus: 12_000 })],
+    tasks: [head, member('driver', 500, 'head'), member('worker', 8000, 'driver')],
+    roles,
+    sharesOf: (index) => booksOf(index, roles, [tasksOf('web', 4)]),
+  });
+  const rights = new Rights(state, waitingGroup({ cpus: 1000 }, { tier: 'preemptible' }));
+  expect(rights.ruleFor(head)).toBeUndefined();
+});
+
 function booksOf(index: TaskIndex, roles: readonly RoleSpec[], waiting: readonly CountedClass[]) {
   const running = index.kinds().flatMap(({ classes }) => [...classes.values()]);
   const entitlements = entitlementsOf({ roles, demand: [...running, ...waiting] });

@@ -1,28 +1,40 @@
+import type { ReclaimRule, Taker } from '../../sharing/taker.ts';
+import { wouldReturn } from '../../sharing/wouldReturn.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { isParent } from './families.ts';
 import type { PreemptionRule } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 
-type RuleAlone = (task: TaskView) => PreemptionRule | undefined;
+interface Judge {
+  readonly taker: Taker;
+  /** Returns the rule for a task by itself. */
+  readonly ruleAlone: (task: TaskView) => PreemptionRule | undefined;
+}
 
-const isReclaim = (rule: PreemptionRule | undefined) => rule?.startsWith('Reclaim') === true;
+const isReclaim = (rule: PreemptionRule | undefined): rule is ReclaimRule =>
+  rule?.startsWith('Reclaim') === true;
 
 /**
- * Returns the rule by which a task may be taken, given the rule for each task by itself. A parent
- * counts before its children: if it is beyond a bound only because of them, they are reclaimed in its
- * place. Otherwise they would all end with it, and the role could reclaim their room again.
+ * Returns the rule by which a task may be taken. A parent is reclaimed only if it is beyond the bound
+ * without everything that ends with it. Otherwise its role could reclaim the room again, for ever.
+ * Children that `canStandIn` are then reclaimed in its place.
  */
 export function ruleInFamily(
   state: PreemptionState,
   task: TaskView,
-  ruleAlone: RuleAlone,
+  judge: Judge,
 ): PreemptionRule | undefined {
   const { families } = state.forecast.index;
-  const own = ruleAlone(task);
+  const own = judge.ruleAlone(task);
   if (task.pod.guest === undefined || families.isEmpty) return own;
-  if (own !== undefined) return isReclaim(own) ? ruleWithoutChildren(state, task, ruleAlone) : own;
+  if (own !== undefined) {
+    if (!isReclaim(own) || !isParent(task) || isInGang(state, task)) return own;
+    const rule = ruleWithoutStandIns(state, task, judge);
+    return isReclaim(rule) && staysWithoutFamily(state, task, rule, judge) ? undefined : rule;
+  }
   for (const parent of families.parentsOf(task)) {
-    const rule = countsBeside(state, parent, task) ? ruleAlone(parent) : undefined;
-    if (isReclaim(rule) && ruleWithoutChildren(state, parent, ruleAlone) === undefined)
+    const rule = canStandIn(state, task, parent) ? judge.ruleAlone(parent) : undefined;
+    if (isReclaim(rule) && ruleWithoutStandIns(state, parent, judge) === undefined)
       return families.childrenOf(task).some((child) => countsBeside(state, child, task))
         ? undefined
         : rule;
@@ -30,25 +42,61 @@ export function ruleInFamily(
   return undefined;
 }
 
+/** `ruleForMember` orders the members of a gang. */
+const isInGang = ({ order }: PreemptionState, task: TaskView): boolean =>
+  order.standingOf(task).gang !== undefined;
+
 /**
  * Whether two relatives compete for the same place in their role's share. They do if the relative is
- * no victim yet, and both have the same role, tier, priority and pool. Members of a gang never do,
- * because `ruleForMember` orders them.
+ * no victim yet, and both have the same role, tier, priority and pool. Members of a gang never do.
  */
-function countsBeside({ forecast, order }: PreemptionState, relative: TaskView, task: TaskView) {
+function countsBeside(state: PreemptionState, relative: TaskView, task: TaskView): boolean {
+  const { forecast } = state;
   const [left, right] = [forecast.index.classOf(relative), forecast.index.classOf(task)];
   return (
     relative !== task &&
     !forecast.isGone(relative) &&
     (['role', 'tier', 'priority', 'pool'] as const).every((key) => left[key] === right[key]) &&
-    [relative, task].every((each) => order.standingOf(each).gang === undefined)
+    ![relative, task].some((each) => isInGang(state, each))
   );
 }
 
-function ruleWithoutChildren(state: PreemptionState, parent: TaskView, ruleAlone: RuleAlone) {
+/** Whether a child can be evicted in place of its parent. It then does not fit the bound again. */
+const canStandIn = (state: PreemptionState, child: TaskView, parent: TaskView): boolean =>
+  countsBeside(state, parent, child) &&
+  child.pod.guest?.isEvictable === true &&
+  state.budgets.limitOf(child.pod)?.left !== 0;
+
+function ruleWithoutStandIns(state: PreemptionState, parent: TaskView, { ruleAlone }: Judge) {
   const { forecast } = state;
   const children = forecast.index.families
     .childrenOf(parent)
-    .filter((child) => countsBeside(state, child, parent));
+    .filter((child) => !forecast.isGone(child) && canStandIn(state, child, parent));
   return forecast.withoutSharesOf(children, () => ruleAlone(parent));
+}
+
+/**
+ * Whether a parent must stay, because it is within a bound without all that ends with it. A guarantee
+ * takes it although it is within the bound of its pool: nobody can reclaim a guaranteed task.
+ */
+function staysWithoutFamily(
+  { forecast }: PreemptionState,
+  parent: TaskView,
+  rule: ReclaimRule,
+  { taker, ruleAlone }: Judge,
+): boolean {
+  const { index, shares } = forecast;
+  if (shares === undefined) return false;
+  const family = index.families.descendantsOf(parent).filter((task) => !forecast.isGone(task));
+  const running = index.classOf(parent);
+  const ended = family
+    .map((task) => index.classOf(task))
+    .filter(({ pool }) => pool === running.pool)
+    .map((each) => shares.classOfRunning(each));
+  const loss = { victim: shares.classOfRunning(running), rule, ended };
+  return forecast.withoutSharesOf(family, () =>
+    ruleAlone(parent) === undefined
+      ? rule === 'ReclaimFairShare'
+      : wouldReturn(shares.in(running.pool), taker, loss),
+  );
 }

@@ -111,6 +111,8 @@ export function judgeProgress(run: Run): Judge {
   return {
     onTick(hasLeader) {
       for (const gang of hasLeader ? run.gangs.values() : []) {
+        // A head that only owns its workers has not announced them, so no room is held for them.
+        if (gang.plan.worker.isOwned) continue;
         const [first] = gang.placed
           .flatMap((pod) => facts.recordOf(pod) ?? [])
           .toSorted((a, b) => (a.placed?.atMs ?? 0) - (b.placed?.atMs ?? 0));

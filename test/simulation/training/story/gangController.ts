@@ -28,7 +28,7 @@ function templateOf(plan: GangPlan, part: PartPlan): PodTemplateSpec {
     schedulingGates: [{ name: GATE }],
     restartPolicy: ['LeaderWorkerSet', 'RayCluster'].includes(kind) ? 'Always' : 'Never',
   };
-  return guestTemplate(appOf(plan, part), { ...part, role, tier, annotations, podSpec });
+  return guestTemplate(appOf(plan, part), { role, tier, ...part, annotations, podSpec });
 }
 
 /** Keeps the Pods of a gang. Their names are those of a LeaderWorkerSet's first group. */
@@ -102,7 +102,8 @@ export class GangController extends PodOwner {
     const { controllers, labels } = GANG_KINDS[plan.kind];
     const ref = controllers?.[part.name];
     const spec = { [ref?.kind === 'Job' ? 'parallelism' : 'replicas']: part.count };
-    const controller = ref ? this.ownerObject(ref, appOf(plan, part), { spec }) : owner;
+    const [parent = owner] = part.isOwned ? this.#inPart(this.pods, plan.head) : [];
+    const controller = ref ? this.ownerObject(ref, appOf(plan, part), { spec }) : parent;
     for (let index = 0; index < part.count; index += 1) {
       const name = part === plan.head ? `${this.name}-0` : `${this.name}-0-${index + 1}`;
       if (this.pods.every(({ metadata }) => metadata.name !== name))

@@ -44,12 +44,13 @@ export const GANG_KINDS: { readonly [Kind in GangPlan['kind']]: GangKind } = {
   },
   children: {
     ref: TRAINERS,
-    labels: ({ name }) => ({ 'mezzo.dev/gang': name }),
+    labels: ({ name, worker }) => ({ ...(!worker.isOwned && { 'mezzo.dev/gang': name }) }),
     annotations: ({ worker }, part) => ({
-      ...(part !== worker && {
-        'mezzo.dev/children': String(worker.minCount),
-        'mezzo.dev/child-requests': `cpu=${worker.cpus},memory=64Mi,nvidia.com/gpu=${worker.gpus ?? 0}`,
-      }),
+      ...(part !== worker &&
+        !worker.isOwned && {
+          'mezzo.dev/children': String(worker.minCount),
+          'mezzo.dev/child-requests': `cpu=${worker.cpus},memory=64Mi,nvidia.com/gpu=${worker.gpus ?? 0}`,
+        }),
     }),
     restartsWith: ['head'],
   },

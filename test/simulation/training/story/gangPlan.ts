@@ -9,6 +9,12 @@ export interface PartPlan extends Omit<PodPlan, 'name'> {
   readonly minCount: number;
   /** If true, its Pods are created only while the other part runs. */
   readonly isLate?: boolean;
+  /** For the late workers of the kind `children`: the head owns them, and does not announce them. */
+  readonly isOwned?: boolean;
+  /** The role and the tier default to those of the gang. */
+  readonly role?: string;
+  readonly tier?: 'production' | 'preemptible' | 'revocable';
+  readonly priority?: number;
 }
 
 /** A gang of guests. The first three kinds are described by settings on the Pods. */
