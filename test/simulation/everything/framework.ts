@@ -38,6 +38,8 @@ export class StoryFramework extends PretendFramework {
   instances = 0;
   /** Since when it has suppressed offers. */
   suppressedMs: number | undefined;
+  /** When it last stopped waiting for a replacement, because the unreachable task returned. */
+  withdrawnMs = -Infinity;
   readonly #api: FakeApiServer;
   readonly #namespace: string;
   readonly #ended = new Set<string>();
@@ -126,7 +128,10 @@ export class StoryFramework extends PretendFramework {
     const { task_id, state } = event.update.status;
     this.#reported.add(task_id.value);
     // A task that returns with its node may have been replaced.
-    if (state === 'TASK_RUNNING' && this.#ended.delete(task_id.value)) this.#recount();
+    if (state === 'TASK_RUNNING' && this.#ended.delete(task_id.value)) {
+      if (this.wanted > 0) this.withdrawnMs = this.#api.clock.monotonicMs();
+      this.#recount();
+    }
     if (!ENDED.test(state) || this.#ended.has(task_id.value)) return;
     this.#ended.add(task_id.value);
     if (state === 'TASK_FINISHED' && this.plan.isAdhoc) this.#finished += 1;

@@ -113,6 +113,19 @@ function isAffordableGuess({ stage: { facts }, editedMs }: Run, job: KubeObject)
   return habitsOf(job)?.sendsNoRequest === true && wasted.length <= 1 + launches / 4;
 }
 
+/**
+ * Only a framework knows whether its REQUEST was for the replacement of a task that has returned.
+ * It says so within a second. The tasks that it still waits for must keep their preemptions.
+ */
+function hasWithdrawn({ frameworks }: Run, job: KubeObject, sinceMs: number): boolean {
+  const framework = frameworks.get(job.metadata.name);
+  return (
+    framework !== undefined &&
+    framework.withdrawnMs >= sinceMs &&
+    framework.wanted <= recordsOf(job).filter(isOpen).length
+  );
+}
+
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
@@ -132,6 +145,8 @@ function judgeOutcome(
   const soonMs = facts.nowMs + REACTION_MS + Math.max(...clocks) - facts.api.clock.nowMs();
   const excuses = {
     'a framework without REQUEST leaves room unused': isAffordableGuess(run, owner),
+    'a framework withdraws its request for a task that has returned':
+      message?.includes('no longer needed') && hasWithdrawn(run, owner, sinceMs),
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
       (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
