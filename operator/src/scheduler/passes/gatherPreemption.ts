@@ -3,7 +3,7 @@ import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resource
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { holdKey, PURPOSES } from '../../capacity/hold.ts';
+import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
@@ -157,16 +157,11 @@ function quotaOfTasks(
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
-  // A plan that is being stored has a promise. If the forecast starts its task, that would count twice.
-  const planned = new Set(
-    requests
-      .filter(
-        ({ purpose }) => purpose === PURPOSES.plannedPreemption || purpose === PURPOSES.comingRoom,
-      )
-      .map(holdKey),
-  );
+  // The forecast starts the task of each whole hold. That task may also have a promise, as a
+  // successor or as a plan that is being stored, and must not count twice.
+  const started = new Set(requests.filter(isWhole).map(holdKey));
   const ledger = ledgerWithoutHolds(gathered).filter(
-    ({ jobKey, instance }) => instance === undefined || !planned.has(holdKey({ jobKey, instance })),
+    ({ jobKey, instance }) => instance === undefined || !started.has(holdKey({ jobKey, instance })),
   );
   return { ...quotaUseOf(ofTasks, ledger), roles };
 }
