@@ -14,6 +14,7 @@ import {
 } from '../../sharing/scene.ts';
 import { isOpen, type Job, type LivePod, readPod, waitingCount } from '../../untidy/cluster.ts';
 import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
+import { outranks } from '../../untidy/reference.ts';
 import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
@@ -145,7 +146,10 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
     scene.jobs.find((job) => job.name.startsWith(name));
   const taker = own && takerOf(own);
   if (own === undefined || taker === undefined) return undefined;
-  const { rule } = own;
+  // A record names one rule for all victims, but a lower priority of the role needs no reclaim.
+  const owner = ownerOf(scene, victim);
+  const rule =
+    owner?.tier === taker.tier && outranks(taker, owner) ? 'PriorityWithinRole' : own.rule;
   const isUnnamed = rule === 'TierAboveVictims' && taker.isUnnamed;
   // Named production may take the last Pod. Its eviction can overtake one that was decided before it.
   const later = open
@@ -159,7 +163,7 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   if (grade === EXEMPT && (rule === 'ReclaimFairShare' || isUnnamed))
     return 'a fair share or an unnamed tier takes an exempt task';
   if (grade === SPARE) return undefined;
-  if (rule === 'PriorityWithinRole' && arePeers(taker, ownerOf(scene, victim)))
+  if (rule === 'PriorityWithinRole' && arePeers(taker, owner))
     return 'an essential task is evicted for an equal priority';
   return (
     substituteFor(
