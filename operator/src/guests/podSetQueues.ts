@@ -20,6 +20,7 @@ import { timeOf } from '../tasks/podTimes.ts';
 import { decideLastEnd } from './deadlines/decideLastEnd.ts';
 import { decideDemand, PENDING, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
+import { decideStartingMembers } from './decideStartingMembers.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
@@ -134,11 +135,9 @@ export class PodSetQueues {
     if (stuck.fault ?? gatherRestartFault(world, facts, { key, vacancies: succession.own }))
       for (const { instance } of succession.own) successors.release({ jobKey: key, instance });
     const { staying } = members;
-    const demand = decideDemand({
-      tickets,
+    const shared = {
       unused,
       promised,
-      gang,
       halt: stuck.fault,
       succession,
       overtakenSinceMs: this.#earliestOf(succession.overtaken),
@@ -146,11 +145,15 @@ export class PodSetQueues {
       claims,
       missed: this.#options.missed.ruleFor(key),
       policy: gatherJobPolicy(world),
-      bounds: gang && gatherGangBounds(world, gang, { key, staying, gathering: status.gathering }),
       staying,
       nowMs,
+    };
+    const where = { key, staying, gathering: status.gathering };
+    const demand = decideStartingMembers(facts, { gang, tickets }, (plan, asking) => {
+      const bounds = plan && gatherGangBounds(world, plan, where);
+      return decideDemand({ ...shared, gang: plan, tickets: asking, bounds });
     });
-    const queue = { ...demand, key, members, gang, stuck, tickets, rollout: succession.rollout };
+    const queue = { ...demand, key, members, stuck, tickets, rollout: succession.rollout };
     const view = this.#viewOf(queue);
     workloads.setRolloutSize(key, view, (service) => gatherRolloutSize(world, service, owner));
     workloads.set(key, view && { ...view, labels });
