@@ -35,7 +35,10 @@ function promiseFor(facts: Facts, old: PodRecord): readonly [string, number] | u
   const instances = Math.min(...versions.map(({ spec }) => spec.instances ?? 1));
   const minimum = Math.min(instances, ...versions.map(({ spec }) => spec.sla?.minAvailable ?? 0));
   const intent = stopIntent(old);
-  const [node, soonMs] = [facts.node(old.node), facts.nowMs + REACTION_MS];
+  // An operator reads the deadline of a window from its own clock, which may be ahead.
+  const clock = facts.operatorClocks.get(old.stopped?.by ?? '') ?? facts.api.clock;
+  const aheadMs = Math.max(0, clock.nowMs() - facts.api.clock.nowMs());
+  const [node, soonMs] = [facts.node(old.node), facts.nowMs + aheadMs + REACTION_MS];
   const isOverdue = facts.windows.isOverdue(node, soonMs, unseenSinceMs(facts));
   if (intent === 'drain' && isOverdue) return undefined;
   if (intent === 'drain') return [facts.moveOf(old) ? 'a move' : 'a drain', minimum];
