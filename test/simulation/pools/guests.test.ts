@@ -90,6 +90,36 @@ test('a pinned guest that loses its node waits within its pin, also without the 
   expect(guestRulesOf(shop.pods[0] as Pod).placement.nodeAffinity).toBeUndefined();
 });
 
+const onModel = (operator: string, model: string) => ({
+  podSpec: {
+    affinity: {
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: {
+          nodeSelectorTerms: [{ matchExpressions: [{ key: 'model', operator, values: [model] }] }],
+        },
+      },
+    },
+  },
+});
+
+test.each([
+  ['node selector', ON_H100],
+  ['node affinity', onModel('In', 'h100')],
+])(
+  'a guest whose %s needs an empty pool keeps its gate until it has quota there',
+  async (_, rules) => {
+    const world = await ModelWorld.of({ t4: [2], h100: [] });
+    await world.limit('h100', 0);
+    const shop = world.run(Deployment, 'web/shop', 1, rules);
+    await world.pass(20);
+    expect(shop.gated).toHaveLength(1);
+    await world.limit('h100', 1);
+    await world.until(() => shop.gated.length === 0, 60);
+    world.apply({ kind: 'node', name: 'h100-1', cpus: 2, labels: { model: 'h100' } });
+    await world.untilOn('shop', 'h100');
+  },
+);
+
 describe('at the limit of a pool', () => {
   async function start() {
     const world = await ModelWorld.of({ t4: [8], h100: [8] });

@@ -17,6 +17,7 @@ import { labelFor } from '../nodeTerms.ts';
 import { readPlacement } from '../podRules/placementOf.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
 import { Spreading } from '../podRules/spreading.ts';
+import { labelsWithin } from '../requiredLabels.ts';
 import { poolOfNode, possiblePools } from './possibleNodes.ts';
 import { seenNodeOf } from './seenCluster.ts';
 
@@ -80,7 +81,7 @@ function pinToDomain(pod: Pod, { gang }: TaskGroup, labels: PinInput['labels']):
 
 /**
  * Pins a Pod whose node its scheduler chooses to the pools that have quota for it. Returns undefined
- * if none of its pools has. If no node suits the Pod, pools without nodes count too.
+ * if none of its pools has.
  */
 export function pinUnplaced(
   sources: PinSources,
@@ -91,18 +92,39 @@ export function pinUnplaced(
   const { world } = sources;
   const isSafe = (pool: string): boolean => allowsPool(group, pool) && hasQuota(pool);
   if (world.pools.size === 0) return isSafe(DEFAULT_POOL.name) ? pod : undefined;
-  const nodes = possiblePools(world, group);
   const objects = world.pools.list();
-  const names =
-    nodes.size > 0
-      ? [...nodes.keys()]
-      : (pod.guest?.pools ?? [DEFAULT_POOL.name, ...objects.map(({ metadata }) => metadata.name)]);
-  const pools = names.filter(isSafe).flatMap((name) => poolNamed(objects, name) ?? []);
+  const usable = usablePools(world, pod, group);
+  const pools = [...usable.keys()].filter(isSafe).flatMap((name) => poolNamed(objects, name) ?? []);
   const [first] = poolsToTry(pools, group.constraints);
   if (first === undefined) return undefined;
-  const labels = nodes.get(first.name)?.metadata.labels ?? first.selector;
+  const labels = usable.get(first.name) ?? first.selector;
   const pin = pinFor(sources, pod, { group, labels, isSafe });
   return pin.length === 0 ? pod : withPin(pod, pin);
+}
+
+/**
+ * Returns the pools in which the Pod could run, each with the labels of one such node. If no node
+ * suits it, they are the pools of the nodes that could come for it.
+ */
+function usablePools(
+  world: PinSources['world'],
+  pod: Pod,
+  group: TaskGroup,
+): ReadonlyMap<string, PinInput['labels'] | undefined> {
+  const nodes = possiblePools(world, group);
+  if (nodes.size > 0)
+    return new Map([...nodes].map(([name, node]) => [name, node.metadata.labels]));
+  const objects = world.pools.list();
+  const names = pod.guest?.pools ?? [
+    DEFAULT_POOL.name,
+    ...objects.map(({ metadata }) => metadata.name),
+  ];
+  return new Map(
+    names
+      .flatMap((name) => poolNamed(objects, name) ?? [])
+      .flatMap(({ selector }) => labelsWithin(pod, selector))
+      .map((labels) => [(poolForLabels(objects, labels) ?? DEFAULT_POOL).name, labels]),
+  );
 }
 
 function pinFor(
