@@ -1,7 +1,8 @@
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import type { PodRecord } from '../../safety/facts/podRecord.ts';
-import { branch, openRecords, ownerOf, policyBetween } from '../../sharing/scene.ts';
+import { branch, ownerOf, policyBetween } from '../../sharing/scene.ts';
 import { copies } from '../../sharing/taskClasses.ts';
+import { isOpen } from '../../untidy/cluster.ts';
 import { outranks } from '../../untidy/reference.ts';
 import type { Run } from '../run.ts';
 import { canStart, type Demand, demandsOf, isFor } from './demands.ts';
@@ -26,9 +27,13 @@ interface Spell {
   heldMs: number;
 }
 
-const heldNodes = ({ facts }: Rest, holder: Demand): readonly string[] =>
-  workloads(facts)
-    .flatMap((workload) => (isFor(workload, holder) && workload.status?.gathering?.places) || [])
+/** The status of a gang of several parts is in its PodSet, and in none of its jobs. */
+const statusesOf = ({ facts }: Rest, holder: Demand) =>
+  workloads(facts).flatMap((workload) => (isFor(workload, holder) && workload.status) || []);
+
+const heldNodes = (rest: Rest, holder: Demand): readonly string[] =>
+  statusesOf(rest, holder)
+    .flatMap(({ gathering }) => gathering?.places ?? [])
     .map(({ agent }) => agent);
 
 /** Returns work that would start on these nodes if the holder's room were its own. */
@@ -49,7 +54,9 @@ function excuseFor(rest: Rest, holder: Demand, { sinceMs }: Spell): string | und
   const [{ scene, facts }, { job }] = [rest, holder];
   const names = new Set(startsSince(rest, sinceMs).map(({ pod }) => jobNameOf(pod)));
   const started = scene.jobs.filter(({ name }) => names.has(name));
-  const victims = openRecords(job).flatMap((record) => record.victims);
+  const victims = statusesOf(rest, holder)
+    .flatMap(({ preemptions = [] }) => preemptions.filter(isOpen))
+    .flatMap((record) => record.victims);
   const excuses = {
     'more important work has started': started.some((other) => outranks(other, job)),
     'work with a guarantee has started': started.some(({ role, amounts }) =>
