@@ -173,6 +173,14 @@
   scenario: swarm
   caughtBy: essential
 
+- name: essentialIsNotEvictedLast
+  bug: the order of victims ignores that a task is essential, so a young service goes before an older spare task
+  file: placement/preemption/victimOrder.ts
+  text: "if (isEssential(grade)) losses["
+  replacement: "if (isEssential(grade) && isMargin) losses["
+  scenario: swarm
+  caughtBy: essential
+
 - name: shareTakesExempt
   bug: a fair share takes essential guests without consent
   file: placement/preemption/rights.ts
