@@ -19,6 +19,15 @@ interface Command {
   readonly metricsPort?: number;
 }
 
+/**
+ * With its default heap, the operator can go without a full garbage collection for longer than a
+ * soak, and its garbage would look like a leak. The node agent and the actuator have small heaps.
+ */
+const COLLECT_GARBAGE = [
+  '--expose-gc',
+  '--import=data:text/javascript,setInterval(gc,15000).unref()',
+] as const;
+
 /** Installs the release, and returns how to run the image's bundles with its permissions. */
 async function install(cluster: TestCluster): Promise<ReadonlyMap<string, Command>> {
   const { dir } = cluster;
@@ -30,6 +39,7 @@ async function install(cluster: TestCluster): Promise<ReadonlyMap<string, Comman
   const commands = new Map<string, Command>().set('operator', {
     metricsPort,
     args: [
+      ...COLLECT_GARBAGE,
       join(dir, 'operator.mjs'),
       `--kubeconfig=${accounts.operator}`,
       `--http-port=${httpPort}`,
