@@ -333,7 +333,7 @@ export class HandScheduling implements Scheduling {
     const failure = this.failNext;
     this.failNext = undefined;
     if (failure !== undefined) return failure;
-    if (instead !== undefined) return await instead(pod);
+    if (instead !== undefined) return await instead(pod, (rest) => this.#assumed.add(rest));
     await this.#kube.create(PODS, pod);
     return undefined;
   }

@@ -97,10 +97,10 @@ export interface LaunchRequest {
   readonly impersonate?: string;
   /**
    * Called instead of creating the Pod, for a task that joins an existing Pod. Resolves with the
-   * failure, if any. The argument is the Pod that would have been created; the ledger counts that
-   * Pod until the call resolves.
+   * failure, if any. `placed` is the Pod that would have been created; the ledger counts that
+   * Pod until the call resolves. Meanwhile `assume` replaces it with a smaller one of the same name.
    */
-  readonly instead?: (placed: Pod) => Promise<LaunchFailure | undefined>;
+  readonly instead?: Launch['instead'];
 }
 
 export interface RefusedLaunch {

@@ -45,7 +45,9 @@ export interface Launch {
   readonly inherits?: Inherited | undefined;
   readonly impersonate?: string | undefined;
   /** See `LaunchRequest.instead`. */
-  readonly instead?: ((placed: Pod) => Promise<LaunchFailure | undefined>) | undefined;
+  readonly instead?:
+    | ((placed: Pod, assume: (rest: Pod) => void) => Promise<LaunchFailure | undefined>)
+    | undefined;
 }
 
 export type LaunchResult =
@@ -209,10 +211,11 @@ interface Queue {
 async function judged(
   options: AttemptOptions,
   launch: Launch,
-  { assumed, places, effects }: Queue,
+  queue: Queue,
 ): Promise<LaunchResult> {
+  const { assumed, places, effects } = queue;
   const { pod, impersonate, withOverhead } = launch;
-  if (launch.judge === undefined) return await started(options, launch, places);
+  if (launch.judge === undefined) return await started(options, launch, queue);
   const judge = await launch.judge;
   const effect = await effects
     .of(pod, async () => {
@@ -231,7 +234,7 @@ async function judged(
     if (!whole.ok)
       return { kind: 'failed', failure: { reason: 'Invalid', message: whole.refusal } };
     const again = { ...launch, pod: whole.value, withOverhead: undefined };
-    return await judged(options, again, { assumed, places, effects });
+    return await judged(options, again, queue);
   }
   // The ledger must show this verdict before the next launch is judged, so nothing is awaited here.
   const verdict = judge(pod, effect.value);
@@ -240,7 +243,7 @@ async function judged(
     return { kind: 'failed', failure: verdict.refusal };
   }
   assumed.add(withAdded(verdict.value, effect.value.added));
-  const result = await started(options, { ...launch, pod: verdict.value }, places);
+  const result = await started(options, { ...launch, pod: verdict.value }, queue);
   if (result.kind === 'created') effects.learn(pod, result.pod);
   return result;
 }
@@ -248,12 +251,12 @@ async function judged(
 async function started(
   options: AttemptOptions,
   given: Launch,
-  places: FairSemaphore,
+  { assumed, places }: Queue,
 ): Promise<LaunchResult> {
   const launch = options.prepare ? { ...given, pod: await options.prepare(given.pod) } : given;
   if (launch.pod.guest !== undefined) return await released(options, launch.pod, places);
   if (launch.instead === undefined) return await attempt(options, launch, places);
-  const failure = await launch.instead(launch.pod);
+  const failure = await launch.instead(launch.pod, (rest) => assumed.add(rest));
   return failure === undefined ? { kind: 'created', pod: launch.pod } : { kind: 'failed', failure };
 }
 

@@ -7,6 +7,7 @@ import {
   min,
   NO_RESOURCES,
   type Resources,
+  subtract,
 } from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { amountsFromMesos } from '../../../../../common/schema/mesos/resource.ts';
@@ -18,6 +19,7 @@ import {
   resourcesFromKube,
 } from '../../../../../common/schema/quantity.ts';
 import { specOf, statusOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import { annotatedResources } from '../../../tasks/taskView.ts';
 import {
   type ExecutorView,
   hasTaskEnded,
@@ -63,6 +65,12 @@ export function wantedAmounts({ info, tasks, volumes }: Holdings): Resources {
   return wanted;
 }
 
+/** Returns the resources that the recorded tasks need beyond the Pod's present size. */
+export function missingAmounts(pod: Pod, view: Holdings): Resources {
+  const requests = resourcesFromKube(specOf(pod, TASK_CONTAINER)?.resources?.requests);
+  return subtract(wantedAmounts(view), add(requests, annotatedResources(pod)));
+}
+
 /**
  * Returns the JSON patch that resizes the Pod to the needs of its tasks, or undefined if it has the
  * right size.
@@ -84,7 +92,7 @@ export function resizePatch(
     if (current === 0) continue;
     const minimum = keeps.has(name) ? current : Math.min(current, amountOf(MIN_REQUESTS, name));
     const target = Math.max(amountOf(wanted, name), minimum);
-    if (target === current || (target < current && !hasKubeletSeen(pod))) continue;
+    if (target === current || (target < current && mayStillGrow(pod, name, current))) continue;
     const value = formatQuantity(name, target);
     for (const kind of ['requests', 'limits'])
       operations.push({
@@ -187,10 +195,21 @@ export function resizeStateOf(pod: Pod): ResizeState {
 }
 
 /**
- * Returns false while the kubelet may still apply an earlier size to the container. If the Pod were
- * shrunk during that time, it would appear to take back resources that were already offered to
+ * True while the kubelet may still report that the container has grown to `requested`. If the Pod
+ * were shrunk during that time, it would appear to take back resources that were already offered to
  * other frameworks.
  */
+function mayStillGrow(pod: Pod, name: string, requested: number): boolean {
+  if (!hasKubeletSeen(pod)) return true;
+  const reported = resourcesFromKube(statusOf(pod, TASK_CONTAINER)?.resources?.requests)[name];
+  const isStuck = pod.status?.conditions?.some(
+    ({ type, status, reason }) =>
+      status === 'True' &&
+      (type === 'PodResizePending' || (type === 'PodResizeInProgress' && reason === 'Error')),
+  );
+  return reported !== undefined && reported < requested && !isStuck;
+}
+
 function hasKubeletSeen({ metadata: { generation }, status }: Pod): boolean {
   const observed = status?.observedGeneration;
   return generation === undefined || observed === undefined || observed >= generation;

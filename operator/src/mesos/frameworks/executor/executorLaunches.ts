@@ -24,6 +24,7 @@ import { newTask } from './executorRecord.ts';
 import type { ExecutorUpdates } from './executorUpdates.ts';
 import type { ExecutorWriter } from './executorWriter.ts';
 import { joinFault, roleFault, tierFault } from './joinFault.ts';
+import { JoiningTasks } from './joiningTasks.ts';
 
 export interface ExecutorLaunchesOptions {
   readonly clock: Clock;
@@ -56,6 +57,7 @@ const GONE: LaunchFailure = {
 export class ExecutorLaunches {
   readonly #options: ExecutorLaunchesOptions;
   readonly #starting = new Map<string, StartingExecutor>();
+  readonly #joins = new JoiningTasks();
 
   constructor(options: ExecutorLaunchesOptions) {
     this.#options = options;
@@ -86,6 +88,7 @@ export class ExecutorLaunches {
 
   /** Called when the Pod of an executor is in the cache. */
   onSeen(entry: ExecutorEntry): void {
+    this.#joins.observe(entry);
     this.#resolve(keyOf(entry.framework, entry.executor, entry.agent), entry);
   }
 
@@ -174,16 +177,18 @@ export class ExecutorLaunches {
         ],
       },
     };
-    const instead = async (placed: Pod): Promise<LaunchFailure | undefined> => {
+    const instead: LaunchRequest['instead'] = async (placed, assume) => {
       const reserved = reservedOf(placed.metadata.annotations);
       const entry = await this.#running(executor.key);
       if (entry === undefined || !isExecutorAlive(entry)) return GONE;
       const late = faultIn(entry.pod);
       if (late !== undefined) return { reason: 'Invalid', message: late };
-      const written = await this.#options.records.change(entry.pod, (tasks) => {
-        if (!tasks.has(taskId(task))) tasks.set(taskId(task), newTask(info, reserved));
-        return true;
-      });
+      const written = await this.#joins.during(entry, { task: taskId(task), placed, assume }, () =>
+        this.#options.records.change(entry.pod, (tasks) => {
+          if (!tasks.has(taskId(task))) tasks.set(taskId(task), newTask(info, reserved));
+          return true;
+        }),
+      );
       if (written === 'gone') return GONE;
       if (written === 'written') return undefined;
       const message =

@@ -178,6 +178,27 @@ describe('launch', () => {
     expect(requests()).toEqual({ cpu: '200m', memory: '96Mi' });
   });
 
+  test.each([
+    ['reports the larger size', '300m', []],
+    ['defers it', '200m', [{ type: 'PodResizePending', status: 'True', reason: 'Deferred' }]],
+    ['fails at it', '200m', [{ type: 'PodResizeInProgress', status: 'True', reason: 'Error' }]],
+  ])('after a growth, an executor shrinks only when the kubelet %s', async (_, cpu, conditions) => {
+    const report = (has: string, more: object = {}): void => {
+      const state = { running: { startedAt: at() } };
+      const containerStatuses = [{ name: 'task', state, resources: { requests: { cpu: has } } }];
+      harness.report('Running', state, { containerStatuses, ...more });
+    };
+    await harness.launch(inExecutor('one'));
+    report('200m');
+    await harness.subscribe();
+    await harness.launch(inExecutor('two'));
+    await harness.update('one', 'TASK_FINISHED', 1);
+    expect(requests()).toMatchObject({ cpu: '300m' });
+    report(cpu, { conditions });
+    await clock.settle();
+    expect(requests()).toEqual({ cpu: '200m', memory: '96Mi' });
+  });
+
   test('waits for an agent that is reconnecting', async () => {
     harness.closeLink();
     await clock.advance(4_000);
