@@ -12,6 +12,8 @@ export type EvictionApi = Pick<KubeApi, 'evict' | 'get' | 'delete'>;
 type EvictionOptions = NonNullable<Parameters<KubeApi['evict']>[1]> & {
   /** Stops the Pod even if its job falls below `sla.minAvailable`. */
   readonly overridesSla: boolean;
+  /** Called before each request that would stop the Pod. It throws to prevent the request. */
+  readonly confirm?: () => void;
 };
 
 /**
@@ -24,12 +26,14 @@ type EvictionOptions = NonNullable<Parameters<KubeApi['evict']>[1]> & {
 export async function evictPod(
   kube: EvictionApi,
   pod: Pod,
-  { overridesSla, ...options }: EvictionOptions,
+  { overridesSla, confirm, ...options }: EvictionOptions,
 ): Promise<void> {
+  confirm?.();
   try {
     await kube.evict(keyOf(pod), options);
   } catch (error) {
     if (!overridesSla || !isByOneBudget(error) || !(await isUnderJobBudget(kube, pod))) throw error;
+    confirm?.();
     if (options.dryRun !== true) await kube.delete(PODS, keyOf(pod), options);
   }
 }

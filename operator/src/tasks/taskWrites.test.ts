@@ -406,3 +406,18 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(intentOf(pod)).toBeUndefined();
   });
 });
+
+test('a guest stays, tracked by its Job, if the order is withdrawn just before the eviction', async () => {
+  const finalizers = ['batch.kubernetes.io/job-tracking'];
+  const ownerReferences = [
+    { apiVersion: 'batch/v1', kind: 'Job', name: 'sum', uid: 'sum', controller: true },
+  ];
+  const metadata = { name: 'sum-1', namespace: 'apps', finalizers, ownerReferences };
+  const pod = all.pod({ ...taskPod({ status: RUNNING }), metadata });
+  const task = { ...taskViewOf(pod), pod: { ...pod, guest: {} } as Pod };
+  const isWithdrawn = () => !stored(pod).metadata.finalizers?.length;
+  const outcome = await killTask(all.kube, task, { ...ORDER, hasPassedDryRun: true, isWithdrawn });
+  expect(stored(pod).metadata.deletionTimestamp).toBeUndefined();
+  expect(stored(pod).metadata.finalizers).toEqual(finalizers);
+  expect(outcome.kind).toBe('withdrawn');
+});

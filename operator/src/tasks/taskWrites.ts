@@ -76,14 +76,19 @@ export interface KillTaskOrder {
   readonly overridesSla?: boolean;
   /** Skips the dry run of an eviction, because the caller has asked `evictionRefusal`. */
   readonly hasPassedDryRun?: boolean;
+  /** Asked before each write of an eviction. If true, the task stays and earlier writes are undone. */
+  readonly isWithdrawn?: (() => boolean) | undefined;
   /** Called when the task may be stopped, before any change. */
   readonly onAllowed?: () => Promise<void> | void;
   /** Called with the Pod that has the kill reason, before it is deleted. Evictions do not call it. */
   readonly beforeDeletion?: (pod: Pod) => Promise<void>;
 }
 
+const WITHDRAWN = { kind: 'withdrawn', message: 'the eviction is no longer needed' } as const;
+
 export type KillOutcome =
   | { readonly kind: 'stopped' }
+  | typeof WITHDRAWN
   /**
    * A PodDisruptionBudget, a webhook or a missing permission currently prevents the eviction.
    * Nothing was changed.
@@ -155,15 +160,20 @@ async function evictTask(
         overridesSla,
         dryRun: true,
       });
+    confirmOrder(order);
     await order.onAllowed?.();
     marked = await writeKillReason(kube, task, order);
     if (order.leavesFirst !== true)
-      await evictPod(kube, marked, { ...deletionOf(marked, order), overridesSla });
+      await evictPod(kube, marked, {
+        ...deletionOf(marked, order),
+        overridesSla,
+        confirm: () => confirmOrder(order),
+      });
     return { kind: 'stopped' };
   } catch (error) {
-    if (!isEvictionRefused(error)) throw error;
+    const outcome = outcomeOfFailure(error);
     if (marked !== undefined) await clearKillReason(kube, marked);
-    return { kind: 'blocked', message: missingRight(error.message) };
+    return outcome;
   }
 }
 
@@ -175,6 +185,7 @@ async function evictGuest(
 ): Promise<KillOutcome> {
   const message = order.hasPassedDryRun ? undefined : await evictionRefusal(kube, task);
   if (message !== undefined) return { kind: 'blocked', message };
+  if (order.isWithdrawn?.()) return WITHDRAWN;
   await order.onAllowed?.();
   let { pod } = task;
   try {
@@ -182,13 +193,27 @@ async function evictGuest(
     const { resourceVersion: _version, ...anyVersion } = deletionOf(pod, order);
     // A Pod that an earlier attempt has untracked may get its finalizer back at any moment.
     const options = trackedAgainAtMs(task.pod) === undefined ? anyVersion : deletionOf(pod, order);
+    confirmOrder(order);
     await kube.evict(keyOf(pod), options);
     return { kind: 'stopped' };
   } catch (error) {
-    if (!isEvictionRefused(error)) throw error;
+    const outcome = outcomeOfFailure(error);
     await trackAgain(kube, pod);
-    return { kind: 'blocked', message: missingRight(error.message) };
+    return outcome;
   }
+}
+
+class OrderWithdrawn extends Error {}
+
+function confirmOrder({ isWithdrawn }: KillTaskOrder): void {
+  if (isWithdrawn?.()) throw new OrderWithdrawn();
+}
+
+/** Returns why a Pod was certainly not evicted. Throws any other error again. */
+function outcomeOfFailure(error: unknown): KillOutcome {
+  if (isEvictionRefused(error)) return { kind: 'blocked', message: missingRight(error.message) };
+  if (error instanceof OrderWithdrawn) return WITHDRAWN;
+  throw error;
 }
 
 const NOT_EVICTABLE =

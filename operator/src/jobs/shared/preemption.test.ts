@@ -14,6 +14,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { Candidates } from '../../placement/preemption/candidates.ts';
 import { Holds } from '../../scheduler/holds/holds.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
 
 const VIP = 'ServiceJob/apps/vip';
@@ -604,6 +605,31 @@ describe('a preemption is abandoned', () => {
       { phase: 'Intended' },
     ]);
     expect(records()[0]?.reason).toBe(reason.includes('not end') ? 'VictimStuck' : undefined);
+  });
+  test.each([
+    ['its loss is recorded', () => job('batch').status?.preempted !== undefined],
+    [
+      'its kill reason is written',
+      () => podsOf('batch').some(({ metadata }) => metadata.annotations?.[ANNOTATION.intent]),
+    ],
+  ])('and its victim keeps running, if that happens while %s', async (_, isDue) => {
+    await begun();
+    all.api.onCommit(() => {
+      if (records()[0]?.phase === 'Abandoned' || !isDue()) return;
+      const status = { preemptions: [{ ...records()[0], phase: 'Abandoned' }] };
+      all.api.patch(
+        SERVICE_JOBS,
+        job('vip').metadata,
+        'merge',
+        { status },
+        { subresource: 'status' },
+      );
+    });
+    await operator.reconcile('preemption', VIP);
+    expect(records()).toMatchObject([{ phase: 'Abandoned' }]);
+    expect(podsOf('batch').map((pod) => taskViewOf(pod).state.state)).toEqual(
+      Array(4).fill('RUNNING'),
+    );
   });
   const addLateTask = () =>
     all.pod(taskPod({ job: 'late', agent: 'node-1', status: RUNNING, tier: 'preemptible' }));

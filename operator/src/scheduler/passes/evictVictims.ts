@@ -51,8 +51,10 @@ export interface EvictionOrder {
   readonly victims: readonly TaskView[];
   /** The victims to evict now. */
   readonly due: readonly TaskView[];
-  /** Asked before each write, because a pass may end the preemption in the meantime. */
+  /** Asked before a loss is recorded. */
   readonly isWanted?: () => boolean;
+  /** Asked before each later write, because a pass may end the preemption in the meantime. */
+  readonly isWithdrawn?: () => boolean;
   /** Awaited before each write. */
   readonly prepare?: () => Promise<void>;
   readonly onEvicted?: (victim: TaskView) => Promise<void>;
@@ -138,9 +140,10 @@ export class Evictions {
         why,
         annotations: { [ANNOTATION.preemptedBy]: order.record.id },
         hasPassedDryRun: true,
+        isWithdrawn: order.isWithdrawn,
       });
       if (outcome.kind === 'blocked') this.#refuse({ order, task }, outcome.message);
-      else await order.onEvicted?.(task);
+      if (outcome.kind === 'stopped') await order.onEvicted?.(task);
     };
     await tryEach(losses, evict, losses.length);
   }

@@ -58,6 +58,7 @@ export class StepRound {
       due,
       victims: liveVictims(world, record).filter(({ deleting }) => !deleting),
       isWanted: () => this.#isWanted(record),
+      isWithdrawn: () => !this.#isOpen(record),
       prepare: lazy(async () => {
         this.#hasBegun = true;
         await protectHolds?.(...agents);
@@ -83,13 +84,17 @@ export class StepRound {
     return this.#steps.get(record.id) ?? record;
   }
 
+  #isOpen(record: Preemption): boolean {
+    const stored = openPreemptions(this.#tools.workloads, this.#workload.key);
+    return isOpen(this.#latest(record)) && stored.some(({ id }) => id === record.id);
+  }
+
   #isWanted(record: Preemption): boolean {
     const { workloads, holds } = this.#tools;
     const now = workloads.get(this.#workload.key);
     return (
-      isOpen(this.#latest(record)) &&
-      now?.records.preemptions.some((each) => each.id === record.id && isOpen(each)) === true &&
-      now.needs(record.instance) &&
+      this.#isOpen(record) &&
+      now?.needs(record.instance) === true &&
       !holds.hasEnded(recordKey(now, record)) &&
       !holds.isInDoubt(record)
     );

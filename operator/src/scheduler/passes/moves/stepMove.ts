@@ -4,7 +4,7 @@ import { killTask } from '../../../tasks/taskWrites.ts';
 import { decideStep, finished } from '../../records/decideStep.ts';
 import { recordKey } from '../../records/inheritedRecords.ts';
 import { newTaskOf, type OpenMove, oldTaskOf } from '../../records/moveRecords.ts';
-import { isOpen, liveVictims } from '../../records/preemptionRecords.ts';
+import { isOpen, liveVictims, openPreemptions } from '../../records/preemptionRecords.ts';
 import type { Preemption, TaskMove, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import { isReady } from './gatherMovers.ts';
@@ -100,6 +100,7 @@ async function stopTask(tools: Tools, { waiter, record, move }: OpenMove, task: 
     why,
     nowMs: clock.nowMs(),
     leavesFirst: workload?.mobilityOf?.(task)?.leavesFirst === true,
+    isWithdrawn: () => openPreemptions(workloads, waiter.key).every(({ id }) => id !== record.id),
     onAllowed: () =>
       object &&
       recorder.event(object, 'Normal', 'TaskMoved', `${subject} on ${task.agent} is ${why}`),
