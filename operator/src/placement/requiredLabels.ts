@@ -1,8 +1,9 @@
 import { memoize } from '../../../common/model/memo.ts';
+import type { NodeRequirement } from '../../../common/model/podPlacement.ts';
 import type { Pool } from '../../../common/model/pools.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { admittedAsOf } from '../tasks/admittedAs.ts';
-import { pinnedAffinity } from '../tasks/pin.ts';
+import { type Pin, pinnedAffinity } from '../tasks/pin.ts';
 import { holds } from './podRules/nodeSelector.ts';
 
 type Labels = Pool['selector'];
@@ -37,4 +38,24 @@ export function labelsWithin(pod: Pod, selector: Labels): readonly Labels[] {
   return requiredLabelsOf(pod)
     .map((required) => ({ ...required, ...selector, ...pod.spec.nodeSelector }))
     .filter(isAllowed);
+}
+
+/** True if no node, present or not, could meet both the pin and the Pod's node affinity. */
+export const contradicts = (pod: Pod, pin: Pin): boolean =>
+  !termsOf(pod).some(({ matchExpressions: rules = [] }) =>
+    pin.every(({ key }) => canAllHold([...rules, ...pin].filter((rule) => rule.key === key))),
+  );
+
+/** No rule can name this value, because it is not valid for a label. */
+const OTHER_VALUE = '*';
+
+/** Tries a missing label, an unnamed value, each named value and the neighbours of each number. */
+function canAllHold(rules: readonly NodeRequirement[]): boolean {
+  const named = rules.flatMap(({ values }) => values ?? []);
+  const neighbours = named
+    .filter((value) => /^\d+$/.test(value))
+    .flatMap((value) => [BigInt(value) - 1n, BigInt(value) + 1n].map(String));
+  return [undefined, OTHER_VALUE, ...named, ...neighbours].some((value) =>
+    rules.every((rule) => holds(rule, value)),
+  );
 }

@@ -90,12 +90,20 @@ test('a pinned guest that loses its node waits within its pin, also without the 
   expect(guestRulesOf(shop.pods[0] as Pod).placement.nodeAffinity).toBeUndefined();
 });
 
-const onModel = (operator: string, model: string) => ({
+const onModel = (...rules: readonly (readonly string[])[]) => ({
   podSpec: {
     affinity: {
       nodeAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: {
-          nodeSelectorTerms: [{ matchExpressions: [{ key: 'model', operator, values: [model] }] }],
+          nodeSelectorTerms: [
+            {
+              matchExpressions: rules.map(([operator, ...values]) => ({
+                key: 'model',
+                operator,
+                values,
+              })),
+            },
+          ],
         },
       },
     },
@@ -104,7 +112,7 @@ const onModel = (operator: string, model: string) => ({
 
 test.each([
   ['node selector', ON_H100],
-  ['node affinity', onModel('In', 'h100')],
+  ['node affinity', onModel(['In', 'h100'])],
 ])(
   'a guest whose %s needs an empty pool keeps its gate until it has quota there',
   async (_, rules) => {
@@ -119,6 +127,23 @@ test.each([
     await world.untilOn('shop', 'h100');
   },
 );
+
+test('a guest whose Gt and Lt allow only an empty pool keeps its gate until it has quota there', async () => {
+  const world = await ModelWorld.of({ t4: [2], 100: [] });
+  await world.limit('100', 0);
+  const shop = world.run(
+    Deployment,
+    'web/shop',
+    1,
+    onModel(['NotIn', 't4'], ['Gt', '99'], ['Lt', '101']),
+  );
+  await world.pass(20);
+  expect(shop.gated).toHaveLength(1);
+  await world.limit('100', 1);
+  await world.until(() => shop.gated.length === 0, 60);
+  world.apply({ kind: 'node', name: '100-1', cpus: 2, labels: { model: '100' } });
+  await world.untilOn('shop', '100');
+});
 
 describe('at the limit of a pool', () => {
   async function start() {

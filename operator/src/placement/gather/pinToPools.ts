@@ -17,7 +17,7 @@ import { labelFor } from '../nodeTerms.ts';
 import { readPlacement } from '../podRules/placementOf.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
 import { Spreading } from '../podRules/spreading.ts';
-import { labelsWithin } from '../requiredLabels.ts';
+import { contradicts, labelsWithin } from '../requiredLabels.ts';
 import { poolOfNode, possiblePools } from './possibleNodes.ts';
 import { seenNodeOf } from './seenCluster.ts';
 
@@ -95,11 +95,12 @@ export function pinUnplaced(
   const objects = world.pools.list();
   const usable = usablePools(world, pod, group);
   const pools = [...usable.keys()].filter(isSafe).flatMap((name) => poolNamed(objects, name) ?? []);
-  const [first] = poolsToTry(pools, group.constraints);
-  if (first === undefined) return undefined;
-  const labels = usable.get(first.name) ?? first.selector;
-  const pin = pinFor(sources, pod, { group, labels, isSafe });
-  return pin.length === 0 ? pod : withPin(pod, pin);
+  for (const { name, selector } of poolsToTry(pools, group.constraints)) {
+    const pin = pinFor(sources, pod, { group, labels: usable.get(name) ?? selector, isSafe });
+    if (pin.length === 0) return pod;
+    if (!contradicts(pod, pin)) return withPin(pod, pin);
+  }
+  return undefined;
 }
 
 /**
