@@ -1,3 +1,4 @@
+import { TOLERANT_UPDATE } from '../../jobs.ts';
 import { type Change, editService, type JobPlan, type PodPlan } from '../../untidy/changes.ts';
 import { sum } from '../../untidy/cluster.ts';
 import type { Action } from '../story.ts';
@@ -77,23 +78,29 @@ function fullCluster(author: Author): Action[] {
   return [...actions, ...author.some([1, 2], drawBudget), settle(author, 4)];
 }
 
+/** Draws a foreign Pod for each node that has the contended resource. */
+const drawBlockers = (author: Author, sizes: readonly number[]): (Change & PodPlan)[] =>
+  author.nodes
+    .filter((node) => node[author.unit])
+    .map(({ name: node }) => ({
+      kind: 'foreignPod',
+      name: author.name('blocker'),
+      node,
+      cpus: 1,
+      [author.unit]: author.pick(sizes),
+      stopSeconds: 0,
+    }));
+
+const removeBlockers = (blockers: readonly PodPlan[]): Action[] => [
+  wait(4),
+  ...blockers.map(({ name }): Action => ({ kind: 'delete', of: 'pod', name })),
+  wait(2),
+];
+
 /** Foreign Pods leave a few units of each node to small tasks, and then go. */
 function fragments(author: Author): Action[] {
   const actions = platform(author, [2, 3, 3, 4, 4], 4);
-  const blockers = author.nodes
-    .filter((node) => node[author.unit])
-    .map(({ name: node }) => {
-      const units = author.pick([2, 3, 3, 3]);
-      const plan = {
-        name: author.name('blocker'),
-        node,
-        cpus: 1,
-        [author.unit]: units,
-        stopSeconds: 0,
-      };
-      const blocker: Change & PodPlan = { kind: 'foreignPod', ...plan };
-      return blocker;
-    });
+  const blockers = drawBlockers(author, [2, 3, 3, 3]);
   actions.splice(author.nodes.length, 0, ...blockers);
   const gaps = author.capacity - sum(blockers, (blocker) => blocker[author.unit]);
   while (author.demand() < gaps)
@@ -104,8 +111,7 @@ function fragments(author: Author): Action[] {
         ...(author.chance(0.12) && { isAdhoc: true, spec: {} }),
       }),
     );
-  const ends = blockers.map(({ name }): Action => ({ kind: 'delete', of: 'pod', name }));
-  return [...actions, ...drawBudget(author), wait(4), ...ends, wait(2)];
+  return [...actions, ...drawBudget(author), ...removeBlockers(blockers)];
 }
 
 /** Small tasks end at different times, so that no node becomes empty for a large task by itself. */
@@ -221,8 +227,27 @@ function wideBesideBacklog(author: Author): Action[] {
   return [...platform(author, [count], units), ...drawWideWork(author)];
 }
 
+/**
+ * A burst needs a full cluster, and a move needs free room. Here each of two nodes has 8 units, and
+ * a service uses 1. Once a gang runs with 5, a task of 3 fits only if the service moves.
+ */
+function wideBesideService(author: Author): Action[] {
+  const actions = platform(author, [2], 8);
+  const blockers = drawBlockers(author, [7]);
+  actions.splice(author.nodes.length, 0, ...blockers);
+  const spec = { update: { watchSeconds: 0, maxSurge: 1, ...TOLERANT_UPDATE } };
+  const service = { role: author.early, instances: 1, isAdhoc: false, isGuest: false, spec };
+  return [
+    ...actions,
+    ...blockers.map(() => drawJob(author, 'small', 1, service)),
+    ...removeBlockers(blockers),
+    ...drawWideWork(author, { short: 3, wide: 5 }),
+  ];
+}
+
 /** Draws a cluster in use. The first row that applies wins. */
 export function drawOpening(author: Author): Action[] {
+  if (author.has('wideWork') && author.has('moves')) return wideBesideService(author);
   if (author.has('wideWork')) return wideBesideBacklog(author);
   if (author.has('splitGuarantee')) return splitGuarantee(author);
   if (author.has('gathering')) return largeAmongSmall(author);
