@@ -158,7 +158,11 @@ const judgeCron: JudgeOf = (run) => {
   return {
     onEvent: (event) => event.kind === 'create' && event.of === 'cron' && names.add(event.name),
     onTick(hasLeader) {
-      const targetMs = clock.nowMs() - (clock.nowMs() % 60_000);
+      // A leader can read the time of day only from its own clock.
+      const own = facts.operatorClocks.get(facts.leader?.name ?? '');
+      if (own === undefined) return;
+      const targetMs = own.nowMs() - (own.nowMs() % 60_000);
+      const reachedMs = clock.nowMs() - own.ageOf(targetMs);
       for (const cron of api.all(CRON_JOBS) as Iterable<CronJobObject>) {
         const { name, uid = '' } = cron.metadata;
         const isRunningOne = ([...api.all(ADHOC_JOBS)] as AdhocJobObject[]).some(
@@ -166,9 +170,9 @@ const judgeCron: JudgeOf = (run) => {
         );
         if (!hasLeader || isRunningOne || cron.spec.suspend || !busyMs.has(uid))
           busyMs.set(uid, clock.nowMs());
-        const wasIdle = (busyMs.get(uid) ?? 0) < targetMs - facts.lagMs - 3000;
+        const wasIdle = (busyMs.get(uid) ?? 0) < Math.min(targetMs, reachedMs) - facts.lagMs - 3000;
         const isDue =
-          names.has(name) && wasIdle && clock.nowMs() > targetMs + CRON_MS + facts.lagMs;
+          names.has(name) && wasIdle && clock.nowMs() > reachedMs + CRON_MS + facts.lagMs;
         if (!isDue || targets.has(`${uid}@${timestamp(targetMs)}`)) continue;
         if (exceedsLimit(run, cron)) busyMs.set(uid, clock.nowMs());
         else fail('convergence', 'a scheduled time has no run', cron);
