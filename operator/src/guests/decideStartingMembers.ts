@@ -1,5 +1,7 @@
-import { largestFirst } from '../../../common/model/gang.ts';
+import { largestFirst, minimumSizeOf } from '../../../common/model/gang.ts';
 import type { JobFault } from '../../../common/model/job.ts';
+import { fits } from '../../../common/model/resources.ts';
+import { isReplica } from '../tasks/ownerKinds.ts';
 import { PENDING, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
 import type { Tickets } from './decideTickets.ts';
@@ -11,13 +13,15 @@ interface StartingMembers extends PodSetDemand {
 
 const AWAITS_SMALLER: JobFault = {
   reason: PENDING,
-  message:
-    'the smaller Pods of its gang start first, because the oldest ones cannot start together',
+  message: 'its gang starts with its smallest Pods, and this Pod follows once the gang runs',
 };
 
+const sizeOf = ({ gang, head }: GuestGangPlan) => minimumSizeOf({ ...needsOf(head).group, gang });
+
 /**
- * Decides which waiting Pods ask for room. Any Pods may make up a `gang-size`, so if the oldest ones
- * can never start together, the smallest ones ask instead. The others follow once the gang runs.
+ * Decides which waiting Pods ask for room. Any Pods may make up a `gang-size`. Replicas are
+ * interchangeable, so the smallest ones ask. Among other Pods the oldest may lead the rest, so the
+ * smallest ask only if the oldest can never start together. The others follow once the gang runs.
  */
 export function decideStartingMembers(
   facts: GuestGangFacts,
@@ -25,7 +29,9 @@ export function decideStartingMembers(
   demandOf: (gang: GuestGangPlan | undefined, tickets: Tickets['tickets']) => PodSetDemand,
 ): StartingMembers {
   const oldest = { ...demandOf(gang, tickets), gang };
-  if (oldest.pending.length > 0 || !gang?.isForming || !gang.gang?.parts) return oldest;
+  if (!gang?.isForming || !gang.gang?.parts) return oldest;
+  const canStart = oldest.pending.length > 0;
+  if (canStart && !facts.members.gated.every(isReplica)) return oldest;
   const { minCount, needsEachPart } = gang.gang;
   if (needsEachPart || gang.head.guest.gang?.childResources || tickets.size <= minCount)
     return oldest;
@@ -35,6 +41,7 @@ export function decideStartingMembers(
   const chosen = new Set(bySize.slice(0, minCount));
   const smallest = decideGuestGang({ ...facts, members: { ...facts.members, gated: [...chosen] } });
   if (smallest?.gang?.minCount !== minCount) return oldest;
+  if (canStart && fits(sizeOf(gang), sizeOf(smallest))) return oldest;
   const { pending, blocked } = demandOf(
     smallest,
     new Map([...tickets].filter(([, { pod }]) => chosen.has(pod))),
