@@ -247,8 +247,8 @@ function wideBesideService(author: Author): Action[] {
 
 /** Draws a cluster in use. The first row that applies wins. */
 export function drawOpening(author: Author): Action[] {
-  if (author.has('wideWork') && author.has('moves')) return wideBesideService(author);
-  if (author.has('wideWork')) return wideBesideBacklog(author);
+  if (author.has('wideWork'))
+    return author.has('moves') ? wideBesideService(author) : wideBesideBacklog(author);
   if (author.has('splitGuarantee')) return splitGuarantee(author);
   if (author.has('gathering')) return largeAmongSmall(author);
   if (author.has('secondDay')) return secondDay(author);
