@@ -30,6 +30,9 @@ function limitMegabytes(program: string): number {
 const quantile = (values: readonly number[], fraction: number): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length * fraction)] ?? Number.NaN;
 
+const third = (values: readonly number[], index: number): readonly number[] =>
+  values.slice((index * values.length) / 3, ((index + 1) * values.length) / 3);
+
 /**
  * Judges the program's longest-lived process, because a restart hides a leak. After a warm-up, it
  * compares the resident memory of the first and the last third:
@@ -37,6 +40,8 @@ const quantile = (values: readonly number[], fraction: number): number =>
  * 2. At the measured rate, the process must stay below the chart's limit for one day for each hour
  *    that it lived, and for one day at least. The rate is taken from the upper quartile of the first
  *    third to the lower quartile of the last, so that garbage collection does not look like growth.
+ *    Compiled code has no part in the rate: it grows as further functions become hot, but a program
+ *    has only so many.
  */
 export function judgeMemory(log: Log, program: string): Finding {
   const samples = ofKind(log, 'memory').filter((sample) => sample.program === program);
@@ -46,15 +51,13 @@ export function judgeMemory(log: Log, program: string): Finding {
   const startMs = life[0]?.atMs ?? 0;
   const lifeMs = (life.at(-1)?.atMs ?? 0) - startMs;
   const minutes = Math.floor(lifeMs / 60_000);
-  const warm = life
-    .filter(({ atMs }) => atMs >= startMs + WARM_UP_MS)
-    .map(({ rssBytes }) => rssBytes / 1e6);
-  const third = (index: number): number[] =>
-    warm.slice((index * warm.length) / 3, ((index + 1) * warm.length) / 3);
-  const medians = [0, 1, 2].map((index) => quantile(third(index), 0.5));
+  const warm = life.filter(({ atMs }) => atMs >= startMs + WARM_UP_MS);
+  const resident = warm.map(({ rssBytes }) => rssBytes / 1e6);
+  const data = warm.map(({ rssBytes, codeBytes = 0 }) => (rssBytes - codeBytes) / 1e6);
+  const medians = [0, 1, 2].map((index) => quantile(third(resident, index), 0.5));
   const [first = 0, , last = 0] = medians;
   // Under steady growth, the two quartiles are half of the warm life apart.
-  const growth = Math.max(0, quantile(third(2), 0.25) - quantile(third(0), 0.75));
+  const growth = Math.max(0, quantile(third(data, 2), 0.25) - quantile(third(data, 0), 0.75));
   const perDay = (growth * DAY_MS) / ((lifeMs - WARM_UP_MS) / 2);
   const days = Math.max(1, minutes / 60);
   const limit = limitMegabytes(program);
@@ -65,6 +68,6 @@ export function judgeMemory(log: Log, program: string): Finding {
     isRight:
       minutes >= MIN_LIFE_MINUTES &&
       last <= first * (1 + MAX_GROWTH_PERCENT / 100) &&
-      Math.max(...warm, last + perDay * days) < limit,
+      Math.max(...resident, last + perDay * days) < limit,
   };
 }

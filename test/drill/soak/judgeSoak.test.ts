@@ -403,6 +403,23 @@ test.each<[string, boolean, number, (minute: number) => number]>([
 });
 
 test.each([
+  { name: 'compiled code of 0.6 MB a minute', code: 0.6, data: 0, isFlat: true },
+  { name: 'data at the same rate', code: 0, data: 0.6, isFlat: false },
+  { name: 'both', code: 0.6, data: 0.6, isFlat: false },
+  { name: 'compiled code that adds a tenth', code: 3, data: 0, isFlat: false },
+])('growth by $name counts as flat: $isFlat', ({ code, data, isFlat }) => {
+  const log = Array.from({ length: 80 }, (_, index) => index / 4).map((minute) => ({
+    kind: 'memory' as const,
+    program: 'operator',
+    atMs: minute * 60_000,
+    pid: 1,
+    rssBytes: (280 + minute * (code + data)) * 1e6,
+    codeBytes: (20 + minute * code) * 1e6,
+  }));
+  expect(judgeMemory(log, 'operator').isRight).toBe(isFlat);
+});
+
+test.each([
   ['operator', true],
   ['actuator-1', false],
 ])('a growth of 4 MB an hour from 56 MB is within the limit of %s: %s', (program, isFlat) => {

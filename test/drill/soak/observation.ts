@@ -45,6 +45,8 @@ export type Fact =
       readonly program: string;
       readonly pid: number;
       readonly rssBytes: number;
+      /** The part of `rssBytes` that is known to be compiled code. */
+      readonly codeBytes?: number;
     }
   /** The CronJobs exist, and the first step begins; the last step has ended. */
   | { readonly kind: 'begin' | 'end' };

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { chartFlags } from '../../../bench/agent/chartFlags.ts';
+import { CONTAINER_HEAP } from '../../../bench/harness.ts';
 import { AGENT_REPORT_PATH } from '../../../common/schema/http/agentReport.ts';
 import { bundle, PROGRAMS } from '../../../images/bundle.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
@@ -19,17 +20,15 @@ interface Command {
   readonly metricsPort?: number;
 }
 
-/**
- * With its default heap, the operator can go without a full garbage collection for longer than a
- * soak, and its garbage would look like a leak. The node agent and the actuator have small heaps.
- */
-const COLLECT_GARBAGE = [
-  '--expose-gc',
-  '--import=data:text/javascript,setInterval(gc,15000).unref()',
-] as const;
+/** The size of a semi-space that Node chooses in the operator's container. */
+const CONTAINER_YOUNG_HEAP = '--max-semi-space-size=16';
+const REPORT_CODE = new URL('reportCode.mjs', import.meta.url).href;
 
 /** Installs the release, and returns how to run the image's bundles with its permissions. */
-async function install(cluster: TestCluster): Promise<ReadonlyMap<string, Command>> {
+async function install(
+  cluster: TestCluster,
+  logDir: string,
+): Promise<ReadonlyMap<string, Command>> {
   const { dir } = cluster;
   const accounts = await installRelease(cluster);
   const { operator, journal, agent, actuator } = PROGRAMS;
@@ -39,7 +38,9 @@ async function install(cluster: TestCluster): Promise<ReadonlyMap<string, Comman
   const commands = new Map<string, Command>().set('operator', {
     metricsPort,
     args: [
-      ...COLLECT_GARBAGE,
+      CONTAINER_HEAP,
+      CONTAINER_YOUNG_HEAP,
+      `--import=${REPORT_CODE}?dir=${encodeURIComponent(logDir)}`,
       join(dir, 'operator.mjs'),
       `--kubeconfig=${accounts.operator}`,
       `--http-port=${httpPort}`,
@@ -86,7 +87,7 @@ export class Programs {
   }
 
   async startOn(cluster: TestCluster): Promise<void> {
-    this.#commands = await install(cluster);
+    this.#commands = await install(cluster, this.#logDir);
     for (const name of this.#commands.keys()) await this.#start(name);
   }
 
@@ -116,7 +117,11 @@ export class Programs {
     for (const [program, { pid }] of this.#running) {
       const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
       const rssBytes = Number(/VmRSS:\s*(\d+)/.exec(status)?.[1]) * 1024;
-      if (rssBytes > 0) this.#record({ kind: 'memory', program, pid, rssBytes });
+      const codeBytes = await readFile(join(this.#logDir, `code-${pid}`), 'utf8').then(
+        Number,
+        () => 0,
+      );
+      if (rssBytes > 0) this.#record({ kind: 'memory', program, pid, rssBytes, codeBytes });
       const port = this.#commands.get(program)?.metricsPort;
       if (port === undefined) continue;
       await fetch(`http://127.0.0.1:${port}/metrics`, { signal: AbortSignal.timeout(5_000) })
