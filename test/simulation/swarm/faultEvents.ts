@@ -28,7 +28,8 @@ import { editService, type JobPlan } from '../untidy/changes.ts';
 /** kube-controller-manager marks a silent node as unreachable after this time. */
 const MONITOR_GRACE_MS = 40_000;
 /** A Pod that is deleted this soon after its exit may look as if the deletion had ended it. */
-const AMBIGUOUS_MS = 11_000;
+const ambiguousMsOf = ({ spec }: Pod): number =>
+  1000 * (Math.max(5, spec.terminationGracePeriodSeconds ?? 0) + 6);
 const BY_USER = { by: 'user' };
 const CONTROLLERS = { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet };
 const ADMIT = { 'mezzo.dev/admit': 'true' };
@@ -155,7 +156,7 @@ export const FAULT_EVENTS: {
     for (const pod of ([...api.all(PODS)] as Pod[]).filter(isMezzo)) {
       // A node whose clock is behind reports an exit as older than it is.
       const endMs = finishedMsOf(pod) - Math.min(0, kubelets.skewMsOf(pod.spec.nodeName));
-      if (api.clock.nowMs() - endMs > AMBIGUOUS_MS)
+      if (api.clock.nowMs() - endMs > ambiguousMsOf(pod))
         tolerant(() => api.delete(PODS, keyOf(pod), { by: 'pod-gc' }));
     }
   },
