@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { KubeApiError, type WatchEnd } from '../../common/ports/kubeApi.ts';
 import type { Rng } from '../../common/ports/rng.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
@@ -36,6 +37,7 @@ export class Replica implements Transport {
   readonly #unseen = new Map<string, number[]>();
   /** When each call was sent whose outcome the process does not know. */
   readonly #sentMs = new Map<Exchange<unknown>, number>();
+  readonly #watchSignals: AbortSignal[] = [];
   readonly #faultOn = (write: string): WriteFault | undefined => {
     const fault = this.isDead ? undefined : this.#options.faultOf(write);
     if (fault) this.#options.onFailedWrite(write);
@@ -96,7 +98,16 @@ export class Replica implements Transport {
   watch(exchange: WatchExchange): Promise<WatchEnd> {
     const plural = exchange.what.replace('watch ', '');
     this.#unseen.set(plural, this.#unseen.get(plural) ?? []);
+    this.#watchSignals.push(exchange.signal);
     return this.#link.watch(exchange);
+  }
+
+  /** Ends the process with its run. Node keeps a combined signal that has a listener, and so the whole run. */
+  close(): void {
+    this.clock.kill();
+    for (const signal of this.#watchSignals)
+      for (const listener of getEventListeners(signal, 'abort'))
+        signal.removeEventListener('abort', listener as () => void);
   }
 
   exchange<T>(exchange: Exchange<T>): Promise<T> {

@@ -181,7 +181,7 @@ export class Stage {
 
   /** Ends the run. */
   close(findings: readonly Finding[]): RunResult {
-    for (const replica of this.#processes) replica.clock.kill();
+    for (const replica of this.#processes) replica.close();
     const { history, clock } = this;
     return {
       seed: this.#options.seed,
