@@ -1,5 +1,5 @@
 import { dominantShare } from '../../../common/model/dominantShare.ts';
-import { GRADE, isEssential } from '../../../common/model/grade.ts';
+import { GRADE, GRADES, isEssential } from '../../../common/model/grade.ts';
 import {
   add,
   amountOf,
@@ -137,6 +137,29 @@ export class Taker {
 
   /** Whether a higher priority or grade lets the instance preempt a task of this class in its own role. */
   outranks(victim: TaskClass): boolean {
+    return this.#outranksAsBooked(victim) || this.#outranksAsSpare(victim);
+  }
+
+  /**
+   * A service with tasks in several classes or pools has its essential ones booked in the first. But
+   * any replica may go while enough others stay, so a spare peer is judged as if it were booked as spare.
+   */
+  #outranksAsSpare(victim: TaskClass): boolean {
+    const isPeer = victim.tier === this.#class.tier && victim.priority === this.#class.priority;
+    if (!isPeer || isEssential(victim.grade) || victim.minCount > 1) return false;
+    const book = this.#bookOf(victim);
+    const count = book.countOf(victim);
+    const booked = GRADES.findLast((grade) => book.countOf(victim, grade) === count);
+    if (count === 0 || !isEssential(booked)) return false;
+    book.change(victim, -1, booked);
+    book.change(victim, 1);
+    const outranks = new Taker(this.#book, this.#class).#outranksAsBooked(victim);
+    book.change(victim, -1);
+    book.change(victim, 1, booked);
+    return outranks;
+  }
+
+  #outranksAsBooked(victim: TaskClass): boolean {
     if (this.#respectsAlternates && isAlternate(this.#bookOf(victim), victim)) return false;
     return this.#respected.every(
       (cover) => !isExemptFrom(cover, victim) && this.#bookOf(victim).exceeds(victim, cover),

@@ -222,7 +222,8 @@ export class Rights {
     return parent === undefined ? all : (kindsByBranch(all).get(parent) ?? []);
   }
 
-  #mayHaveVictims({ rank, staying, classes }: TaskKind): boolean {
+  #mayHaveVictims(kind: TaskKind): boolean {
+    const { rank, staying, classes } = kind;
     if (staying === 0 || this.#terms.stopsNothing) return false;
     if (this.taker === undefined && !arePeers(this.#group, rank))
       return ruleFor(this.#group, rank) !== undefined;
@@ -234,7 +235,25 @@ export class Rights {
           this.#ruleForClass(taskClass, lowestGradeIn(taskClass))) !== undefined
       )
         return true;
-    return false;
+    return arePeers(this.#group, rank) && this.#hasSparePeer(kind);
+  }
+
+  /** A task that is booked as essential can be spare if its service has a spare task in another class. */
+  #hasSparePeer({ classes, tasks }: TaskKind): boolean {
+    const books = this.#books;
+    const taker = isEssential(this.#grade) ? this.taker : this.#growth?.taker;
+    if (!books || !taker || this.#terms.detour !== undefined) return false;
+    const staying = [...classes.values()].filter((running) => running.staying > 0);
+    const booked = staying.filter((running) => isEssential(lowestGradeIn(running)));
+    if (booked.length === 0 || booked.length === staying.length) return false;
+    const { index, essentials } = this.#state.forecast;
+    const spare = [...tasks].filter(
+      (task) =>
+        !task.deleting &&
+        booked.includes(index.classOf(task)) &&
+        !isEssential(essentials.judge(task).grade),
+    );
+    return spare.some((task) => taker.outranks(books.classOfRunning(index.classOf(task))));
   }
 
   /**
