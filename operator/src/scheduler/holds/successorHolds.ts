@@ -281,6 +281,12 @@ export class SuccessorHolds implements HoldSource {
     return isUnusable && old?.pod.guest !== undefined;
   }
 
+  /** True if the room is that of a task which others have evicted, so that Mezzo stopped nothing for it. */
+  followsEviction(hold: Pick<Hold, 'jobKey' | 'instance' | 'purpose'>): boolean {
+    const { isEvicted = false } = this.#replacements.byInstance.get(holdKey(hold)) ?? {};
+    return isEvicted && hold.purpose === PURPOSES.successor;
+  }
+
   /** Holds the checked room of a guest's successor. Call it just before evicting the guest. */
   expect(task: TaskView, successor: Successor, heir: string): Pick<Hold, 'jobKey' | 'instance'> {
     return this.#replacements.addGuest(task, successor.agent, { heir, successor });

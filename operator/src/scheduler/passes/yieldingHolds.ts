@@ -7,6 +7,7 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { type HoldTarget, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
+import type { Placed } from '../../placement/preemption/forecast.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import { ruleFor } from '../../placement/preemption/rules.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
@@ -37,6 +38,20 @@ interface YieldTerms extends Terms {
   readonly imagined?: Parameters<typeof gatherPreemption>[2];
 }
 
+/**
+ * True if Mezzo stopped no task for the room, or keeps it only for an undo. The successor of an evicted
+ * task counts only if its service or gang does not depend on it.
+ */
+function isCheap(
+  { successors }: PlanTools['holds'],
+  { forecast }: GatheredState,
+  { hold, held }: { readonly hold: HoldRequest; readonly held: Placed },
+): boolean {
+  if (hold.purpose === PURPOSES.comingRoom || successors.isUnusable(hold)) return true;
+  if (!successors.followsEviction(hold) || held.group.gang !== undefined) return false;
+  return !isEssential(forecast.essentials.gradeOfWaiting(held.group, { isPlaced: held.isWhole }));
+}
+
 function findYielding(
   { holds }: PlanTools,
   state: GatheredState,
@@ -56,10 +71,8 @@ function findYielding(
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
-    // A hold also goes before a victim of its own rank if that is essential, if no task was stopped
-    // for the room, or if the room is kept only for an undo.
-    const isCheap = hold.purpose === PURPOSES.comingRoom || holds.successors.isUnusable(hold);
-    const spared = isCheap ? ranks : essential;
+    // A hold also goes before a victim of its own rank if the hold is cheap, or the victim essential.
+    const spared = isCheap(holds, state, { hold, held }) ? ranks : essential;
     const goesFirst = spared?.some((rank) => !ruleFor(held.group, rank));
     if (!goesFirst && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
     const pool = poolOf(held.agent).name;
