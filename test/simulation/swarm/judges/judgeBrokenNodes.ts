@@ -18,7 +18,7 @@ const MEMORY_MS = 3_000_000;
 const isNewLeader = ({ leader }: Facts, { endedMs = 0 }: PodRecord) =>
   (leader?.sinceMs ?? 0) > endedMs && 'the leader has changed';
 
-/** After three rejections of one amount of GPUs, the node gets no such Pod for five minutes. */
+/** After three rejections of one amount of GPUs, the node gets no such Pod for five minutes by the leader's clock. */
 function judgePause(
   facts: Facts,
   { pod, node, amounts, firstNode, owner }: PodRecord,
@@ -34,7 +34,7 @@ function judgePause(
   if (first === undefined || node !== firstNode) return undefined;
   const isPaused =
     facts.hasHad(CHOICE_MS + (isOffered ? ANSWER_MS : 0), thirdMs) &&
-    facts.nowMs < (first.endedMs ?? 0) + FIRST_PAUSE_MS - REACTION_MS;
+    facts.measuredSince(first.endedMs ?? 0) < FIRST_PAUSE_MS - REACTION_MS;
   return {
     subject: `${pod.metadata.name} on ${node}`,
     fault: isPaused && 'a node that rejects Pods gets another',
