@@ -54,7 +54,10 @@ export const victims = (books: Books): Check => ({
     const { facts } = books;
     const victim = change.after;
     if (!isStop(change) || stopIntent(victim) !== 'preempt' || facts.moveOf(victim)) return;
-    if (!isEvicted(victim.pod) && !hasOwnBudget(facts, victim) && !isUnwanted(facts, victim))
+    // A task that is lost with its node is deleted for that reason, and no budget counts it as healthy.
+    const mayBeDeleted =
+      hasOwnBudget(facts, victim) || isUnwanted(facts, victim) || facts.isLost(victim);
+    if (!isEvicted(victim.pod) && !mayBeDeleted)
       yield {
         kind: 'a victim is deleted instead of evicted',
         message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
