@@ -60,6 +60,7 @@ function report(result: RunResult, { scenario }: Run, options: CliOptions, tally
   const isSurvey = !options.isReplay && options.scenarios.length === 1;
   if (isSurvey && result.violations.every(({ kind }) => kind !== undefined)) {
     const { seed, events, violations } = result;
+    print(`seed ${seed} FAILED`);
     for (const name of new Set(violations.map(kindOf)))
       tally.kinds.set(name, [...(tally.kinds.get(name) ?? []), { seed, events }]);
     return;
