@@ -38,7 +38,6 @@ import type {
   RunOptions,
   TurnOptions,
 } from './types.ts';
-import { sumOfGuarantees } from './unmetGuarantees.ts';
 
 /** The amount by which a role exceeds its limits. */
 export interface OverLimit {
@@ -231,7 +230,7 @@ export class IncrementalAllocator {
       this.#roles.delete(path);
     }
     if (!isChanged) return false;
-    core.ledger.headroom.setGuaranteed(sumOfGuarantees(specs));
+    core.ledger.pools.sumGuarantees(specs);
     this.#loans.setRoles(specs);
     core.dueAll();
     return true;

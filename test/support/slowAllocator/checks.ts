@@ -28,7 +28,7 @@ import {
   quantitiesOf,
   shortfallPpm,
 } from './agentLedger.ts';
-import { type Cycle, offerKey, poolCycle, seenIn } from './cycle.ts';
+import { type Cycle, offerKey, poolCycle } from './cycle.ts';
 import { QuotaTree } from './quotaTree.ts';
 
 /** The input of the checks: one framework, in one role, on one agent. */
@@ -186,8 +186,7 @@ export function besidePools({ cycle, ledger, role }: Candidate, amounts: Resourc
 }
 
 /** The group of agents in which an agent backs guarantees. */
-export function groupOf(cycle: Cycle, given: AllocatorAgent): Backing {
-  const agent = seenIn(cycle, given);
+export function groupOf(cycle: Cycle, agent: AllocatorAgent): Backing {
   if (cycle.options.mode === 'mesos') return 'untainted';
   const closed = agent.taints === undefined ? 'none' : 'tainted';
   return agent.backing ?? (agent.schedulable ? 'untainted' : closed);

@@ -59,7 +59,7 @@ export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions)
     const members = ledgers.filter(({ agent }) => poolOf(agent).name === name);
     const part = {
       ...snapshot,
-      agents: members.map(({ agent }) => ignoringTaints(agent)),
+      agents: members.map(({ agent }) => agent),
       roles: rolesIn(snapshot.roles, name),
       allocations: snapshot.allocations.filter(({ agent }) => poolName(agent) === name),
       counts: (snapshot.counts ?? []).filter(({ pool = 'default' }) => pool === name),
@@ -71,15 +71,6 @@ export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions)
 
 export const poolCycle = (cycle: Cycle, { agent }: AgentLedger): Cycle =>
   cycle.pools?.get(poolOf(agent).name) as Cycle;
-
-const ignoringTaints = (agent: AllocatorAgent): AllocatorAgent =>
-  agent.taints === undefined || agent.backing === 'none'
-    ? agent
-    : { ...agent, backing: 'untainted' };
-
-/** Returns the agent as the cluster or pool sees it. */
-export const seenIn = ({ pools }: Cycle, agent: AllocatorAgent): AllocatorAgent =>
-  pools === undefined ? ignoringTaints(agent) : agent;
 
 function openScope(
   snapshot: AllocatorSnapshot,
@@ -147,7 +138,7 @@ export function grant(
   const counted = countKey(framework, role);
   for (const scope of [cycle, poolCycle(cycle, ledger)]) {
     scope.quota.consume(role, draft.unreserved);
-    if (isBacked(scope.options, seenIn(scope, ledger.agent)))
+    if (isBacked(scope.options, ledger.agent))
       scope.backedQuota.consume(role, draft.unreserved);
     scope.roleSorter.charge(role, [charged, draft.revocable], 1);
     scope.frameworkSorters.get(role)?.charge(framework, [charged, draft.revocable], 1);

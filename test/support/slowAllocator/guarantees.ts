@@ -24,7 +24,7 @@ import { roomAfter } from './quotaTree.ts';
 
 /**
  * First stage: roles with an unmet guarantee take the missing amounts from each agent before any
- * other role is served. Tainted agents come last if a guarantee of the cluster is unmet.
+ * other role is served. Tainted agents come last.
  *
  * The offer also includes the role's own reservations, revocable capacity, and as much more as
  * limits and other roles' guarantees allow. Guarantees are honoured even if their sum exceeds the
@@ -32,9 +32,7 @@ import { roomAfter } from './quotaTree.ts';
  * Source: Mesos `hierarchical.cpp`, first loop of `__generateOffers`.
  */
 export function satisfyGuarantees(cycle: Cycle, ledgers: readonly AgentLedger[]): void {
-  const isUnmet = cycle.quota.hasUnmet();
-  const rank = ({ agent }: AgentLedger): number =>
-    Number(isUnmet && groupOf(cycle, agent) === 'tainted');
+  const rank = ({ agent }: AgentLedger): number => Number(groupOf(cycle, agent) === 'tainted');
   for (const ledger of ledgers.toSorted((left, right) => rank(left) - rank(right)))
     for (const path of poolCycle(cycle, ledger).roleSorter.sort()) {
       if (ledger.isExhausted()) break;

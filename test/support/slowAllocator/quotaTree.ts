@@ -59,12 +59,6 @@ export class QuotaTree {
     if (this.hasGuarantees) this.unmetCache = new Map();
   }
 
-  hasUnmet(): boolean {
-    return this.topLevel.some((node) =>
-      Object.values(this.unmetOf(node)).some((amount) => amount > 0),
-    );
-  }
-
   consumedOf(role: string): Resources {
     return { ...this.nodes.get(role)?.consumed };
   }

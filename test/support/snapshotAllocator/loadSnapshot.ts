@@ -12,7 +12,6 @@ import {
 import { admitRole, putRole } from '../../../operator/src/allocator/engine/enterRole.ts';
 import { engineOptionsOf } from '../../../operator/src/allocator/engine/options.ts';
 import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
-import { sumOfGuarantees } from '../../../operator/src/allocator/unmetGuarantees.ts';
 
 /**
  * Loads a ledger from a snapshot. The order of the snapshot's lists does not matter.
@@ -28,7 +27,7 @@ export function loadSnapshot(
   admitNames(core, snapshot);
   for (const role of snapshot.roles.toSorted((left, right) => comparePaths(left.path, right.path)))
     putRole(core, role, true);
-  core.ledger.headroom.setGuaranteed(sumOfGuarantees(snapshot.roles));
+  core.ledger.pools.sumGuarantees(snapshot.roles);
   core.ledger.poolBounds.renew(snapshot.roles);
   for (const framework of byId(snapshot.frameworks)) putFramework(core, framework);
   const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);

@@ -1,4 +1,4 @@
-import { BACKING_ROW, rowInPool } from './headroom.ts';
+import { BACKING_ROW } from './headroom.ts';
 import type { Ledger } from './ledger.ts';
 import type { PoolSums, Scope } from './poolTable.ts';
 
@@ -43,7 +43,7 @@ export function allowanceOf(
         inCluster.allowed(row, k, inPool?.claim[k]),
         most?.[k] ?? Number.POSITIVE_INFINITY,
       );
-      amounts.push(inPool ? Math.min(amount, inPool.allowed(rowInPool(row), k)) : amount);
+      amounts.push(inPool ? Math.min(amount, inPool.allowed(row, k)) : amount);
     }
   }
   tiers.narrowLent(role, revocable);

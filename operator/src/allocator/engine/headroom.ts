@@ -17,10 +17,6 @@ export interface AgentHeadroom {
   readonly rows: number[];
 }
 
-/** Returns the group in its pool of an agent of this group. Taints do not matter within a pool. */
-export const rowInPool = (row: number): number =>
-  row === BACKING_ROW.tainted ? BACKING_ROW.untainted : row;
-
 /**
  * The free resources that are neither reserved nor held, summed for each group of agents, and the
  * part of them that guarantees keep. In `mesos` mode every agent counts as untainted.
@@ -29,8 +25,6 @@ export class Headroom {
   readonly free: VectorColumn;
   /** Grows with each change of `free`. */
   version = 0;
-  /** The free resources of a pool's tainted agents, which `free` counts as untainted. */
-  readonly #taintedInPool: VectorColumn;
   /** The amounts of each agent that `free` includes. */
   readonly #counted: VectorColumn;
   readonly #rowOfAgent: number[];
@@ -38,10 +32,8 @@ export class Headroom {
   readonly #guaranteed: VectorColumn;
   readonly #space: VectorSpace;
   readonly #countsAll: boolean;
-  readonly #isPool: boolean;
 
   constructor(space: VectorSpace, mode: 'mezzo' | 'mesos', ofPools?: AgentHeadroom) {
-    this.#isPool = ofPools !== undefined;
     this.#space = space;
     this.#countsAll = mode === 'mesos';
     this.free = space.column();
@@ -49,7 +41,6 @@ export class Headroom {
     this.#counted = ofPools?.counted ?? space.column();
     this.#rowOfAgent = ofPools?.rows ?? [];
     this.#untaintedCapacity = space.column();
-    this.#taintedInPool = space.column();
     this.#guaranteed = space.column();
   }
 
@@ -85,10 +76,6 @@ export class Headroom {
     const counted = this.#counted.data;
     const base = this.rowOf(agent) * stride;
     this.version++;
-    if (this.#isPool && this.#rowOfAgent[agent] === BACKING_ROW.tainted) {
-      this.#taintedInPool.add(0, counted, agent * stride, -1);
-      if (amounts !== undefined) this.#taintedInPool.add(0, amounts, 0, 1);
-    }
     for (let k = 0, at = agent * stride; k < stride; k++, at++) {
       const amount = amounts === undefined ? 0 : (amounts[k] as number);
       free[base + k] = (free[base + k] as number) + amount - (counted[at] as number);
@@ -98,19 +85,17 @@ export class Headroom {
 
   /** Returns the `BACKING_ROW` of an agent's group. */
   rowOf(agent: number): number {
-    const row = this.#rowOfAgent[agent] as number;
-    return this.#isPool ? rowInPool(row) : row;
+    return this.#rowOfAgent[agent] as number;
   }
 
   /** Returns the sums in the form that the checks of a single task read. */
   room(): Pick<ClusterRoom, 'free' | 'tainted'> {
     const read = ({ data }: VectorColumn, row = 0) =>
       this.#space.write(data, row * this.#space.stride);
-    const inPool = read(this.#taintedInPool);
     const excess = subtract(read(this.#guaranteed), read(this.#untaintedCapacity));
     return {
-      free: subtract(read(this.free, BACKING_ROW.untainted), inPool),
-      tainted: { free: this.#isPool ? inPool : read(this.free, BACKING_ROW.tainted), excess },
+      free: read(this.free, BACKING_ROW.untainted),
+      tainted: { free: read(this.free, BACKING_ROW.tainted), excess },
     };
   }
 

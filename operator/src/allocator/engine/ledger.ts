@@ -167,8 +167,7 @@ export class Ledger {
     if (this.headroom.isUntainted(agent) || !this.buckets.isConsumed(bucket)) return;
     const [role, pool] = [this.#roleOf(holding), this.pools.of(agent)];
     this.quota.markUnbacked(role, amounts, base, sign);
-    if (pool?.headroom.isUntainted(agent) === false)
-      pool.quota.markUnbacked(role, amounts, base, sign);
+    pool?.quota.markUnbacked(role, amounts, base, sign);
   }
 
   #moveOffer(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {

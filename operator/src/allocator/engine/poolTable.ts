@@ -1,6 +1,8 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { byOrder, DEFAULT_POOL, type Pool, poolOf } from '../../../../common/model/pools.ts';
-import type { AllocatorAgent, PoolQuota } from '../types.ts';
+import { rolesIn } from '../poolRoles.ts';
+import type { AllocatorAgent, PoolQuota, RoleSpec } from '../types.ts';
+import { sumOfGuarantees } from '../unmetGuarantees.ts';
 import type { AgentTable, BucketTable } from './agentTable.ts';
 import type { ClientTable } from './clientTable.ts';
 import type { VectorSpace } from './columns.ts';
@@ -54,6 +56,7 @@ export class PoolTable {
   readonly #ofAgent: (PoolSums | undefined)[] = [];
   readonly #quotasOfRole = new Map<number, readonly PoolQuota[]>();
   readonly #agentHeadroom: AgentHeadroom;
+  #roles: readonly RoleSpec[] = [];
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
@@ -82,6 +85,17 @@ export class PoolTable {
     if (quotas.length === 0) this.#quotasOfRole.delete(role);
     else this.#quotasOfRole.set(role, quotas);
     this.#listQuotas();
+  }
+
+  /** Gives the headroom of the cluster and of each pool the sum of its guarantees. */
+  sumGuarantees(roles: readonly RoleSpec[]): void {
+    this.#roles = roles;
+    this.#ledger.headroom.setGuaranteed(sumOfGuarantees(roles));
+    for (const pool of this.#byName.values()) this.#sumGuaranteesIn(pool);
+  }
+
+  #sumGuaranteesIn({ headroom, spec }: PoolSums): void {
+    headroom.setGuaranteed(sumOfGuarantees(rolesIn(this.#roles, spec.name)));
   }
 
   /**
@@ -155,6 +169,7 @@ export class PoolTable {
     this.#byName.set(spec.name, pool);
     for (const [role, quotas] of this.#quotasOfRole)
       for (const quota of quotas) if (quota.name === spec.name) pool.quota.set(role, quota);
+    this.#sumGuaranteesIn(pool);
     this.#listQuotas();
     return pool;
   }

@@ -105,9 +105,10 @@ export class Run {
     if (this.#phase !== 'guarantees') return;
     const { quota, pools } = ledger;
     if (quota.hasUnmet()) this.#order = untaintedFirst(core, this.#order);
-    else if (pools.hasGuarantees)
-      this.#order = filterRows(this.#order, (agent) => pools.of(agent)?.quota.hasUnmet() === true);
-    else this.#endPhase();
+    else if (pools.hasGuarantees) {
+      const hasUnmet = (agent: number) => pools.of(agent)?.quota.hasUnmet() === true;
+      this.#order = untaintedFirst(core, filterRows(this.#order, hasUnmet));
+    } else this.#endPhase();
   }
 
   #endPhase(): void {
