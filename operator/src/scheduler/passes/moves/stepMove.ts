@@ -54,7 +54,8 @@ async function advance(
     return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
   const isNeeded = waiter.needs(record.instance);
   const hasHoldEnded = tools.holds.hasEnded(recordKey(waiter, record));
-  const facts = { nowMs, placedOn, isNeeded, hasHoldEnded, victims };
+  const whyHoldEnded = tools.holds.whyEnded(recordKey(waiter, record));
+  const facts = { nowMs, placedOn, isNeeded, hasHoldEnded, whyHoldEnded, victims };
   const { next } = decideStep(record, { ...facts, isDue: () => false });
   if (phase === 'Intended') return isOpen(next) ? record : next;
   const held: Preemption =
