@@ -1,6 +1,6 @@
-import { largestFirst, minimumSizeOf } from '../../../common/model/gang.ts';
+import { largestFirst } from '../../../common/model/gang.ts';
 import type { JobFault } from '../../../common/model/job.ts';
-import { fits } from '../../../common/model/resources.ts';
+import { fits, sumOf, times } from '../../../common/model/resources.ts';
 import { isReplica } from '../tasks/ownerKinds.ts';
 import { PENDING, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
@@ -16,7 +16,8 @@ const AWAITS_SMALLER: JobFault = {
   message: 'its gang starts with its smallest Pods, and this Pod follows once the gang runs',
 };
 
-const sizeOf = ({ gang, head }: GuestGangPlan) => minimumSizeOf({ ...needsOf(head).group, gang });
+const sizeOf = ({ parts }: GuestGangPlan) =>
+  sumOf(parts.map(({ resources, minCount }) => times(resources, minCount)));
 
 /**
  * Decides which waiting Pods ask for room. Any Pods may make up a `gang-size`. Replicas are

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
+import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import { decideSuccession, type SuccessionFacts } from './decideSuccession.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 

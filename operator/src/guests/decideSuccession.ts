@@ -4,7 +4,7 @@ import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { isServing } from '../placement/preemption/quorums.ts';
 import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
-import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
+import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';

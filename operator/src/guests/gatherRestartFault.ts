@@ -4,7 +4,7 @@ import { isNodeReady } from '../capacity/agents.ts';
 import { gatherGangRoom } from '../jobs/gang/gatherGangRoom.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { World } from '../runtime/world.ts';
-import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
+import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import { decideGuestGang, type GuestGangFacts } from './decideGuestGang.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
 import { guestGangExcess } from './rules/excess.ts';

@@ -138,8 +138,7 @@ export function grant(
   const counted = countKey(framework, role);
   for (const scope of [cycle, poolCycle(cycle, ledger)]) {
     scope.quota.consume(role, draft.unreserved);
-    if (isBacked(scope.options, ledger.agent))
-      scope.backedQuota.consume(role, draft.unreserved);
+    if (isBacked(scope.options, ledger.agent)) scope.backedQuota.consume(role, draft.unreserved);
     scope.roleSorter.charge(role, [charged, draft.revocable], 1);
     scope.frameworkSorters.get(role)?.charge(framework, [charged, draft.revocable], 1);
     scope.counts.set(counted, (scope.counts.get(counted) ?? 0) + 1);

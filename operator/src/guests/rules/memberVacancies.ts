@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { Vacancy } from '../../scheduler/holds/successorHolds.ts';
+import type { Vacancy } from '../../scheduler/holds/vacancy.ts';
 import type { GangKind } from '../../tasks/gangKinds/gangKind.ts';
 import type { GuestPod } from './members.ts';
 

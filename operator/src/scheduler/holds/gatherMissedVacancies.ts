@@ -15,7 +15,7 @@ import { isReplica } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { decideMissedVacancies, type FreeAgent } from './decideMissedVacancies.ts';
 import { FIRST_SUCCESSOR, type OldGuest } from './replacements.ts';
-import type { Vacancy } from './successorHolds.ts';
+import type { Vacancy } from './vacancy.ts';
 
 interface Sources {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes'>;

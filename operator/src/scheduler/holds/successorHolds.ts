@@ -56,27 +56,10 @@ import {
   noteDependencies,
   servesNobody,
 } from './successorRows.ts';
+import { type Vacancy, vacanciesAmong } from './vacancy.ts';
 
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
-
-/** The room that a guest has left to its successor. */
-export interface Vacancy
-  extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable' | 'heir'> {
-  readonly instance: number;
-}
-
-const vacanciesAmong = (replacements: readonly Replacement[]): readonly Vacancy[] =>
-  replacements
-    .filter(({ old }) => old.pod.guest !== undefined)
-    .map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
-      heir,
-      jobKey,
-      old,
-      isRoomless,
-      isUnusable,
-      instance: old.instance,
-    }));
 
 type Caches = 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets';
 
