@@ -1,7 +1,8 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
-import { copiesIn } from '../../safety/facts/amounts.ts';
+import { copiesIn, namesIn } from '../../safety/facts/amounts.ts';
 import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import type { Quota } from '../../safety/facts/quotaRules.ts';
 import { entitlements } from '../../sharing/entitlements.ts';
 import { owedRoom } from '../../sharing/owedRoom.ts';
 import {
@@ -12,8 +13,10 @@ import {
   policyBetween,
   type Scene,
 } from '../../sharing/scene.ts';
+import { unmet } from '../../untidy/books.ts';
 import {
   isOpen,
+  isWithin,
   type Job,
   type LivePod,
   poolOf,
@@ -21,7 +24,7 @@ import {
   waitingCount,
 } from '../../untidy/cluster.ts';
 import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
-import { outranks } from '../../untidy/reference.ts';
+import { outranks, withTask } from '../../untidy/reference.ts';
 import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
@@ -295,6 +298,25 @@ function withOffersOn({ frameworks }: Run, scene: Scene, node: string): Scene {
   return { ...scene, pods: [...scene.pods, ...offered] };
 }
 
+/** Adds a waiting task that has room on the node, and that the guarantee of another role than the job's covers. */
+function withGuaranteedOn(rest: Rest, before: Scene, { role }: Job, node: string): Scene {
+  const { quotas, agents } = rest.scene;
+  const covers = ({ role: holder, guarantees }: Quota, job: Job): boolean => {
+    const names = namesIn(guarantees).filter((name) => job.amounts[name]);
+    return (
+      isWithin(job.role, holder) &&
+      !isWithin(role, holder) &&
+      names.length > 0 &&
+      names.every((name) => (job.amounts[name] ?? 0) <= unmet(rest.scene, holder, name))
+    );
+  };
+  const agent = agents.find(({ name }) => name === node);
+  const first = demandsOf(rest)
+    .filter(({ job, gang }) => !gang && quotas.some((quota) => covers(quota, job)))
+    .find((demand) => canStart(rest, demand, rest.scene, ({ name }) => name === node));
+  return first && agent ? { ...before, pods: withTask(before, first.job, agent).pods } : before;
+}
+
 /** A spare task without held room does not start in the last place for an essential peer that has been waiting. */
 function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
   const { run, facts, scene } = rest;
@@ -328,7 +350,12 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
     pronounce(run, 'essential starts', 'essential', {
       subject: `${pod.metadata.name} before ${job.name}`,
       fault:
-        canStart(rest, demand, before, ({ name }) => name === node) &&
+        canStart(
+          rest,
+          demand,
+          withGuaranteedOn(rest, before, job, node),
+          ({ name }) => name === node,
+        ) &&
         !canStart(
           rest,
           demand,
