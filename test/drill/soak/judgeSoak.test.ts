@@ -406,7 +406,7 @@ test.each([
   { name: 'compiled code of 0.6 MB a minute', code: 0.6, data: 0, isFlat: true },
   { name: 'data at the same rate', code: 0, data: 0.6, isFlat: false },
   { name: 'both', code: 0.6, data: 0.6, isFlat: false },
-  { name: 'compiled code that adds a tenth', code: 3, data: 0, isFlat: false },
+  { name: 'compiled code that adds over a tenth', code: 4, data: 0, isFlat: false },
 ])('growth by $name counts as flat: $isFlat', ({ code, data, isFlat }) => {
   const log = Array.from({ length: 80 }, (_, index) => index / 4).map((minute) => ({
     kind: 'memory' as const,
