@@ -1,5 +1,5 @@
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Node } from '../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from '../../sandbox/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { tolerant } from '../support/fakeApiServer.ts';
@@ -9,24 +9,38 @@ import { podsIn } from './podFacts.ts';
 const POD_GC_MS = 40_000;
 
 /**
- * Deletes the Pods of a node that no longer exists.
- * Source: kube-controller-manager's Pod garbage collector.
+ * Deletes the Pods of a node that no longer exists after `afterMs`, and those that a stale writer
+ * binds to it later.
+ * Source: kube-controller-manager's Pod garbage collector, which runs periodically.
  */
-export function collectOrphans(api: FakeApiServer, nodeName: string, afterMs = POD_GC_MS): void {
-  if (nodeName === '' || api.peek(NODES, { name: nodeName }) !== undefined) return;
-  api.clock.setTimer(afterMs, () => {
-    if (api.peek(NODES, { name: nodeName }) !== undefined) return;
-    const orphans = podsIn(api).filter(({ spec }) => spec.nodeName === nodeName);
-    for (const { metadata, status } of orphans) {
-      const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
-      const by = 'pod-gc';
-      const isOver = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-      const over = { status: { phase: 'Failed', reason: 'NodeLost' } };
-      if (!isOver)
-        tolerant(() => api.patch(PODS, key, 'merge', over, { subresource: 'status', by }));
-      tolerant(() => api.delete(PODS, key, { gracePeriodSeconds: 0, uid: metadata.uid ?? '', by }));
-    }
+export function collectOrphans(api: FakeApiServer, nodeName: string, afterMs: number): void {
+  const isGone = (): boolean => api.peek(NODES, { name: nodeName }) === undefined;
+  let isScheduled = false;
+  const collectAfter = (delayMs: number): void => {
+    isScheduled = true;
+    api.clock.setTimer(delayMs, () => {
+      if (isGone()) deletePodsOn(api, nodeName);
+      isScheduled = false;
+    });
+  };
+  collectAfter(afterMs);
+  api.onCommit(({ ref, change }) => {
+    if (isScheduled || ref.plural !== PODS.plural || change.type === 'deleted') return;
+    const { spec, metadata } = change.object as Pod;
+    if (spec.nodeName === nodeName && metadata.deletionGracePeriodSeconds !== 0 && isGone())
+      collectAfter(POD_GC_MS);
   });
+}
+
+function deletePodsOn(api: FakeApiServer, nodeName: string): void {
+  for (const { metadata, status } of podsIn(api).filter(({ spec }) => spec.nodeName === nodeName)) {
+    const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
+    const by = 'pod-gc';
+    const isOver = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+    const over = { status: { phase: 'Failed', reason: 'NodeLost' } };
+    if (!isOver) tolerant(() => api.patch(PODS, key, 'merge', over, { subresource: 'status', by }));
+    tolerant(() => api.delete(PODS, key, { gracePeriodSeconds: 0, uid: metadata.uid ?? '', by }));
+  }
 }
 
 /** Sets the Ready condition and the taints of an unreachable node, as the node controller does. */
