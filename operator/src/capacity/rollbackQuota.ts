@@ -223,7 +223,7 @@ export function heldInPoolsOf(
 export function withoutQuotaOf(
   { nodes }: Pick<World, 'nodes'>,
   { status = {} }: JobObject,
-  tasks: readonly TaskView[],
+  tasks: readonly Pick<TaskView, 'agent' | 'resources'>[],
 ) {
   const update = 'update' in status ? status.update : undefined;
   if (update?.held === undefined || tasks.length === 0) return undefined;

@@ -98,7 +98,10 @@ export interface Workload<Task extends Demand = Demand> {
    * any quota that the workload keeps for the `reclaimed` tasks.
    * Errors: `conflict` if the Kubernetes object has changed since this `Workload` was read.
    */
-  saveRecords(records: Partial<PreemptionRecords>, reclaimed?: readonly TaskView[]): Promise<void>;
+  saveRecords(
+    records: Partial<PreemptionRecords>,
+    reclaimed?: readonly Pick<TaskView, 'agent' | 'resources'>[],
+  ): Promise<void>;
 }
 
 /** The ways in which an external framework differs from a job. */

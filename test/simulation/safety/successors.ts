@@ -1,7 +1,7 @@
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
-import { WARNING_MS } from '../frameworkJobs.ts';
+import { habitsOf, WARNING_MS } from '../frameworkJobs.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
@@ -247,9 +247,47 @@ function isReclaimed({ facts, quotas }: Books, old: PodRecord, stoppedMs: number
   });
 }
 
+/** Returns how many tasks of a ServiceJob are essential: its minimum, and the margin for drains and updates. */
+function essentialCount({ spec }: JobObject, isUpdating: boolean): number {
+  const available = 'sla' in spec ? spec.sla?.minAvailable : undefined;
+  const margin = isUpdating || available ? 1 : 0;
+  return Math.max(Math.max(1, available ?? 0) + margin, spec.gang?.minCount ?? 0);
+}
+
+/**
+ * Whether the successor is spare, and an essential task of its role, tier and priority has started on
+ * its node or under its limit. Source: "Essential tasks" in docs/reference/scheduling-rules.md.
+ */
+function yieldedToPeer({ facts, quotas }: Books, { job, old, stoppedMs }: Gap): boolean {
+  const own = facts.jobs.get(job)?.latest;
+  if (own === undefined || old.tier !== 'preemptible') return false;
+  if (facts.podsOf(job).filter(isActive).length < essentialCount(own, true)) return false;
+  const hasLimit = quotas
+    .possible(stoppedMs)
+    .some(
+      ({ role, limits }) =>
+        isWithin(old.role, role) && namesIn(old.amounts).some((name) => limits[name] !== undefined),
+    );
+  return facts.pods.some((peer) => {
+    const { owner = '', role, tier, node, placed } = peer;
+    const other = facts.jobs.get(owner)?.latest;
+    if (owner === job || other?.kind !== 'ServiceJob' || habitsOf(other)) return false;
+    if (role !== old.role || tier !== old.tier || !(hasLimit || node === old.node)) return false;
+    const atMs = placed?.atMs ?? 0;
+    if (atMs <= stoppedMs || (other.spec.priority ?? 0) !== (own.spec.priority ?? 0)) return false;
+    const earlier = facts.podsOf(owner).filter(({ createdMs }) => createdMs < peer.createdMs);
+    const live = earlier.filter(
+      ({ stopped, endedMs }) => (stopped?.atMs ?? endedMs ?? Infinity) > atMs,
+    );
+    const replaced = earlier.findLast((record) => instanceOf(record) === instanceOf(peer));
+    const isUpdating = replaced !== undefined && stopIntent(replaced) === 'restart';
+    return live.length < essentialCount(other, isUpdating);
+  });
+}
+
 /** Names an event that may have taken the room of a successor. */
-function findExcuse(books: Books, { job, old, stoppedMs }: Gap): string | undefined {
-  const { facts } = books;
+function findExcuse(books: Books, gap: Gap): string | undefined {
+  const [{ facts }, { job, old, stoppedMs }] = [books, gap];
   const sinceMs = stoppedMs - facts.lagMs - REACTION_MS;
   const versions = facts.jobs.get(job) as Versions<JobObject>;
   // One edit began the update.
@@ -262,6 +300,7 @@ function findExcuse(books: Books, { job, old, stoppedMs }: Gap): string | undefi
   if (own.filter(isActive).length + 1 < (latest.spec.gang?.minCount ?? 0) && own.some(isVictim))
     return 'its gang was preempted';
   if (isReclaimed(books, old, stoppedMs)) return 'its room above a limit was reclaimed';
+  if (yieldedToPeer(books, gap)) return 'an essential task took its spare room';
   const lendsLess = (node: string): boolean =>
     facts.lentOn(node, sinceMs).some((millis, at, all) => millis < (all[at - 1] ?? 0));
   if (old.tier === 'revocable' && facts.nodeNames.some(lendsLess)) return 'less is lent';

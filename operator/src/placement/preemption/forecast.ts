@@ -104,6 +104,7 @@ export class Forecast {
   readonly #changed = new Set<AgentId>();
   #offersOn: ReadonlyMap<AgentId, readonly RescindableOffer[]>;
   readonly #placedOn = new Map<AgentId, readonly Allocation[]>();
+  readonly #placed = new Set<Placed>();
   readonly #gone = new Set<TaskView>();
   readonly #gangVictims = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
@@ -361,7 +362,13 @@ export class Forecast {
     this.#charge(placed, -1);
   }
 
+  /** Returns the tasks of a job that the forecast has placed. */
+  placedOf(jobKey: string): readonly Placed[] {
+    return [...this.#placed].filter(({ group }) => group.jobKey === jobKey);
+  }
+
   #charge(placed: Placed, by: 1 | -1): void {
+    this.#placed[by === 1 ? 'add' : 'delete'](placed);
     const { group, allocation } = placed;
     const task = {
       ...group,

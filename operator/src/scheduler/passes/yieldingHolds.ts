@@ -2,16 +2,17 @@ import { isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { min, type Resources } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { type HoldTarget, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
-import type { Placed } from '../../placement/preemption/forecast.ts';
+import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import { ruleFor } from '../../placement/preemption/rules.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import type { Terms } from '../../placement/preemption/terms.ts';
+import { LIMIT_CHECKS, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
@@ -102,6 +103,49 @@ function holdsBeside(
   return { gathered: { gatherers }, requests: () => holds.requests().filter(stays) };
 }
 
+/** Counts the tasks that the forecast has placed for a job, and that no longer fit their limits. */
+function countOverruns(forecast: Forecast, jobKey: string): number {
+  const { quota } = forecast;
+  if (quota === undefined) return 0;
+  return forecast.placedOf(jobKey).filter(({ group, agent, allocation: { reserved = {} } }) => {
+    const others = withTask(quota, { ...group, agent: agent.id, reserved }, -1);
+    return quotaVeto(others, { ...group, agent, reserved }, LIMIT_CHECKS) !== undefined;
+  }).length;
+}
+
+/**
+ * Puts a held task back into the forecast. Returns false instead if it would take the quota of a
+ * job's planned tasks. A successor's own check does not show that, because it may pass a limit.
+ */
+function placeBeside(forecast: Forecast, held: Placed, jobKey: string): boolean {
+  const before = held.group.replaces ? countOverruns(forecast, jobKey) : undefined;
+  const placed = forecast.place(held.group, held.agent, held);
+  if (before === undefined || countOverruns(forecast, jobKey) <= before) return true;
+  forecast.unplace(placed);
+  return false;
+}
+
+/**
+ * A job that loses a successor's hold must not keep its quota for a rollback instead. As in
+ * `recordLoss`, a higher tier or priority needs no write, because it may use that quota.
+ */
+async function giveUpRollbackQuota(
+  { workloads }: PlanTools,
+  group: TaskGroup,
+  lost: readonly HoldRequest[],
+): Promise<void> {
+  for (const [key, holds] of Map.groupBy(lost, ({ jobKey }) => jobKey)) {
+    const workload = workloads.get(key);
+    if (!workload?.isUpdating || ruleFor(group, workload) !== undefined) continue;
+    const taken = holds.flatMap(({ replaces, resources }) =>
+      replaces?.agent === undefined
+        ? []
+        : { agent: replaces.agent, resources: min(resources, replaces.unreserved) },
+    );
+    if (taken.length > 0) await workload.saveRecords({}, taken);
+  }
+}
+
 /** True if `victims` are only some of `insteadOf`. */
 export const sparesVictims = (victims: readonly TaskView[], insteadOf: readonly TaskView[]) =>
   victims.length < insteadOf.length && victims.every((victim) => insteadOf.includes(victim));
@@ -138,8 +182,7 @@ export function gatherYielding(
     const obstacle = obstacleOn(without.forecast, needs, held.agent);
     const sharesLimit = obstacle?.limitOf !== undefined && isWithin(group.role, obstacle.limitOf);
     if (obstacle && (sharesLimit || agents.includes(hold.agent))) return true;
-    without.forecast.place(needs, held.agent, held);
-    return false;
+    return !placeBeside(without.forecast, { ...held, group: needs }, group.jobKey);
   };
   /** Ends or shrinks the holds that do not fit beside the group's places on these agents. */
   const clear = async (agents: readonly string[]): Promise<void> => {
@@ -159,6 +202,7 @@ export function gatherYielding(
       // A gang starts only as a whole, so it searches again for all members.
       if (gangs.has(key)) await tools.workloads.get(key)?.saveRecords({ gathering: undefined });
     }
+    await giveUpRollbackQuota(tools, group, lost);
   };
   /** Like `clear`, but only if a plan has got its hold. */
   const displace = async (agents: readonly string[]): Promise<void> => {
