@@ -24,8 +24,9 @@ export const doubled = ({ moments }: History): string[] =>
   );
 
 /** Counts a job's Pods without those whose start a killed kubelet interrupted. */
-function countRuns({ log, states }: History, job: string): number {
-  const lives = Map.groupBy(states.get(job) ?? [], ({ uid }) => uid);
+function countRuns({ log, states }: History, job: string, untilMs = Infinity): number {
+  const seen = states.get(job)?.filter(({ atMs }) => atMs <= untilMs) ?? [];
+  const lives = Map.groupBy(seen, ({ uid }) => uid);
   return [...lives.values()].filter((life) => !isInterruptedStart(log, life)).length;
 }
 
@@ -100,13 +101,14 @@ export const isVictim = ({ job, role, isEvicted, isDeleted }: PodFacts): boolean
   role !== 'borrowers' && (isEvicted || (job === 'filler' && isDeleted));
 
 /** A victim is needed if it is a filler, and the waiting urgent jobs do not fit beside it. */
-export function needlessVictims({ log, moments, states }: History): string[] {
+export function needlessVictims(history: History): string[] {
+  const { log, moments } = history;
   const orders = ofKind(log, 'order');
   const fillerMillis = orders.find(({ order }) => order.job === 'filler')?.order.cpuMillis ?? 0;
   const waitingMillis = (nowMs: number): number =>
     orders
       .filter(({ atMs, order }) => atMs <= nowMs && order.job.startsWith('urgent-'))
-      .filter(({ order }) => (states.get(order.job)?.[0]?.atMs ?? Infinity) > nowMs)
+      .filter(({ order }) => countRuns(history, order.job, nowMs) === 0)
       .reduce((sum, { order }) => sum + order.count * order.cpuMillis, 0);
   const evictedAtMs = new Map<string, number>();
   const wasNeeded = (victim: PodFacts, index: number, nowMs: number): boolean => {

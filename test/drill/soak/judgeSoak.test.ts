@@ -116,6 +116,16 @@ const failedStart = (fault: Fault, hasStartError: boolean): Story => [
   pod('a', 0, { phase: 'Failed', hasStartError }),
   pod('a', 1),
 ];
+/** A filler is evicted after the urgent job's first Pod has failed to start. */
+const victimAfterFailedStart = (fault: Fault, ...retry: Story): Story => [
+  ...NEEDED.slice(0, -1),
+  pod('urgent-0', 0, { ...HIT, ...PENDING }),
+  killed(fault),
+  pod('urgent-0', 0, { ...HIT, phase: 'Failed', hasStartError: true }),
+  ...retry,
+  10,
+  filler(0, true),
+];
 
 test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
   {
@@ -178,6 +188,18 @@ test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
     judge: 'victims',
     right: NEEDED,
     wrong: [...NEEDED.slice(0, -1), pod('urgent-0', 0, DONE), filler(0, true)],
+  },
+  {
+    name: 'a victim for a job whose start failed, unless a kubelet was killed',
+    judge: 'victims',
+    right: victimAfterFailedStart('kubelet'),
+    wrong: victimAfterFailedStart('operator'),
+  },
+  {
+    name: 'a victim for a job that has run after an interrupted start',
+    judge: 'victims',
+    right: victimAfterFailedStart('kubelet'),
+    wrong: victimAfterFailedStart('kubelet', pod('urgent-0', 1, DONE)),
   },
   {
     name: 'a victim long after room came free',
