@@ -26,6 +26,7 @@ export interface Drill {
 
 /** The errors of an operator whose journal does not answer. */
 export const JOURNAL_AWAY = [
+  'the journal cannot be read',
   'the journal cannot be written; entries are buffered',
   'the journal cannot be searched for deletions that no operator saw',
   'old entries of the journal cannot be removed',
