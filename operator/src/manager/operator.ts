@@ -36,6 +36,7 @@ import { readBackApi } from '../runtime/readBack.ts';
 import { sparingUnreadable } from '../runtime/sparingUnreadable.ts';
 import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import type { World } from '../runtime/world.ts';
+import { findEarlyOperator } from '../scheduler/passes/ownRollouts.ts';
 import { repeatPasses } from '../scheduler/passes/repeatPasses.ts';
 import { monitorTransitions } from '../tasks/monitorTransitions.ts';
 import type { Views } from '../views/types.ts';
@@ -264,7 +265,9 @@ class OperatorProcess implements Operator {
   async stop(): Promise<void> {
     this.#leave('stopped');
     await this.#journal?.flush();
-    await this.#election.stop();
+    // In a rollback, the next operator must have this one's room before an early release leads.
+    const early = findEarlyOperator(this.#watches.world, this.#options.config.namespace);
+    await this.#election.stop({ keepsLease: early !== undefined });
     await Promise.all([this.#watches.stop(), this.#recorder.stop()]);
   }
 

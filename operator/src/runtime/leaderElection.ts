@@ -142,14 +142,14 @@ export class LeaderElection implements Leadership {
 
   /**
    * Ends the term immediately, then releases the lease, so that a standby need not wait for its
-   * expiry.
+   * expiry. With `keepsLease`, the standbys wait as after a crash.
    */
-  async stop(): Promise<void> {
+  async stop({ keepsLease = false } = {}): Promise<void> {
     const wasLeading = this.#state.kind === 'leading';
     this.#end('stopped');
     this.#stopping.abort(new Error('leader election was stopped'));
     await this.#running;
-    if (wasLeading) await this.#release();
+    if (wasLeading && !keepsLease) await this.#release();
   }
 
   isLeader(): boolean {

@@ -12,7 +12,7 @@ export interface ReplicaSet extends KubeObject {
   readonly spec?: { readonly replicas?: number };
 }
 
-/** A bound Pod of the same Deployment, in another ReplicaSet. */
+/** A bound Pod in another ReplicaSet of the Deployment that rolls out. */
 export interface Predecessor {
   readonly pod: Pod;
   readonly set: ReplicaSet;
@@ -24,6 +24,7 @@ export interface Predecessor {
 interface Facts {
   /** A Pod of the chart that kube-scheduler finds no room for. */
   readonly pod: Pod;
+  /** The new ReplicaSet of the Deployment that rolls out. */
   readonly set: ReplicaSet;
   readonly predecessors: readonly Predecessor[];
   /** The unschedulable Pods that are not the chart's. */
@@ -35,8 +36,8 @@ export type OwnRollout =
   | { readonly kind: 'wait'; readonly why: string };
 
 /**
- * Decides whether the extra Pod of a rolling update takes the room of an old one. Returns undefined
- * if the Pod is not extra, or if stopping an old one would not let it start.
+ * Decides whether a waiting Pod takes the room of an old Pod of a rolling update. Returns undefined
+ * if the update starts no extra Pod, or if stopping an old one would not let the waiting one start.
  */
 export function decideOwnRollout({
   pod,
@@ -47,7 +48,7 @@ export function decideOwnRollout({
   const from = predecessors.find(
     (old) =>
       revisionOf(old.set) < revisionOf(set) &&
-      equalJson(rulesOf(old.pod), rulesOf(pod)) &&
+      (rulesOf(pod).flat().length === 0 || equalJson(rulesOf(old.pod), rulesOf(pod))) &&
       canStart(pod, old),
   );
   if (from === undefined || !surges(set)) return undefined;

@@ -17,7 +17,7 @@ import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { Evictions } from './evictVictims.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
-import { componentOf, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
+import { componentOf, isOfEarlyChart, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
 
 export interface OwnPodOptions {
   /** The namespace of the release. No tenant may create Pods there. */
@@ -64,6 +64,7 @@ export class OwnPods {
     }
     const from = this.#next < waiting.length ? this.#next : 0;
     this.#next = from + MAX_PODS_PER_PASS;
+    // The releases up to 0.4.0 evicted nothing for their Pods. Nor does a rollback to them.
     await tryEach(waiting.slice(from, this.#next), (pod) =>
       this.#makeRoom(pod, !rollouts.has(pod.metadata.name) && !isOfEarlyChart(pod)),
     );
@@ -124,10 +125,6 @@ export class OwnPods {
     );
   }
 }
-
-/** The releases up to 0.4.0, which all have this label, evicted nothing for their Pods. Nor does a rollback to them. */
-const isOfEarlyChart = ({ metadata }: Pod): boolean =>
-  metadata.labels?.['app.kubernetes.io/version'] === '0.1.0';
 
 function groupOf(pod: Pod, { constraints }: Pick<TaskGroup, 'constraints'>): TaskGroup {
   const { namespace = '', name } = pod.metadata;

@@ -26,13 +26,25 @@ const DEPLOYMENTS = ['watchdog', 'console', 'operator'];
 export const componentOf = ({ metadata }: Pod): string =>
   metadata.labels?.['app.kubernetes.io/component'] ?? '';
 
+/** The releases up to 0.4.0 all have this label. Their operator gives any free room to waiting tasks. */
+export const isOfEarlyChart = ({ metadata }: Pod): boolean =>
+  metadata.labels?.['app.kubernetes.io/version'] === '0.1.0';
+
+/** Returns an operator of a release up to 0.4.0 that has a node, and so may become the leader. */
+export const findEarlyOperator = ({ pods }: Tools['world'], namespace: string): Pod | undefined =>
+  pods
+    .list()
+    .filter((pod) => pod.metadata.namespace === namespace && componentOf(pod) === 'operator')
+    .find((pod) => isOfEarlyChart(pod) && takesRoom(pod) && !pod.metadata.deletionTimestamp);
+
 /**
  * Stops the old Pods of one of the chart's Deployments if its new Pod finds no room beside them.
  * The chart cannot do this: a rollback applies the strategy and runs the hooks of the old release.
  *
  * The old ReplicaSet is scaled to 0. Helm owns none of its fields, and the Deployment then completes
  * the rollout. All operators stop together, because a leader up to 0.4.0 would give the room of the
- * next one to waiting tasks.
+ * next one to waiting tasks. For the same reason they also stop for a watchdog or console whose room
+ * such an operator has taken.
  *
  * Output: the decisions about the `waiting` Pods, by name.
  */
@@ -42,12 +54,18 @@ export async function stepOwnRollouts(
 ): Promise<ReadonlyMap<string, OwnRollout>> {
   const rollouts = new Map<string, OwnRollout>();
   const inOrder = DEPLOYMENTS.flatMap((name) => waiting.filter((pod) => componentOf(pod) === name));
-  for (const pod of inOrder) {
+  const own = inOrder.map((pod) => ({ pod, extra: pod }));
+  const swapped = inOrder.filter(isOfEarlyChart).flatMap((pod) => {
+    const extra = findEarlyOperator(tools.world, pod.metadata.namespace ?? '');
+    return extra === undefined ? [] : { pod, extra };
+  });
+  for (const { pod, extra } of [...own, ...swapped]) {
+    if (rollouts.has(pod.metadata.name)) continue;
     const isNext = !isReplacing(rollouts);
-    const rollout = await step(tools, pod, isNext).catch(whenRefused);
+    const rollout = await step(tools, { pod, extra }, isNext).catch(whenRefused);
     if (rollout !== undefined) rollouts.set(pod.metadata.name, rollout);
     if (rollout?.kind !== 'wait') continue;
-    const message = `cannot take the room of the old ${componentOf(pod)}, because ${rollout.why}`;
+    const message = `cannot take the room of the old ${componentOf(extra)}, because ${rollout.why}`;
     tools.recorder.event(pod, 'Warning', 'PreemptionBlocked', message);
   }
   return rollouts;
@@ -56,10 +74,15 @@ export async function stepOwnRollouts(
 export const isReplacing = (rollouts: ReadonlyMap<string, OwnRollout>): boolean =>
   [...rollouts.values()].some(({ kind }) => kind === 'inherit');
 
-async function step(tools: Tools, pod: Pod, isNext: boolean): Promise<OwnRollout | undefined> {
-  const predecessors = await gatherPredecessors(tools, pod);
+/** Finds room for the waiting `pod` among the old Pods that `extra` replaces. */
+async function step(
+  tools: Tools,
+  { pod, extra }: { readonly pod: Pod; readonly extra: Pod },
+  isNext: boolean,
+): Promise<OwnRollout | undefined> {
+  const predecessors = await gatherPredecessors(tools, extra);
   if (predecessors.length === 0) return undefined;
-  const set = await readSet(tools, pod);
+  const set = await readSet(tools, extra);
   const unschedulable = tools.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
   if (!unschedulable.some(({ metadata }) => metadata.uid === pod.metadata.uid)) return undefined;
   const others = unschedulable.filter(
@@ -80,14 +103,14 @@ function whenRefused(error: unknown): OwnRollout | undefined {
   return { kind: 'wait', why };
 }
 
-async function gatherPredecessors(tools: Tools, waiting: Pod): Promise<readonly Predecessor[]> {
+async function gatherPredecessors(tools: Tools, extra: Pod): Promise<readonly Predecessor[]> {
   const { world, clock } = tools;
-  const deployment = deploymentOf(waiting);
+  const deployment = deploymentOf(extra);
   if (deployment === undefined) return [];
   const olds = world.pods
     .list()
-    .filter(({ metadata }) => metadata.namespace === waiting.metadata.namespace)
-    .filter((pod) => deploymentOf(pod) === deployment && setOf(pod) !== setOf(waiting))
+    .filter(({ metadata }) => metadata.namespace === extra.metadata.namespace)
+    .filter((pod) => deploymentOf(pod) === deployment && setOf(pod) !== setOf(extra))
     .filter((pod) => takesRoom(pod) && !isStuckTerminating(pod, clock.nowMs()));
   const places = olds.flatMap((pod) => {
     const name = pod.spec.nodeName ?? '';
