@@ -51,11 +51,10 @@ async function fill(): Promise<void> {
       status?: { observedGeneration?: number };
     }>(SERVICE_JOBS, BACKLOG.name);
     const report = JSON.stringify(status ?? {});
-    const isFull =
-      status?.observedGeneration === metadata.generation &&
-      report.includes('too little cpus') &&
-      Object.values(await jobs.runs()).every((run) => run.includes(' Running '));
-    return isFull || report;
+    if (status?.observedGeneration !== metadata.generation || !report.includes('too little cpus'))
+      return `generation ${metadata.generation}: ${report}`;
+    const idle = Object.entries(await jobs.runs()).filter(([, run]) => !run.includes(' Running '));
+    return idle.length === 0 || `these tasks do not run: ${idle.join('; ')}`;
   });
 }
 
