@@ -19,7 +19,7 @@ import {
   withdrawnMemory,
 } from './alertCauses.ts';
 import { AlertWatch, NOTHING } from './alertWatch.ts';
-import { type Drill, JOURNAL_AWAY } from './drill.ts';
+import { type Drill, journalFailure } from './drill.ts';
 import { OperatorSeat } from './operatorSeat.ts';
 import { shortRules } from './shortRules.ts';
 
@@ -29,7 +29,7 @@ const HELD = { firesWithinMs: 13 * 60_000 };
 export const alerts: Drill = {
   judges:
     'an operator gets into all the trouble it has alerts for: in Prometheus each fires once, and resolves',
-  allowedErrors: JOURNAL_AWAY,
+  allowedErrors: [journalFailure(/unable to open database file/)],
   async run(say) {
     const all = await OperatorCluster.start({ fakeNodes: 6 });
     let prometheus: Prometheus | undefined;

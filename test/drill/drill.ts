@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { describeThrown, type ExpectedError } from '../support/failures/judgeLogEntry.ts';
 
 /** One result of a drill. */
 export interface Finding {
@@ -18,19 +19,27 @@ export interface Drill {
    * arguments after the drill's name.
    */
   run(say: (line: string) => void, args?: readonly string[]): Promise<readonly Finding[]>;
-  /** The messages of the errors that the drill makes the operator log. Any other one fails it. */
-  readonly allowedErrors?: readonly string[];
+  /** The errors that the drill makes the operator log. Any other one fails it. */
+  readonly allowedErrors?: readonly ExpectedError[];
   /** Stops anything that is still running after the drill's process has exited. */
   readonly clean?: () => Promise<unknown>;
 }
 
-/** The errors of an operator whose journal does not answer. */
-export const JOURNAL_AWAY = [
+const JOURNAL_FAILURES = [
   'the journal cannot be read',
   'the journal cannot be written; entries are buffered',
   'the journal cannot be searched for deletions that no operator saw',
   'old entries of the journal cannot be removed',
 ];
+
+/** Allows a failed call to the journal only for this cause. */
+export const journalFailure =
+  (cause: RegExp): ExpectedError =>
+  ({ message, fields }) =>
+    JOURNAL_FAILURES.includes(message) && cause.test(describeThrown(fields['error']));
+
+/** The journal's Pod cannot be reached. An answer with an error status is not allowed. */
+export const JOURNAL_AWAY = journalFailure(/ (does not answer|was interrupted): /);
 
 /** The errors of an operator that cannot renew its lease. */
 export const LEASE_LOST = ['leadership lost', 'this process must end'];

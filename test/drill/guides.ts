@@ -34,7 +34,7 @@ export const guides: Drill = {
   judges:
     'README.md, the guides and the runbooks are followed on new clusters: each command works, and shows what its page says',
   // A runbook deposes the leader. Helm starts, replaces and removes the journal beside the operators.
-  allowedErrors: [...LEASE_LOST, ...JOURNAL_AWAY],
+  allowedErrors: [...LEASE_LOST, JOURNAL_AWAY],
   async run(say, pages = []) {
     const unknown = pages.filter((page) => !Object.hasOwn(NOTES, page));
     if (unknown.length > 0)

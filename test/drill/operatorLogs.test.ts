@@ -5,6 +5,7 @@ import { expect, test } from '@jest/globals';
 import { startProcess } from '../../local-cluster/support/managedProcess.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
+import { JOURNAL_AWAY } from './drill.ts';
 import { OperatorLogs } from './operatorLogs.ts';
 
 const PROGRAM = `
@@ -15,6 +16,8 @@ log.warn('pass failed', { error: new KubeApiError('unavailable', 'injected') });
 log.error('expected');
 log.warn('expected', { error: new TypeError('caught') });
 log.error('surprise');
+log.warn('the journal cannot be read', { error: new Error('http://journal does not answer: refused') });
+log.warn('the journal cannot be read', { error: new Error('http://journal answered 500: corrupt') });
 setTimeout(() => { throw new RangeError('uncaught'); }, 100);
 `;
 
@@ -22,7 +25,7 @@ function judgeAfterDeletion(dir: string): ReturnType<OperatorLogs['close']> {
   const logs = new OperatorLogs();
   logs.watch(dir);
   rmSync(dir, { recursive: true });
-  return logs.close(['expected']);
+  return logs.close(['expected', JOURNAL_AWAY]);
 }
 
 test('finds the errors of an operator process after its folder is deleted, and ignores other programs', async () => {
@@ -48,6 +51,7 @@ test('finds the errors of an operator process after its folder is deleted, and i
     'RangeError: uncaught',
     'error "surprise" {}',
     expect.stringContaining('TypeError: caught'),
+    expect.stringContaining('answered 500'),
   ]);
 });
 

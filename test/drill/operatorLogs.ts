@@ -1,6 +1,6 @@
 import { closeSync, globSync, openSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { judgeLogEntry } from '../support/failures/judgeLogEntry.ts';
+import { type ExpectedError, judgeLogEntry } from '../support/failures/judgeLogEntry.ts';
 
 /** Shorter than the start of an operator, so that no log appears and disappears unseen. */
 const SCAN_MS = 250;
@@ -28,7 +28,7 @@ export class OperatorLogs {
   }
 
   /** Stops watching. Returns the number of logs, and their distinct unexpected errors. */
-  close(expected: readonly string[]): {
+  close(expected: readonly ExpectedError[]): {
     readonly count: number;
     readonly errors: readonly string[];
   } {
@@ -64,7 +64,7 @@ export class OperatorLogs {
 /** The logs of the running drill. A drill adds the folders that it keeps outside `tmpdir()`. */
 export const operatorLogs = new OperatorLogs();
 
-function judgeLine(line: string, expected: readonly string[]): string | undefined {
+function judgeLine(line: string, expected: readonly ExpectedError[]): string | undefined {
   let entry: { level: string; msg: string; time?: string; err?: unknown };
   try {
     entry = JSON.parse(line) as typeof entry;

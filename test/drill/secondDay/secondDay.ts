@@ -49,7 +49,7 @@ export const secondDay: Drill = {
     ];
   },
   // The journal's volume is on one of the drained nodes.
-  allowedErrors: JOURNAL_AWAY,
+  allowedErrors: [JOURNAL_AWAY],
   clean: () => endCluster(clusterDir(CLUSTER)),
 };
 
