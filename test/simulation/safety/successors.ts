@@ -3,6 +3,7 @@ import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { habitsOf, WARNING_MS } from '../frameworkJobs.ts';
 import { podKey } from '../podFacts.ts';
+import { essentialCount } from '../untidy/cluster.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
 import { copiesIn, isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
@@ -245,13 +246,6 @@ function isReclaimed({ facts, quotas }: Books, old: PodRecord, stoppedMs: number
       pod.node === old.node && !isWithin(pod.role, role) && (pod.placed?.atMs ?? 0) > stoppedMs;
     return isWithin(old.role, role) && namesIn(old.amounts).some(isAbove) && pods.some(tookRoom);
   });
-}
-
-/** Returns how many tasks of a ServiceJob are essential: its minimum, and the margin for drains and updates. */
-function essentialCount({ spec }: JobObject, isUpdating: boolean): number {
-  const available = 'sla' in spec ? spec.sla?.minAvailable : undefined;
-  const margin = isUpdating || available ? 1 : 0;
-  return Math.max(Math.max(1, available ?? 0) + margin, spec.gang?.minCount ?? 0);
 }
 
 /**

@@ -5,6 +5,7 @@ import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKind
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
+  type JobObject,
   POOLS,
   type PoolObject,
   QUOTAS,
@@ -330,12 +331,15 @@ function readState(pod: Pod, nowMs: number): LivePod['state'] {
   return nowMs > Date.parse(deletionTimestamp) + REMOVAL_MS ? 'stuck' : 'terminating';
 }
 
-function neededBy(job: ServiceJobObject): number {
-  const { sla, gang } = job.spec;
-  return job.kind === ADHOC_JOBS.kind || habitsOf(job)
-    ? 0
-    : Math.max((sla?.minAvailable ?? 0) + 1, gang?.minCount ?? 0);
+/** Returns how many tasks of a ServiceJob are essential: its minimum, and the margin for drains and updates. */
+export function essentialCount({ spec }: JobObject, isUpdating: boolean): number {
+  const available = 'sla' in spec ? spec.sla?.minAvailable : undefined;
+  const margin = isUpdating || available ? 1 : 0;
+  return Math.max(Math.max(1, available ?? 0) + margin, spec.gang?.minCount ?? 0);
 }
+
+const neededBy = (job: ServiceJobObject): number =>
+  job.kind === ADHOC_JOBS.kind || habitsOf(job) ? 0 : essentialCount(job, false);
 
 export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
   const { kind, metadata, spec, status } = job;
