@@ -115,7 +115,7 @@ function countOverruns(forecast: Forecast, jobKey: string): number {
 
 /**
  * Puts a held task back into the forecast. Returns false instead if it would take the quota of a
- * job's planned tasks. A successor's own check does not show that, because it may pass a limit.
+ * job's planned tasks. A successor's own check does not show that, because it may exceed a forced limit.
  */
 function placeBeside(forecast: Forecast, held: Placed, jobKey: string): boolean {
   const before = held.group.replaces ? countOverruns(forecast, jobKey) : undefined;
