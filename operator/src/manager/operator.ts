@@ -72,7 +72,7 @@ export interface OperatorOptions {
 export interface Operator {
   /** Starts the watches and the leader election; resolves when the caches are complete. */
   start(): Promise<void>;
-  /** Releases the lease and stops everything. */
+  /** Stops everything. Releases the lease, except in a rollback to 0.4.0 or earlier. */
   stop(): Promise<void>;
   isLeader(): boolean;
   /** Resolves with the reason when this process must exit because its in-memory state is stale. */
@@ -265,7 +265,8 @@ class OperatorProcess implements Operator {
   async stop(): Promise<void> {
     this.#leave('stopped');
     await this.#journal?.flush();
-    // In a rollback, the next operator must have this one's room before an early release leads.
+    // A leader up to 0.4.0 would give this Pod's room to a waiting task. While the lease runs out,
+    // kube-scheduler can give the room to the next Pod of the rollback instead.
     const early = findEarlyOperator(this.#watches.world, this.#options.config.namespace);
     await this.#election.stop({ keepsLease: early !== undefined });
     await Promise.all([this.#watches.stop(), this.#recorder.stop()]);

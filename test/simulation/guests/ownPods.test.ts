@@ -150,7 +150,8 @@ test('in a rollback, the operators stop for a console whose room an early operat
     own.strategy = { maxSurge: 1, maxUnavailable: 0 };
     own.watchReplicaSets();
   }
-  // It gets the room of the old console first. It is never ready, so its Deployment stops nothing.
+  // The priority gives the new operator the room of the old console. It never becomes ready, so its
+  // Deployment stops no old operator.
   const first = {
     podSpec: { priority: 1, preemptionPolicy: 'Never' },
     annotations: { [FAILS_TO_START]: 'true' },

@@ -43,8 +43,8 @@ export const findEarlyOperator = ({ pods }: Tools['world'], namespace: string): 
  *
  * The old ReplicaSet is scaled to 0. Helm owns none of its fields, and the Deployment then completes
  * the rollout. All operators stop together, because a leader up to 0.4.0 would give the room of the
- * next one to waiting tasks. For the same reason they also stop for a watchdog or console whose room
- * such an operator has taken.
+ * next one to waiting tasks. They also stop if such an operator already has a node while the
+ * watchdog or console of its release still waits: it may have taken the room that was left for them.
  *
  * Output: the decisions about the `waiting` Pods, by name.
  */
@@ -74,7 +74,7 @@ export async function stepOwnRollouts(
 export const isReplacing = (rollouts: ReadonlyMap<string, OwnRollout>): boolean =>
   [...rollouts.values()].some(({ kind }) => kind === 'inherit');
 
-/** Finds room for the waiting `pod` among the old Pods that `extra` replaces. */
+/** Finds room for the waiting `pod` among the old Pods of the Deployment whose new Pod is `extra`. */
 async function step(
   tools: Tools,
   { pod, extra }: { readonly pod: Pod; readonly extra: Pod },
