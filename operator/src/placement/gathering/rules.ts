@@ -156,7 +156,7 @@ const yieldsToBurst = ({
   awaitsOtherRoom = false,
 }: Rivalry): boolean =>
   forecast.bursts.keepsRoomFor(gatherer) &&
-  (awaitsOtherRoom || forecast.essentials.lackedBy(group) <= 0);
+  (awaitsOtherRoom || !forecast.bursts.yieldsTo(gatherer, group));
 
 /** A gang that has started cannot change its pool, so what its role holds in other pools does not count. */
 function completesEntitledGang({ state: { forecast }, gatherer, pool }: Rivals): boolean {

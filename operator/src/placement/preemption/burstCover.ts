@@ -4,6 +4,7 @@ import { entryOf } from '../../../../common/model/memo.ts';
 import { fits, type Resources } from '../../../../common/model/resources.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
+import type { Essentials } from './essentials.ts';
 import type { TaskIndex } from './taskIndex.ts';
 
 /** The work that a burst covers: one task, or the minimum of a gang. */
@@ -18,6 +19,13 @@ export interface Burst {
   readonly follows?: string | undefined;
 }
 
+/** The tasks as they are now, or as a `Forecast` expects them. */
+interface View {
+  readonly index: TaskIndex;
+  readonly essentials?: Pick<Essentials, 'lackedBy'>;
+  isGone?(task: TaskView): boolean;
+}
+
 const workloadUidOf = ({ jobUid, pod }: TaskView): string =>
   jobUid ?? pod.metadata.ownerReferences?.[0]?.uid ?? '';
 
@@ -27,14 +35,29 @@ const isOfKind = (burst: Burst, role: string, size: Resources): boolean =>
 /** Says which tasks and which held room the bursts keep from other fair shares. */
 export class BurstCover {
   readonly #bursts: ReadonlyMap<string | undefined, Burst>;
-  readonly #index: TaskIndex;
-  readonly #isGone: (task: TaskView) => boolean;
+  readonly #view: View;
   readonly #tasks = new Map<Burst, readonly TaskView[]>();
 
-  constructor(bursts: readonly Burst[], index: TaskIndex, isGone = (_task: TaskView) => false) {
+  constructor(bursts: readonly Burst[], view: View) {
     this.#bursts = new Map(bursts.map((burst) => [burst.uid, burst]));
-    this.#index = index;
-    this.#isGone = isGone;
+    this.#view = view;
+  }
+
+  /**
+   * Whether the fair share of `rival` may take the room of this work's burst, if it finds no other.
+   * A burst keeps no service down.
+   */
+  yieldsTo(work: TaskView | TaskGroup, rival: TaskGroup): boolean {
+    const burst = this.#bursts.get('pod' in work ? workloadUidOf(work) : work.jobUid);
+    return burst !== undefined && this.#yields(burst, rival);
+  }
+
+  anyYieldsTo(rival: TaskGroup): boolean {
+    return [...this.#bursts.values()].some((burst) => this.#yields(burst, rival));
+  }
+
+  #yields(_burst: Burst, rival: TaskGroup): boolean {
+    return (this.#view.essentials?.lackedBy(rival) ?? 0) > 0;
   }
 
   /** Returns the staying tasks of a workload that are of the kind for which it has a burst. */
@@ -42,12 +65,12 @@ export class BurstCover {
     const burst = this.#bursts.get(uid);
     if (burst === undefined) return [];
     const all = entryOf(this.#tasks, burst, () =>
-      this.#index
+      this.#view.index
         .kinds()
         .flatMap(({ rank, tasks }) => (rank.role === burst.role ? [...tasks] : []))
         .filter((task) => workloadUidOf(task) === uid && this.#covers(burst, task)),
     );
-    return all.filter((task) => !task.deleting && !this.#isGone(task));
+    return all.filter((task) => !task.deleting && !this.#view.isGone?.(task));
   }
 
   /** Whether the task stays, and is of the kind for which its workload has a burst. */
@@ -83,7 +106,7 @@ export class BurstCover {
 
   /** The parts of a gang may run in several pools. */
   #covers(burst: Burst, task: TaskView): boolean {
-    const { pool = burst.pool } = this.#index.classOf(task);
+    const { pool = burst.pool } = this.#view.index.classOf(task);
     return (
       isOfKind(burst, task.role, task.resources) &&
       (burst.tasks > 1 || pool === (burst.pool ?? pool))

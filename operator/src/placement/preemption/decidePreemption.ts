@@ -74,20 +74,24 @@ export function decidePreemption(
   const { forecast } = state;
   if (wanted.tasks <= 0)
     return { plans: [], noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };
-  forecast.effort = new Effort();
   const possible = forecast.agentsFor(group);
   const agents = wanted.agents ? possible.filter(({ id }) => wanted.agents?.has(id)) : possible;
-  const drafted =
-    wanted.whole === undefined
-      ? draftRoom(state, group, wanted, agents)
-      : draftGang(state, group, wanted, domainsOf(forecast, agents, wanted.whole));
+  const draft = (terms: Wanted): Drafted => {
+    forecast.effort = new Effort();
+    return terms.whole === undefined
+      ? draftRoom(state, group, terms, agents)
+      : draftGang(state, group, terms, domainsOf(forecast, agents, terms.whole));
+  };
+  // One victim can end a whole burst, so any other room comes first.
+  const beside = forecast.bursts.anyYieldsTo(group) && draft({ ...wanted, sparesBursts: true });
+  const drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
   const { drafts, noPlan, changesAtMs } = drafted;
   const rules = spareVictims(state, group, drafted, wanted);
-  for (const draft of drafts) draft.victims = withBrokenGangs(state, draft.victims, MAX_VICTIMS);
+  for (const each of drafts) each.victims = withBrokenGangs(state, each.victims, MAX_VICTIMS);
   // `planOf` needs a forecast that contains neither the victims nor the waiting task. So remove the
   // waiting tasks here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
-  const placed = drafts.map((draft) => planOf(forecast, draft, rules));
+  const placed = drafts.map((each) => planOf(forecast, each, rules));
   const quotaRole = contestedQuota(forecast, group, placed);
   const plans = placed.map((plan) => ({ ...plan, quotaRole }));
   forecast.forget(group);

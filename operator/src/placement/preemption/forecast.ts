@@ -124,7 +124,7 @@ export class Forecast {
     this.#input = input;
     this.index = input.index;
     this.essentials = new Essentials(input.index.quorums);
-    this.bursts = new BurstCover(input.bursts ?? [], input.index, (task) => this.isGone(task));
+    this.bursts = new BurstCover(input.bursts ?? [], this);
     this.cluster = input.cluster;
     this.anchors =
       input.cluster && new Anchors(input.cluster, (group) => this.contextOf(group).rules);

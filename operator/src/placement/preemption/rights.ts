@@ -319,7 +319,7 @@ export class Rights {
     const rule = ruleInFamily(this.#state, task, { taker: this.taker, ruleAlone });
     const isInBurst =
       rule === 'ReclaimFairShare' && forecast.bursts.needs(task, order.standingOf(task).gang);
-    if (isInBurst && !this.#passesBurstOf(task.role)) return undefined;
+    if (isInBurst && !this.#passesBurstOf(task)) return undefined;
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
     if (this.#isUrgent) return rule;
@@ -345,14 +345,14 @@ export class Rights {
     const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
     if (booked) forecast.unplace(booked);
     const isInBurst = rule === 'ReclaimFairShare' && (hasBurst ?? forecast.bursts.awaits(held));
-    if (isInBurst && !(times && this.#passesBurstOf(held.role))) return false;
+    if (isInBurst && !(times && this.#passesBurstOf(held))) return false;
     if (!allows(rule) || rule === 'PriorityWithinRole' || !times) return allows(rule);
     return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
   }
 
-  /** A burst holds against fair shares, but keeps no service down. */
-  #passesBurstOf(role: string): boolean {
-    return this.#state.forecast.essentials.lackedBy(this.#group) > 0 && this.hasWaitedFor(role);
+  #passesBurstOf(work: TaskView | TaskGroup): boolean {
+    const yields = this.#state.forecast.bursts.yieldsTo(work, this.#group);
+    return yields && !this.#terms.sparesBursts && this.hasWaitedFor(work.role);
   }
 
   /**

@@ -206,7 +206,7 @@ export class Bursts {
   }
 
   #cover(): BurstCover {
-    return new BurstCover(burstsIn(this.#options.workloads), this.#options.index);
+    return new BurstCover(burstsIn(this.#options.workloads), this.#options);
   }
 
   #within(path: string, pool: string | undefined): readonly Burster[] {
