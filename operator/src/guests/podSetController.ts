@@ -26,6 +26,7 @@ import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { type DeadlineOptions, isPreempted, JobDeadlines } from './deadlines/jobDeadlines.ts';
+import { PENDING } from './decideDemand.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import { RELEASES_MS } from './podGroups/decidePodGroup.ts';
@@ -37,7 +38,7 @@ import {
   savePodSet,
   waitingStatus,
 } from './podSetObjects.ts';
-import { type PodSetQueue, PodSetQueues, type QueueOptions } from './podSetQueues.ts';
+import { type PodSetQueue, PodSetQueues, placeOf, type QueueOptions } from './podSetQueues.ts';
 import {
   describeHold,
   OTHER_SCHEDULER_MS,
@@ -183,6 +184,10 @@ export class PodSetController implements Controller {
     }
     if (!isDeleted && before.guest && hasAdmissionGate(before))
       this.#reports.reportGateRemoved(pod);
+    // A Pod that gets its role moves to another PodSet, which the scheduler does not know yet.
+    const hadFault = (before.guest?.fault?.reason ?? PENDING) !== PENDING;
+    if (hadFault && isGuestPod(pod) && pod.guest.isWaiting && !pod.guest.fault)
+      this.#options.scheduler.blocked.await(placeOf(pod));
     // The successor may be in another PodSet, which must then take the room over.
     const isVacancy = leavesRoom(pod) && !leavesRoom(before);
     const related = isVacancy

@@ -1,3 +1,4 @@
+import type { PendingTask } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -15,7 +16,7 @@ import { podNameOf } from '../scheduler/records/decidePause.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { oldTaskOf, openMoves } from '../scheduler/records/moveRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
-import type { Workloads } from '../scheduler/workload.ts';
+import type { BlockedTask, Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { decideLastEnd } from './deadlines/decideLastEnd.ts';
 import { decideDemand, PENDING, type PodSetDemand } from './decideDemand.ts';
@@ -49,7 +50,7 @@ export interface QueueOptions extends SuccessionOptions {
   /** Returns the Pods that are being created or released. */
   readonly coming: () => readonly Pod[];
   readonly inMaintenance: () => ReadonlySet<string>;
-  readonly scheduler: Pick<WorkloadScheduler, 'sync'>;
+  readonly scheduler: Pick<WorkloadScheduler, 'sync' | 'blocked'>;
 }
 
 /** The Pods of a PodSet, and what the gated ones wait for. */
@@ -156,7 +157,7 @@ export class PodSetQueues {
     const queue = { ...demand, key, members, stuck, tickets, rollout: succession.rollout };
     const view = this.#viewOf(queue);
     workloads.setRolloutSize(key, view, (service) => gatherRolloutSize(world, service, owner));
-    workloads.set(key, view && { ...view, labels });
+    workloads.set(key, view && { ...view, labels, blockedTask: blockedIn(demand, claims) });
     scheduler.sync(key);
     return queue;
   }
@@ -259,6 +260,8 @@ export class PodSetQueues {
       );
       const id = JSON.stringify([key, shape, users, spec.resourceClaims && staying.length]);
       let known = this.#claims.get(id);
+      if (known?.verdict?.fault && this.#options.scheduler.blocked.isAwaited(key))
+        known = undefined;
       if (known === undefined || (known.verdict?.replaced && known.staying !== staying.length)) {
         const template = { podTemplate: { spec } } as unknown as RevisionSpec;
         const verdict = await gatherClaims(
@@ -274,6 +277,24 @@ export class PodSetQueues {
     await tryEach(shapes, read, Math.min(shapes.size, CONCURRENT_READS));
     return verdicts;
   }
+}
+
+/** Returns the task that keeps the place of a gated Pod while it is not pending. */
+export function placeOf(pod: GuestPod): PendingTask {
+  const { name: podName, creationTimestamp } = pod.metadata;
+  const [{ group }, sinceMs = 0] = [needsOf(pod), timeOf(creationTimestamp)];
+  return { group, instance: pod.guest.instance, generation: 0, podName, sinceMs };
+}
+
+/** Apart from claims, what blocks a Pod without a fault ends for one owner at a time. */
+function blockedIn(
+  { blocked: [first] }: PodSetDemand,
+  claims: ReadonlyMap<string, ClaimsVerdict | undefined>,
+): BlockedTask | undefined {
+  if (first === undefined) return undefined;
+  const [pod, { reason }] = first;
+  const cause = reason === PENDING ? claims.get(needsOf(pod).shape)?.fault : reason;
+  return cause === undefined ? undefined : { cause, task: placeOf(pod) };
 }
 
 const promisedIn = ({ gathering, preemptions = [] }: PodSetStatus, moved: readonly number[]) =>

@@ -24,7 +24,10 @@ import { releasedPod } from './rules/needs.ts';
 
 /** A PodSet as its last reconcile saw it. */
 export interface PodSetView
-  extends Pick<Workload, 'gang' | 'deadlineMs' | 'createdAtMs' | 'isBlocked' | 'labels'> {
+  extends Pick<
+    Workload,
+    'gang' | 'deadlineMs' | 'createdAtMs' | 'isBlocked' | 'blockedTask' | 'labels'
+  > {
   /** Stands in for the object while it is not stored. */
   readonly object: PodSetObject;
   readonly pending: readonly GuestDemand[];
@@ -184,6 +187,7 @@ export class PodSetWorkloads implements WorkloadSource {
       rolloutSize: () => this.#rolloutSizes.get(service.key) ?? 0,
       hasNoRetries: this.#withoutRetries.has(key),
       isBlocked: view?.isBlocked,
+      blockedTask: view?.blockedTask,
       deadlineMs: view?.deadlineMs,
       isTimed: Number.isFinite(view?.deadlineMs?.(0)),
       createdAtMs: view?.createdAtMs,

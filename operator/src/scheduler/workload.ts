@@ -70,6 +70,8 @@ export interface Workload<Task extends Demand = Demand> {
   readonly pending: readonly Task[];
   /** The successors for which an update preempts. They become pending when their old tasks end. */
   readonly successors?: readonly (Task & { readonly old: TaskView })[];
+  /** Set if tasks cannot start, whatever room there is. Each decision gives a new object. */
+  readonly blockedTask?: BlockedTask | undefined;
   /** True for a gang that cannot start, whatever room becomes free. It holds nothing. */
   readonly isBlocked?: boolean | undefined;
   /** False while a new leader has not yet computed `pending` for this workload. Default: true. */
@@ -102,6 +104,12 @@ export interface Workload<Task extends Demand = Demand> {
     records: Partial<PreemptionRecords>,
     reclaimed?: readonly Pick<TaskView, 'agent' | 'resources'>[],
   ): Promise<void>;
+}
+
+/** The first task of a blocked workload. `cause` is equal for those that one event may unblock. */
+export interface BlockedTask {
+  readonly task: PendingTask;
+  readonly cause: string;
 }
 
 /** The ways in which an external framework differs from a job. */

@@ -9,7 +9,7 @@ import {
 } from '../../tasks/podTemplateOf.ts';
 import type { FactsOf, JobControllerOptions } from './jobContext.ts';
 import { jobOwner } from './jobOwner.ts';
-import type { JobDemand, JobSuccessors } from './jobWorkloads.ts';
+import type { JobDemand, OtherTasks } from './jobWorkloads.ts';
 import type { DemandSlot } from './types.ts';
 
 const isDiscoverable = (spec: JobObject['spec']): boolean => spec.discovery?.enabled === true;
@@ -33,9 +33,9 @@ export function setPending<T extends JobObject>(
   { workloads, scheduler }: JobControllerOptions<T>,
   jobKey: string,
   pending: readonly JobDemand[],
-  successors?: JobSuccessors,
+  others?: OtherTasks,
 ): void {
-  workloads.setPending(jobKey, pending, successors);
+  workloads.setPending(jobKey, pending, others);
   scheduler.sync(jobKey);
 }
 

@@ -42,6 +42,11 @@ export interface JobDemand extends Demand {
 
 export type JobSuccessors = NonNullable<Workload<JobDemand>['successors']>;
 
+/** The tasks of a job that the scheduler must know, although they are not pending. */
+export interface OtherTasks extends Pick<Workload, 'blockedTask'> {
+  readonly successors?: JobSuccessors | undefined;
+}
+
 export interface JobWorkloadsOptions {
   readonly world: World;
   readonly kube: KubeApi;
@@ -87,7 +92,7 @@ export class JobWorkloads implements WorkloadSource {
   readonly memory = new Map<string, JobMemory>();
   readonly #options: JobWorkloadsOptions;
   readonly #pending = new Map<string, readonly JobDemand[]>();
-  readonly #successors = new Map<string, JobSuccessors>();
+  readonly #others = new Map<string, OtherTasks>();
   /** The existing jobs that this process has reconciled. */
   readonly #reconciled = new Set<string>();
   /** A job keeps its `Workload` object until the job or its pending instances change. */
@@ -111,13 +116,13 @@ export class JobWorkloads implements WorkloadSource {
     }
   }
 
-  setPending(jobKey: string, pending: readonly JobDemand[], successors: JobSuccessors = []): void {
+  setPending(jobKey: string, pending: readonly JobDemand[], others: OtherTasks = {}): void {
     this.#workloads.delete(jobKey);
     if (findJob(this.#options.world, jobKey) !== undefined) this.#reconciled.add(jobKey);
     if (pending.length === 0) this.#pending.delete(jobKey);
     else this.#pending.set(jobKey, pending);
-    if (successors.length === 0) this.#successors.delete(jobKey);
-    else this.#successors.set(jobKey, successors);
+    if (others.successors?.length || others.blockedTask) this.#others.set(jobKey, others);
+    else this.#others.delete(jobKey);
   }
 
   get(jobKey: string): Workload | undefined {
@@ -156,6 +161,7 @@ export class JobWorkloads implements WorkloadSource {
     const { metadata, spec, status } = job;
     const key = jobKeyOf(kind, metadata.namespace ?? '', metadata.name);
     const pending = this.#pending.get(key) ?? [];
+    const { successors = [], blockedTask } = this.#others.get(key) ?? {};
     return {
       key,
       uid: metadata.uid ?? '',
@@ -175,7 +181,8 @@ export class JobWorkloads implements WorkloadSource {
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
-      successors: this.#successors.get(key)?.filter(({ old }) => old.jobUid === metadata.uid) ?? [],
+      successors: successors.filter(({ old }) => old.jobUid === metadata.uid),
+      blockedTask: blockedTask?.task.group.jobUid === metadata.uid ? blockedTask : undefined,
       buildPod: ({ podInput, task, probation }) =>
         withScaleDownHints(
           withRunnerImage(buildTaskPod(podInput()), runner, probation),

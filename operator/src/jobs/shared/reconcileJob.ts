@@ -13,6 +13,7 @@ import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { withGangStatus } from '../gang/decideGang.ts';
 import { checkTemplates } from './checkTemplates.ts';
+import { decideBlockedTask } from './decideBlockedTask.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withRemarks } from './decideKept.ts';
 import { expectedChanges } from './expectedChanges.ts';
@@ -100,13 +101,17 @@ export async function reconcileJob<T extends JobObject>(
   const job = { object, facts, prepared };
   const plan = planOf(options, job, run.kept);
   if (part !== undefined && plan.steady === undefined) return false;
+  const blockedTask = decideBlockedTask(facts, plan, {
+    claimFault: prepared?.claims?.fault,
+    before: options.workloads.get(jobKey)?.blockedTask,
+  });
   // These must come before the next await, because the plan does not include launches and Pod
   // changes that happen during the wait.
   setPending(
     options,
     facts.key,
     plan.demand.map((slot) => demandOf(options, job, slot)),
-    successorsOf(options, job, plan),
+    { successors: successorsOf(options, job, plan), blockedTask },
   );
   if (options.preemption.moves) memory.next = nextTaskOf(facts);
   memory.isExpected = expectedChanges(facts, plan);

@@ -36,7 +36,7 @@ const MAX_IN_FLIGHT = 500;
 /** The scheduler tries all tasks again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
 /** It waits no longer for that, because the launches of one namespace may be slow. */
-const MAX_WAIT_MS = 2_000;
+export const MAX_WAIT_MS = 2_000;
 
 /** The launches in flight of one namespace. */
 interface Backlog {

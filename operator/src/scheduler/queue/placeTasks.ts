@@ -11,6 +11,7 @@ import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { serviceOf } from '../../tasks/essential.ts';
 import type { Demand } from '../workload.ts';
 import type { Backlogs } from './backlogs.ts';
+import type { BlockedWorkloads } from './blockedWorkloads.ts';
 import type { Borrowing } from './gatherBorrowing.ts';
 import type { Line, Lines } from './lines.ts';
 import type { NextInLine } from './nextInLine.ts';
@@ -31,6 +32,7 @@ export interface PlaceInput
   readonly capacity: number;
   readonly jobShares: JobShares;
   readonly nextInLine?: NextInLine;
+  readonly blocked?: BlockedWorkloads;
   readonly borrowing?: Borrowing | undefined;
 }
 
@@ -211,6 +213,7 @@ class Placing {
     this.#tries += 1;
     if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
     if (this.#input.nextInLine?.delays(line.group)) return false;
+    if (this.#input.blocked?.delays(cursor, (task) => this.#turnOf(task))) return false;
     const turnIn = [...hadTurnIn, pool];
     const result = this.#try(line, line.demands[at] as Demand, turnIn);
     const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];

@@ -36,6 +36,7 @@ import { namespaceOf, taskKey } from '../taskKey.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { type Backlogs, tasksBehind } from './backlogs.ts';
+import { BlockedWorkloads } from './blockedWorkloads.ts';
 import { gatherBacklogKey } from './gatherBacklogKey.ts';
 import { type BorrowingSources, gatherBorrowing } from './gatherBorrowing.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
@@ -70,6 +71,7 @@ export interface WorkloadScheduler {
   /** Like `waiting`, but leaves out the tasks behind the front of each backlog. */
   front(others?: readonly PendingTask[]): readonly PendingTask[];
   readonly backlogs: Backlogs;
+  readonly blocked: BlockedWorkloads;
   /** Brings the fronts and the positions of the backlogs up to date. Each pass calls it. */
   reviewBacklogs(): void;
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
@@ -143,6 +145,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   readonly plannedSuccessors: PlannedSuccessors;
   readonly poolWaits: PoolWaits;
   readonly backlogs: Backlogs;
+  readonly blocked: BlockedWorkloads;
   readonly nextInLine: NextInLine;
   readonly userUse: UserUse;
   readonly #options: WorkloadSchedulerOptions;
@@ -171,6 +174,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       onDue: () => options.loop.trigger(),
     });
     this.backlogs = this.#queue.backlogs;
+    this.blocked = new BlockedWorkloads(options);
     this.#launches = new Launches(options);
     this.userUse = new UserUse({
       ...options,
@@ -201,7 +205,8 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     const isRelabelled = this.userUse.sync(key);
     if (this.#queue.set(key, workload)) starts.want(key, workload?.pending ?? []);
     else if (isRelabelled) this.#queue.requeue(key);
-    if (this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line))) loop.trigger();
+    const isAwake = this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line));
+    if (this.blocked.set(key, workload) || isAwake) loop.trigger();
   }
 
   waiting(others: readonly PendingTask[] = []): readonly PendingTask[] {
@@ -293,6 +298,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       isReady: this.#queue.isReady(),
       capacity,
       nextInLine: this.nextInLine,
+      blocked: this.blocked,
       jobShares: this.#jobShares(),
       borrowing: gatherBorrowing(this.#options),
       podSlots: loop.state.podSlots(),

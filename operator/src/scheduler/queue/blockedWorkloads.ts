@@ -1,0 +1,125 @@
+import { type PendingTask, TIER_RANK } from '../../../../common/model/job.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
+import { byTurn, type Turn } from '../../placement/jobOrder.ts';
+import { isSpecChange } from '../../runtime/controller.ts';
+import type { World } from '../../runtime/world.ts';
+import type { BlockedTask, Workload, Workloads } from '../workload.ts';
+import { MAX_WAIT_MS } from './launches.ts';
+
+interface Options {
+  readonly world: Pick<World, 'roles' | 'quotas' | 'reservations'>;
+  readonly clock: Clock;
+  readonly workloads: Workloads;
+}
+
+/** The first tasks of the workloads whose controllers are deciding whether they are still blocked. */
+interface Awaited {
+  readonly tasks: Map<string, PendingTask>;
+  untilMs: number;
+}
+
+const causeKeyOf = ({ task, cause }: BlockedTask): string => `${task.group.role} ${cause}`;
+
+/**
+ * Keeps the places of the workloads that cannot start, whatever room there is. They have no pending
+ * tasks, and return one by one as their controllers decide them again. If a limit rises from 0 to 1
+ * for ten such jobs, the first to return would start, and each higher one would then preempt.
+ *
+ * So when a block may have ended, the workload is *awaited* until its next decision, and no task
+ * passes it. That takes milliseconds, also if it stays blocked. A decision can hang, as on a webhook,
+ * so the wait ends when no awaited workload has returned for `MAX_WAIT_MS`.
+ */
+export class BlockedWorkloads {
+  readonly #options: Options;
+  readonly #blocked = new Map<string, BlockedTask>();
+  readonly #byCause = new Map<string, Set<BlockedTask>>();
+  /** By the role for which something has changed. The tasks may be in its sub-roles. */
+  readonly #awaited = new Map<string, Awaited>();
+
+  constructor(options: Options) {
+    const { roles, quotas, reservations } = options.world;
+    this.#options = options;
+    const recheck = (path: string): void => {
+      for (const { task } of this.#blocked.values())
+        if (isWithin(task.group.role, path)) this.await(task, path);
+    };
+    roles.subscribe((event) => isSpecChange(event) && recheck(event.object.spec.path));
+    quotas.subscribe((event) => isQuotaChange(event) && recheck(event.object.spec.role));
+    reservations.subscribe(
+      (event) => isReservationChange(event) && recheck(event.object.spec.role),
+    );
+  }
+
+  /** Records a decision about a workload. Returns true if the workload was awaited. */
+  set(key: string, workload: Workload | undefined): boolean {
+    const [before, after] = [this.#blocked.get(key), workload?.blockedTask];
+    if (before !== undefined && before === after) return false;
+    this.#store(key, after);
+    const role = after?.cause === before?.cause ? undefined : workload?.pending[0]?.task.group.role;
+    const wasAwaited = this.isAwaited(key);
+    for (const [path, awaited] of wasAwaited ? this.#awaited : []) {
+      if (awaited.tasks.delete(key) && workload?.pending.length) awaited.untilMs = this.#deadline();
+      if (awaited.tasks.size === 0) this.#awaited.delete(path);
+    }
+    // Other causes, such as a parent job or a claim, are seen to end when their first workload returns.
+    if (before !== undefined && role !== undefined && !wasAwaited)
+      for (const { task } of this.#byCause.get(causeKeyOf(before)) ?? [])
+        this.await({ ...task, group: { ...task.group, role } });
+    return wasAwaited;
+  }
+
+  /** Asks for a decision about the task's workload, and keeps its place until then. */
+  await(task: PendingTask, path: string = task.group.role): void {
+    const { jobKey } = task.group;
+    this.#expire();
+    const fresh = () => ({ tasks: new Map(), untilMs: this.#deadline() });
+    entryOf(entryOf(this.#awaited, path, fresh).tasks, jobKey, () => task);
+    this.#options.workloads.get(jobKey)?.requestReport();
+  }
+
+  isAwaited(key: string): boolean {
+    return this.#awaited.values().some(({ tasks }) => tasks.has(key));
+  }
+
+  /**
+   * True if an awaited task may come before this one. Between the sub-roles of a changed role the
+   * shares decide, so each waits for the others, except with an essential task or a higher tier.
+   */
+  delays(turn: Turn, turnOf: (task: PendingTask) => Turn): boolean {
+    const { role, tier, jobKey } = turn.task.group;
+    const mayPrecede = (task: PendingTask): boolean =>
+      task.group.role === role
+        ? task.group.jobKey !== jobKey && byTurn(turnOf(task), turn) < 0
+        : !turn.isEssential && TIER_RANK[task.group.tier] >= TIER_RANK[tier];
+    this.#expire();
+    for (const [path, { tasks }] of this.#awaited)
+      if (isWithin(role, path) && tasks.values().some(mayPrecede)) return true;
+    return false;
+  }
+
+  /** A workload that was awaited in vain loses its place until its next decision. */
+  #expire(): void {
+    for (const [path, { tasks, untilMs }] of this.#awaited) {
+      if (this.#options.clock.monotonicMs() < untilMs) continue;
+      for (const key of tasks.keys()) this.#store(key, undefined);
+      this.#awaited.delete(path);
+    }
+  }
+
+  #deadline(): number {
+    return this.#options.clock.monotonicMs() + MAX_WAIT_MS;
+  }
+
+  #store(key: string, blocked: BlockedTask | undefined): void {
+    const before = this.#blocked.get(key);
+    const peers = before && this.#byCause.get(causeKeyOf(before));
+    if (before && peers?.delete(before) && peers.size === 0)
+      this.#byCause.delete(causeKeyOf(before));
+    if (blocked === undefined) return void this.#blocked.delete(key);
+    this.#blocked.set(key, blocked);
+    entryOf(this.#byCause, causeKeyOf(blocked), () => new Set()).add(blocked);
+  }
+}
