@@ -42,18 +42,18 @@ export class PendingQueue {
       if (!isBehind) this.#options.onDue();
     },
   });
+  readonly rejections = new Rejections();
+  readonly positions: QueuePositions;
   readonly #options: Options;
   /** The workloads that have pending tasks, by key. */
   readonly #workloads = new Map<string, Workload>();
-  readonly #rejections = new Rejections();
-  readonly #positions: QueuePositions;
   #cancelTimer: CancelTimer | undefined;
   /** The time at which the back-off timer fires, or infinity if no timer is set. */
   #timerAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#positions = new QueuePositions({
+    this.positions = new QueuePositions({
       clock: options.clock,
       queued: this.lines.byWorkload,
       backlogs: this.backlogs,
@@ -76,7 +76,7 @@ export class PendingQueue {
     if (pending === before || (before === undefined && pending.length === 0)) return false;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
     else this.#workloads.set(key, workload);
-    this.#rejections.retain(key, pending);
+    this.rejections.retain(key, pending);
     this.#enqueue(key, pending);
     this.#setTimerFor(pending);
     return true;
@@ -102,7 +102,7 @@ export class PendingQueue {
   /** Checks the front of each backlog, and asks the workloads with a new position for a report. */
   reviewBacklogs(): void {
     this.backlogs.review();
-    for (const key of this.#positions.outdated()) this.get(key)?.requestReport();
+    for (const key of this.positions.outdated()) this.get(key)?.requestReport();
   }
 
   #enqueue(key: string, pending: readonly Demand[]): void {
@@ -121,38 +121,18 @@ export class PendingQueue {
     return ready.map(({ task }) => task);
   }
 
-  positionOf(key: string): number | undefined {
-    return this.#positions.of(key);
-  }
-
   /** Starts a back-off for a task whose Pod the API server has refused. */
   reject(demand: Demand, failure: LaunchFailure): JobFault {
-    const fault = this.#rejections.add(demand, failure, this.#options.clock.nowMs());
+    const fault = this.rejections.add(demand, failure, this.#options.clock.nowMs());
     this.#setTimerFor([demand]);
     return fault;
-  }
-
-  rejectionOf(key: string): JobFault | undefined {
-    return this.#rejections.faultOf(key);
-  }
-
-  /**
-   * Call this method when a task has started. If the API server had refused that task's Pod before,
-   * the method forgets all rejections of the workload and returns true.
-   */
-  endRejectionsWith(startedTask: string): boolean {
-    return this.#rejections.endWith(startedTask);
-  }
-
-  #all(): readonly Demand[] {
-    return [...this.#workloads.values()].flatMap((workload) => workload.pending);
   }
 
   /** Returns a test of whether a task is ready now. */
   isReady(): (demand: Demand) => boolean {
     const { clock, isPlaced } = this.#options;
     const nowMs = clock.nowMs();
-    return (demand) => !isPlaced(demand.task) && this.#rejections.dueMs(demand) <= nowMs;
+    return (demand) => !isPlaced(demand.task) && this.rejections.dueMs(demand) <= nowMs;
   }
 
   /**
@@ -164,7 +144,7 @@ export class PendingQueue {
     const nowMs = clock.nowMs();
     let nextMs = this.#timerAtMs;
     for (const demand of demands) {
-      const dueMs = this.#rejections.dueMs(demand);
+      const dueMs = this.rejections.dueMs(demand);
       if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs);
     }
     if (nextMs === this.#timerAtMs) return;
@@ -172,10 +152,10 @@ export class PendingQueue {
     this.#timerAtMs = nextMs;
     this.#cancelTimer = clock.setTimer(nextMs - nowMs, () => {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
-      const wasDelayed = (demand: Demand): boolean => this.#rejections.dueMs(demand) >= nextMs;
+      const wasDelayed = (demand: Demand): boolean => this.rejections.dueMs(demand) >= nextMs;
       this.lines.wake(this.lines.all().filter((line) => line.demands.some(wasDelayed)));
       onDue();
-      this.#setTimerFor(this.#all());
+      this.#setTimerFor([...this.#workloads.values()].flatMap(({ pending }) => pending));
     });
   }
 }

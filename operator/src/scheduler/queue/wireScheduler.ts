@@ -2,62 +2,38 @@ import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
-import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import { quotaUseOf } from '../../placement/quotaUse.ts';
 import { frameworkKey } from '../frameworks/needs.ts';
 import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
 import { StartTimes } from './startTimes.ts';
-import {
-  createWorkloadScheduler,
-  type WorkloadScheduler,
-  type WorkloadSchedulerOptions,
-} from './workloadScheduler.ts';
+import { WorkloadScheduler, type WorkloadSchedulerOptions } from './workloadScheduler.ts';
 
 interface Options
-  extends Pick<
+  extends Omit<
     WorkloadSchedulerOptions,
-    | 'world'
-    | 'clock'
-    | 'log'
-    | 'workloads'
-    | 'kube'
-    | 'priorityClasses'
-    | 'onUnusable'
-    | 'onSync'
-    | 'shares'
-    | 'isDrained'
-    | 'decided'
+    'starts' | 'shareTree' | 'frameworks' | 'offersIn' | 'jobUse'
   > {
   /** All workloads that preempt, including frameworks. */
   readonly takers: WorkloadSchedulerOptions['workloads'];
   readonly metrics: Metrics;
-  readonly loop: Pick<AllocationLoop, 'state' | 'serve' | 'trigger'>;
 }
 
 /** Creates the scheduler. Connects it to the allocation loop and to the start-time metrics. */
 export function wireScheduler(options: Options): WorkloadScheduler {
-  const { world, clock, log, metrics, workloads, kube, priorityClasses, onUnusable } = options;
+  const { world, clock, metrics } = options;
   const { state: allocation } = options.loop;
   const starts = new StartTimes({ clock, metrics });
   world.pods.subscribe((event) => starts.see(event));
-  return createWorkloadScheduler({
-    loop: options.loop,
-    world,
-    clock,
-    log,
+  return new WorkloadScheduler({
+    ...options,
     starts,
-    onUnusable,
     shareTree: (pool) => allocation.shareTree(pool),
-    onSync: options.onSync,
-    shares: options.shares,
     frameworks: () =>
       world.frameworks.list().flatMap((object) => options.takers.get(frameworkKey(object)) ?? []),
     offersIn: (pool) =>
       allocation.offers().filter(({ agent }) => poolOfAgentOrDefault(world.nodes, agent) === pool),
-    isDrained: options.isDrained,
-    decided: options.decided,
     jobUse: allocation.jobUse(),
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {
@@ -65,9 +41,6 @@ export function wireScheduler(options: Options): WorkloadScheduler {
       const gathered = allocation.snapshot();
       return quotaUseOf(gathered.snapshot, quotaLedgerAt(gathered));
     },
-    workloads,
-    kube,
-    priorityClasses,
   });
 }
 

@@ -56,69 +56,6 @@ import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
 const OFFER_WAIT_MS = 2_000;
 
-/** The interface of the scheduler that controllers use. Every `key` is a `Workload.key`. */
-export interface WorkloadScheduler {
-  /**
-   * Queues the current pending tasks of a workload. If the workload no longer exists, removes its
-   * tasks from the queue.
-   */
-  sync(key: string): void;
-  /**
-   * Returns the tasks that may start now but have no agent yet. The list is not sorted.
-   * Input: `others` are tasks that the scheduler does not place. They are listed by the same rules.
-   */
-  waiting(others?: readonly PendingTask[]): readonly PendingTask[];
-  /** Like `waiting`, but leaves out the tasks behind the front of each backlog. */
-  front(others?: readonly PendingTask[]): readonly PendingTask[];
-  readonly backlogs: Backlogs;
-  readonly blocked: BlockedWorkloads;
-  /** Brings the fronts and the positions of the backlogs up to date. Each pass calls it. */
-  reviewBacklogs(): void;
-  /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
-  readonly poolWaits: Pick<PoolWaits, 'waitOf' | 'catalog'>;
-  readonly nextInLine: NextInLine;
-  readonly userUse: UserUse;
-  /** Returns the present shares of the users of fair roles. Use the result for one decision. */
-  readonly userShares: () => UserShares;
-  /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
-  readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
-  /** The keys of the workloads that have `successors`. */
-  readonly preemptingUpdates: ReadonlySet<string>;
-  /** The successors that have planned room but no hold yet. */
-  readonly plannedSuccessors: PlannedSuccessors;
-  /**
-   * Returns the time at which the workload's instances became pending, as of its last `sync`.
-   * Returns undefined if no instance is pending.
-   */
-  pendingSinceMs(key: string): number | undefined;
-  /**
-   * Maps the number of each pending instance to the earliest time at which it could have started.
-   */
-  queuedSince(key: string): ReadonlyMap<number, number | undefined>;
-  /**
-   * Returns the workload's position in its role's queue, starting at 1. Returns undefined if none
-   * of its tasks may start now.
-   */
-  positionOf(key: string): number | undefined;
-  /** Returns why the API server refuses the workload's Pods, or undefined if it does not. */
-  rejectionOf(key: string): JobFault | undefined;
-  /**
-   * Returns how many of `tasks` the API server would admit now, judged by a dry run and the
-   * ResourceQuotas. Call this method before stopping other tasks to make room for `tasks`.
-   * Input: `tasks` share one template. `alreadyPlanned` is the number of the workload's other tasks
-   * that have a hold but no Pod yet.
-   * If the API server refuses, its answer is cached for up to 10 s, and `rejectionOf` reports it.
-   * The count is 0 while its answer is late.
-   */
-  admittedCount(
-    workload: Workload,
-    tasks: readonly PendingTask[],
-    alreadyPlanned: number,
-  ): Promise<number>;
-  /** Requests a cycle for the role's tasks. Call it when one of their holds has changed. */
-  nudge(role: RolePath): void;
-}
-
 export interface WorkloadSchedulerOptions
   extends AdmissionOptions,
     BorrowingSources,
@@ -136,13 +73,18 @@ export interface WorkloadSchedulerOptions
 }
 
 export function createWorkloadScheduler(options: WorkloadSchedulerOptions): WorkloadScheduler {
-  return new Scheduler(options);
+  return new WorkloadScheduler(options);
 }
 
-class Scheduler implements WorkloadScheduler, OwnScheduler {
-  readonly heldUpdates: WorkloadScheduler['heldUpdates'] = new Map();
+/** Controllers use the methods up to `nudge`, and the allocator the rest. Every `key` is a `Workload.key`. */
+export class WorkloadScheduler implements OwnScheduler {
+  /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
+  readonly heldUpdates = new Map<string, readonly UnplacedSuccessor[]>();
+  /** The keys of the workloads that have `successors`. */
   readonly preemptingUpdates = new Set<string>();
+  /** The successors that have planned room but no hold yet. */
   readonly plannedSuccessors: PlannedSuccessors;
+  /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: PoolWaits;
   readonly backlogs: Backlogs;
   readonly blocked: BlockedWorkloads;
@@ -196,6 +138,10 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     options.loop.serve(this);
   }
 
+  /**
+   * Queues the current pending tasks of a workload. If the workload no longer exists, removes its
+   * tasks from the queue.
+   */
   sync(key: string): void {
     const { workloads, starts, loop } = this.#options;
     const workload = workloads.get(key);
@@ -209,15 +155,21 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     if (this.blocked.set(key, workload) || isAwake) loop.trigger();
   }
 
+  /**
+   * Returns the tasks that may start now but have no agent yet. The list is not sorted.
+   * Input: `others` are tasks that the scheduler does not place. They are listed by the same rules.
+   */
   waiting(others: readonly PendingTask[] = []): readonly PendingTask[] {
     const front = this.front(others);
     return front.concat(this.backlogs.among(front).flatMap((backlog) => tasksBehind(backlog)));
   }
 
+  /** Brings the fronts and the positions of the backlogs up to date. Each pass calls it. */
   reviewBacklogs(): void {
     this.#queue.reviewBacklogs();
   }
 
+  /** Like `waiting`, but leaves out the tasks behind the front of each backlog. */
   front(others: readonly PendingTask[] = []): readonly PendingTask[] {
     // A task that was not tried yet may fit in free room, so it must not preempt anything.
     const tasks = this.#queue
@@ -231,27 +183,47 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       : tasks.filter(({ group }) => !isKeptForRollback(kept, group));
   }
 
+  /**
+   * Returns the time at which the workload's instances became pending, as of its last `sync`.
+   * Returns undefined if no instance is pending.
+   */
   pendingSinceMs(key: string): number | undefined {
     return this.#queue.get(key)?.pending[0]?.task.sinceMs;
   }
 
-  queuedSince(key: string) {
+  /**
+   * Maps the number of each pending instance to the earliest time at which it could have started.
+   */
+  queuedSince(key: string): ReadonlyMap<number, number | undefined> {
     const { pending = [] } = this.#queue.get(key) ?? {};
     return new Map(pending.map(({ task }) => [task.instance, this.#options.starts.sinceOf(task)]));
   }
 
+  /**
+   * Returns the workload's position in its role's queue, starting at 1. Returns undefined if none
+   * of its tasks may start now.
+   */
   positionOf(key: string): number | undefined {
-    return this.#queue.positionOf(key);
+    return this.#queue.positions.of(key);
   }
 
+  /** Returns why the API server refuses the workload's Pods, or undefined if it does not. */
   rejectionOf(key: string): JobFault | undefined {
     const workload = this.#options.workloads.get(key);
-    return this.#queue.rejectionOf(key) ?? (workload && this.#admission.refusalOf(workload));
+    return this.#queue.rejections.faultOf(key) ?? (workload && this.#admission.refusalOf(workload));
   }
 
-  readonly admittedCount: WorkloadScheduler['admittedCount'] = (...args) =>
-    this.#admission.count(...args);
+  /**
+   * Returns how many of `tasks` the API server would admit now, judged by a dry run and the
+   * ResourceQuotas. Call this method before stopping other tasks to make room for `tasks`.
+   * Input: `tasks` share one template. `alreadyPlanned` is the number of the workload's other tasks
+   * that have a hold but no Pod yet.
+   * If the API server refuses, its answer is cached for up to 10 s, and `rejectionOf` reports it.
+   * The count is 0 while its answer is late.
+   */
+  readonly admittedCount: AdmissionCheck['count'] = (...args) => this.#admission.count(...args);
 
+  /** Requests a cycle for the role's tasks. Call it when one of their holds has changed. */
   nudge(role: RolePath): void {
     if (this.roles().has(role)) this.#options.loop.trigger();
   }
@@ -313,6 +285,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     return isComplete;
   }
 
+  /** Returns the present shares of the users of fair roles. Use the result for one decision. */
   readonly userShares = (): UserShares =>
     this.userUse.shares(() => this.#options.shareTree().total, this.#launches.inFlight.values());
 
@@ -374,7 +347,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
    */
   #noteStarted(task: string, { jobKey, role }: TaskGroup): void {
     this.#launches.succeed(task);
-    if (!this.#queue.endRejectionsWith(task)) return;
+    if (!this.#queue.rejections.endWith(task)) return;
     this.#queue.lines.wake(this.#queue.lines.of(jobKey));
     this.nudge(role);
     this.#queue.get(jobKey)?.requestReport();
