@@ -16,7 +16,7 @@ interface Options {
 }
 
 /** The first tasks of the workloads whose controllers are deciding whether they are still blocked. */
-interface Awaited {
+interface AwaitedTasks {
   readonly tasks: Map<string, PendingTask>;
   untilMs: number;
 }
@@ -37,7 +37,7 @@ export class BlockedWorkloads {
   readonly #blocked = new Map<string, BlockedTask>();
   readonly #byCause = new Map<string, Set<BlockedTask>>();
   /** By the role for which something has changed. The tasks may be in its sub-roles. */
-  readonly #awaited = new Map<string, Awaited>();
+  readonly #awaited = new Map<string, AwaitedTasks>();
 
   constructor(options: Options) {
     const { roles, quotas, reservations } = options.world;
@@ -81,7 +81,7 @@ export class BlockedWorkloads {
   }
 
   isAwaited(key: string): boolean {
-    return this.#awaited.values().some(({ tasks }) => tasks.has(key));
+    return [...this.#awaited.values()].some(({ tasks }) => tasks.has(key));
   }
 
   /**
@@ -96,7 +96,8 @@ export class BlockedWorkloads {
         : !turn.isEssential && TIER_RANK[task.group.tier] >= TIER_RANK[tier];
     this.#expire();
     for (const [path, { tasks }] of this.#awaited)
-      if (isWithin(role, path) && tasks.values().some(mayPrecede)) return true;
+      for (const task of isWithin(role, path) ? tasks.values() : [])
+        if (mayPrecede(task)) return true;
     return false;
   }
 

@@ -221,7 +221,7 @@ export class WorkloadScheduler implements OwnScheduler {
    * If the API server refuses, its answer is cached for up to 10 s, and `rejectionOf` reports it.
    * The count is 0 while its answer is late.
    */
-  readonly admittedCount: AdmissionCheck['count'] = (...args) => this.#admission.count(...args);
+  admittedCount: AdmissionCheck['count'] = (...args) => this.#admission.count(...args);
 
   /** Requests a cycle for the role's tasks. Call it when one of their holds has changed. */
   nudge(role: RolePath): void {
