@@ -169,6 +169,8 @@ export interface Guest {
   /** True if this process saw another client remove its gate. Limits do not apply to its start. */
   readonly isUngated?: true | undefined;
   readonly isEvictable: boolean;
+  /** True if its role pays for it, but Mezzo does not admit it. */
+  readonly isOnlyCounted?: true | undefined;
   /** True if it would be evictable without `NAMESPACE_PROTECT_STATEFUL`. */
   readonly isProtected?: true | undefined;
   /** True if it was deleted while its node is not ready, so that nothing will report its end. */

@@ -94,6 +94,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     ...(isManaged && !fault && hasNode(pod)
       ? evictability(pod, tier, facts)
       : { isEvictable: false }),
+    ...(!isManaged && { isOnlyCounted: true }),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     pools: settings.pools,
     gang: joinsGang ? settings.gang : undefined,

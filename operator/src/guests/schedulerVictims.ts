@@ -9,7 +9,7 @@ import { recordLoss } from '../scheduler/records/recordLoss.ts';
 import type { Preemption } from '../scheduler/workload.ts';
 import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
-import { isPausePod } from './rules/needs.ts';
+import { givesWay } from './rules/needs.ts';
 import { isSchedulersVictim } from './rules/nominations.ts';
 
 interface Sighting {
@@ -32,7 +32,7 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   const { world, clock } = tools;
   const sightings = new BoundedMap<string, Sighting>(MAX_SIGHTINGS);
   const see = (victim: Pod): readonly string[] => {
-    const isExpendable = isPausePod(victim) || chargedTaskOf(victim) === undefined;
+    const isExpendable = givesWay(victim) || chargedTaskOf(victim) === undefined;
     const suspects = world.pods
       .byIndex('unboundGuest', 'released')
       .filter((pod) => !(isExpendable && admittedAsOf(pod)?.unplaced))

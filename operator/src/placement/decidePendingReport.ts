@@ -97,6 +97,7 @@ export interface PreemptionNotes {
 /** The first reason why one agent does not take the task. */
 interface Verdict extends Shortage {
   readonly host: AgentHost;
+  readonly veto: Veto;
   /** The number of checks that the agent passes, or -1 if the job does not select it. */
   readonly passed: number;
   /**
@@ -290,11 +291,8 @@ function verdictsOn(
     const rest = widened === host ? veto : check.veto(widened, context);
     const lacks = rest && check.lacks?.(widened, group);
     const shortage = shortageOn(host, group, occupancy);
-    verdicts.push(
-      shortage
-        ? { host, passed, lacks, ...shortage, check: rest ?? veto }
-        : { host, passed, lacks, veto: rest ?? veto },
-    );
+    const verdict = { host, passed, lacks, veto: rest ?? veto, ...shortage };
+    verdicts.push(shortage?.veto ? { ...verdict, check: rest ?? veto } : verdict);
   }
   return verdicts;
 }

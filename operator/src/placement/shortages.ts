@@ -20,6 +20,8 @@ export interface Occupant {
   readonly namespace: string;
   readonly name: string;
   readonly resources: Resources;
+  /** The role that pays for the Pod, if one does. */
+  readonly role?: string | undefined;
 }
 
 /** Returns the node's allocatable resources, without subtracting what unmanaged Pods request. */
@@ -38,11 +40,14 @@ export interface Occupancy {
   foreignRequestsOn(agent: AllocatorAgent): Resources;
   /** Returns the Pods that Mezzo does not manage. */
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
+  /** Returns the Pods that a role pays for, but that Mezzo does not admit. */
+  countedOn(agent: AllocatorAgent): readonly Occupant[];
 }
 
 /** Explains why an agent that is large enough for a task has too few free resources. */
 export interface Shortage {
-  readonly veto: Veto;
+  /** Unset if running tasks use the resources. */
+  readonly veto?: Veto;
   /**
    * Describes the Pods that occupy the room. This function is expensive, so a report calls it for
    * only a few agents.
@@ -55,7 +60,8 @@ export interface Shortage {
  * room to the free room, one after another: reserved room, held room, and the room of Pods stuck in
  * Terminating. The first kind that makes the task fit is the cause. If the task still does not fit,
  * the function checks whether unmanaged Pods leave too little of the node for Mezzo.
- * Returns undefined if the agent is too small, or if running tasks use its resources.
+ * If running tasks use the resources, it names the counted Pods that the task would fit without.
+ * Returns undefined if the agent is too small.
  */
 export function shortageOn(
   { agent, resources: free }: AgentHost,
@@ -82,10 +88,16 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
+  const describeCounted = (): string | undefined => {
+    const pods = occupancy.countedOn(agent);
+    if (isShort(add(room, sumOf(pods.map((pod) => pod.resources))))) return undefined;
+    const text = describe(pods, 'counted');
+    return text && `${text}; Mezzo evicts no Pod that is only counted`;
+  };
   // Blame unmanaged Pods only if they alone leave too little room. A small `agent.total` does not
   // prove that, because lost tasks reduce it too.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
-    return undefined;
+    return { details: describeCounted };
   room = agent.total;
   return {
     veto: { code: 'ForeignPods' },
@@ -119,7 +131,8 @@ function describePods(
   const [largest] = pods;
   if (largest === undefined) return undefined;
   const isVisible = largest.namespace === parseJobKey(group.jobKey).namespace;
-  const which = isVisible ? `${largest.namespace}/${largest.name}` : 'in another namespace';
+  const where = isVisible ? `${largest.namespace}/${largest.name}` : 'in another namespace';
+  const which = kind === 'counted' ? `${where}, role ${largest.role}` : where;
   const size = text(sizeOf(largest));
   if (pods.length === 1) return `on ${agent}, 1 ${kind} Pod (${which}) requests ${size}`;
   const sum = text(pods.reduce((total, pod) => total + sizeOf(pod), 0));

@@ -23,6 +23,7 @@ import { poolsNamedBy, type Quota, quotaIn } from '../safety/facts/quotaRules.ts
 import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
 import type { Finding } from '../untidy/finding.ts';
 import type { StoredEvent } from './guestFacts.ts';
+import { mayHaveBeenCounted } from './isOnlyCounted.ts';
 
 // An event about a waiting guest is false if the objects contradict it in every state that the
 // operator can have reported. Holds exist only in the operator, so sentences about them are not judged.
@@ -179,6 +180,13 @@ const SENTENCES: readonly (readonly [
   (subject: Subject, ...details: string[]) => boolean,
 ])[] = [
   [/^(\d+)(?: of \d+)? agents? (?:has|have|is|are) (.*)/, isTrueOfAgents],
+  [
+    /^on (\S+), (\d+) counted Pods? /,
+    (subject, name, count) =>
+      alivePods(subject).filter(
+        ({ node, pod }) => node === name && mayHaveBeenCounted(subject.facts.api, pod),
+      ).length >= Number(count),
+  ],
   [
     /^no agent has .* even when empty/,
     (subject) =>

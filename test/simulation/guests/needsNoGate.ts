@@ -4,11 +4,12 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { reasonAgainst } from '../../support/kubeScheduler/nodeFilters.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
 import { guestRoleOf } from './guestFacts.ts';
+import { isOnlyCounted } from './isOnlyCounted.ts';
 
 /**
  * Whether kube-scheduler could give the Pod no room that Mezzo divides: it fits no empty node, or only
- * in place of lower Pods that are pause Pods or have no role. A node that is not ready has no such
- * room, unless another role waits.
+ * in place of lower Pods that are pause Pods, counted Pods of negative priority, or have no role.
+ * A node that is not ready has no such room, unless another role waits.
  */
 export function needsNoGate(api: FakeApiServer, pod: Pod): boolean {
   const nodes: readonly Node[] = [...api.all(NODES)];
@@ -31,6 +32,7 @@ export function needsNoGate(api: FakeApiServer, pod: Pod): boolean {
   const isExpendable = (other: Pod): boolean =>
     (other.spec.priority ?? 0) < (pod.spec.priority ?? 0) &&
     (other.spec.containers[0]?.image?.startsWith('pause') === true ||
+      (isOnlyCounted(api, other) && (other.spec.priority ?? 0) < 0) ||
       (!isMezzo(other) && guestRoleOf(api, other) === undefined));
   const daemons = live.filter(
     ({ metadata }) => metadata.ownerReferences?.[0]?.kind === 'DaemonSet',

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { FAILS_TO_START } from '../kubelet.ts';
 import { BatchJob, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { isUnplaced } from './guestFacts.ts';
 import { type GuestPlan, guestTemplate, onHost, withRequests } from './guestPlan.ts';
@@ -74,6 +75,66 @@ describe('Pods of a lower priority', () => {
       row.started,
       row.started,
     ]);
+  });
+});
+
+describe('counted Pods', () => {
+  const RUNNER: GuestPlan = { podSpec: { priority: -100 } };
+
+  /** Six counted Pods of role `batch` fill the only node. */
+  async function withRunners(plan = RUNNER, limits = {}) {
+    const world = await GuestWorld.start({ nodes: [6], config: FAIR, limits });
+    world.namespace('ci', 'batch', 'counted');
+    return { world, runners: await world.deploy('ci/runners', 6, plan) };
+  }
+
+  test('of negative priority give way once, as many as needed, and return', async () => {
+    const { world, runners } = await withRunners();
+    const shop = world.run(Deployment, 'web/shop', 2);
+    await world.until(() => shop.running.length === 2);
+    await world.pass(300);
+    expect([counts(shop, runners), shop.created, runners.created]).toEqual([[2, 4], 2, 8]);
+    expect(shop.pods.map((pod) => world.events(pod)).join()).not.toContain(
+      'KubeSchedulerPreempted',
+    );
+    await world.untilAllocated('batch', 4);
+    await world.untilAllocated('web', 2);
+    shop.scale(0);
+    await world.until(() => runners.running.length === 6);
+    await world.untilAllocated('batch', 6);
+  });
+
+  test.each<{ when: string; plan?: GuestPlan; limits?: object; stay: number }>([
+    { when: 'a limit lets only one Pod start', limits: { web: 1 }, stay: 5 },
+    { when: 'the Pods would not fit anyway', plan: { cpus: 7 }, stay: 6 },
+    { when: 'the Pods may not preempt', plan: { podSpec: { preemptionPolicy: 'Never' } }, stay: 6 },
+    { when: 'the Pods rank no higher', plan: RUNNER, stay: 6 },
+    { when: 'the Pods are a gang', plan: { annotations: { 'mezzo.dev/gang-size': '2' } }, stay: 6 },
+  ])('of negative priority: $stay stay if $when', async ({ plan, limits, stay }) => {
+    const { world, runners } = await withRunners(RUNNER, limits);
+    world.run(Deployment, 'web/shop', 2, plan);
+    await world.pass(60);
+    expect([runners.running.length, world.scheduler.victims.length]).toEqual([stay, 6 - stay]);
+  });
+
+  test('of negative priority give way only once to Pods that never start', async () => {
+    const { world, runners } = await withRunners();
+    const annotations = { [FAILS_TO_START]: 'ImagePullBackOff' };
+    const shop = world.run(Deployment, 'web/shop', 2, { annotations });
+    await world.pass(900);
+    expect([runners.running.length, runners.created - 6, shop.created]).toEqual([4, 2, 2]);
+  });
+
+  test('of any other priority stay, and the reason names them', async () => {
+    const { world, runners } = await withRunners({});
+    const shop = world.run(Deployment, 'web/shop', 1, HIGH);
+    world.service('api', 'web', 1);
+    await world.pass(60);
+    const sentence =
+      'on node-1, 6 counted Pods request 6 cpus, and the largest (in another namespace, role batch) requests 1 cpus; Mezzo evicts no Pod that is only counted';
+    expect([counts(shop, runners), runners.created]).toEqual([[0, 6], 6]);
+    expect(world.events(shop.pods[0])).toContain(sentence);
+    expect(world.why('api')).toContain(sentence);
   });
 });
 

@@ -40,8 +40,15 @@ export function needsOf(pod: GuestPod): Needs {
 export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Always') === 'Always';
 
 /** True for a Pod that only keeps a spare node. Source: Cluster Autoscaler's FAQ, overprovisioning. */
-export const isPausePod = ({ spec: { priority = 0, containers } }: Pod): boolean =>
+const isPausePod = ({ spec: { priority = 0, containers } }: Pod): boolean =>
   priority < 0 && containers.every(({ image }) => /(^|\/)pause([-:@][^/]*)?$/.test(image));
+
+/**
+ * True for a Pod that gives way although a role may pay for it: a pause Pod, or a counted Pod of
+ * negative priority. Mezzo evicts no counted Pod, so it leaves both kinds to kube-scheduler.
+ */
+export const givesWay = (pod: Pod): boolean =>
+  isPausePod(pod) || (pod.guest?.isOnlyCounted === true && (pod.spec.priority ?? 0) < 0);
 
 function readNeeds(pod: GuestPod): Needs {
   const { namespace = '' } = pod.metadata;

@@ -45,7 +45,8 @@ export const GROUNDS = {
   noNode: 'no node has its size, labels or taints',
   uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
   notReady: 'it tolerates a node that is not ready, and can use no other',
-  lowerPods: 'kube-scheduler can preempt pause Pods, or lower Pods outside Mezzo, for it',
+  lowerPods:
+    'kube-scheduler can preempt pause Pods, or lower Pods that Mezzo does not admit, for it',
 } as const;
 
 export interface Ground {

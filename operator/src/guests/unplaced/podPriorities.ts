@@ -6,7 +6,7 @@ import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from '../rules/members.ts';
-import { isPausePod } from '../rules/needs.ts';
+import { givesWay } from '../rules/needs.ts';
 
 /** Stands in place of a role for the Pods that kube-scheduler may preempt for no guest. */
 const NO_ROLE = '';
@@ -15,7 +15,7 @@ const NONE: ReadonlyMap<string, readonly Pod[]> = new Map();
 /** Follows the Kubernetes priorities of the bound Pods, to foresee whom kube-scheduler would preempt. */
 export class PodPriorities {
   readonly #ownNamespace: string;
-  /** The pause Pods, and the Pods that no role pays for. */
+  /** The Pods that give way, and the Pods that no role pays for. */
   readonly #expendable = new Map<number, Map<string, Pod>>();
   /** The number of tasks on each node, by priority and role. */
   readonly #tasks = new Map<number, Map<string, Map<string, number>>>();
@@ -65,7 +65,7 @@ export class PodPriorities {
     const { namespace, uid = '' } = pod.metadata;
     if (!hasNode(pod) || hasEnded(pod)) return;
     const [task, priority] = [chargedTaskOf(pod), pod.spec.priority ?? 0];
-    if (task !== undefined && !isPausePod(pod) && !isInfrastructure(pod)) {
+    if (task !== undefined && !givesWay(pod) && !isInfrastructure(pod)) {
       const isPreemptible = task.tier !== 'production' && pod.guest?.isEvictable !== false;
       const role = isPreemptible ? task.role : NO_ROLE;
       const roles = entryOf(this.#tasks, priority, () => new Map<string, Map<string, number>>());

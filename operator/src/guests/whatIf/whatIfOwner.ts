@@ -18,7 +18,7 @@ import { gatherReadings } from '../gatherReadings.ts';
 import { asIfAdmitted, isInAdmittedNamespace } from '../guestBook.ts';
 import { gatherPodGroups } from '../podGroups/gatherPodGroups.ts';
 import { type GuestPod, isGuestPod, membersAmong } from '../rules/members.ts';
-import { isPausePod } from '../rules/needs.ts';
+import { givesWay } from '../rules/needs.ts';
 import { queueLabelOf } from '../rules/queues.ts';
 import { enabledGangOwnerOf } from '../rules/readings.ts';
 import { gatherSupposedClaims, supposeDemand } from '../supposeDemand.ts';
@@ -177,10 +177,10 @@ function missingPods(parts: readonly GuestPart[], groups: number, running: reado
 }
 
 const pauseNote = ({ pods }: World, head: GuestPod): string[] =>
-  !head.guest.gang &&
-  !isPausePod(head) &&
-  pods.list().some((pod) => isPausePod(pod) && hasNode(pod))
-    ? ['the room of pause Pods, which it takes before it waits or stops any task']
+  !head.guest.gang && !givesWay(head) && pods.list().some((pod) => givesWay(pod) && hasNode(pod))
+    ? [
+        'the room of pause Pods and of counted Pods of negative priority, which it takes before it waits or stops any task',
+      ]
     : [];
 
 function omissionsOf(

@@ -95,6 +95,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       return known;
     },
     foreignOn,
+    countedOn: ({ id }) =>
+      occupantsOf(world.pods.byIndex('node', id).filter(({ guest }) => guest?.isOnlyCounted)),
   };
 }
 
@@ -106,5 +108,6 @@ const occupantsOf = (pods: readonly Pod[]): readonly Occupant[] =>
     .map((pod) => ({
       namespace: pod.metadata.namespace ?? '',
       name: pod.metadata.name,
+      role: pod.guest?.role,
       resources: chargedTaskOf(pod)?.resources ?? podRequests(pod),
     }));

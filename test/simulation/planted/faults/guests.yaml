@@ -83,3 +83,11 @@
   text: 'if (serving < 2)'
   replacement: 'if (serving < 1)'
   scenario: training
+
+- name: allCountedPodsGiveWay
+  bug: a Pod is released in place of counted Pods whose priority is not negative
+  file: guests/rules/needs.ts
+  text: === true && (pod.spec.priority ?? 0) < 0
+  replacement: === true
+  scenario: faults
+  caughtBy: release
