@@ -37,11 +37,13 @@ export interface PlacementConstraint {
   readonly isPoolWait?: true;
   /** True for the rule that excludes the agents that kube-scheduler has passed over. */
   readonly isMissed?: true;
+  /** True for the rule that keeps a retry off the agents on which its workload has failed. */
+  readonly isRetryWait?: true;
 }
 
-/** True for a rule that a user wrote; false for a rule derived from claims or bindings. */
-export const isWritten = ({ claim, devices, isMissed }: PlacementConstraint): boolean =>
-  claim === undefined && devices === undefined && isMissed === undefined;
+/** True for a rule that a user wrote; false for a rule derived from claims, bindings or failures. */
+export const isWritten = (rule: PlacementConstraint): boolean =>
+  (rule.claim ?? rule.devices ?? rule.isMissed ?? rule.isRetryWait) === undefined;
 
 /** The common properties of a job's pending instances. */
 export interface TaskGroup {
@@ -80,6 +82,8 @@ export interface TaskGroup {
   readonly isRankedByDefault?: boolean;
   /** Set if the group stops no task at all. The text says why, and follows the word "but". */
   readonly neverPreempts?: string;
+  /** True if no room is made, gathered or held for the group, and kube-scheduler makes none either. */
+  readonly takesOnlyFreeRoom?: true;
   /** True for a replica of an old template. The room that a rollout needs is not meant for it. */
   readonly isOutdated?: boolean;
   /** Set if the task replaces a smaller one: the most live tasks that its rollout needs. */

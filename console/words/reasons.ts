@@ -54,6 +54,7 @@ export const CHECK_TEXTS = {
   GangDomain: "Outside the gang's domain %",
   Claim: 'Volume of % is elsewhere',
   TaskRefused: 'The node refused it: %',
+  TaskFailed: 'A task of the job failed there',
   DevicesPaused: 'Devices are paused',
   NodeNotReady: 'Node is not ready',
   AgentSuspect: 'Node may be down',

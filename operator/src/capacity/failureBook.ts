@@ -1,7 +1,10 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from '../runtime/cache.ts';
+import type { RetriedFailure } from '../runtime/world.ts';
 import { type EndCause, endOfPod } from '../tasks/endCause.ts';
 import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
 import { waitingErrorOf } from '../tasks/waitingError.ts';
@@ -24,12 +27,12 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
   'vanishedDuringLaunch',
 ]);
 
-interface Failure {
+interface Failure extends RetriedFailure {
   readonly podUid: string | undefined;
-  readonly agent: string;
   readonly atMs: number;
   /** False if the task ran when another one failed, and followed it closely. */
   readonly isFirst: boolean;
+  readonly isRetried: boolean;
 }
 
 const NONE: ReadonlyMap<string, number> = new Map();
@@ -62,25 +65,36 @@ export class FailureBook {
     return counts;
   };
 
+  readonly retriedOf = (jobUid: string): readonly RetriedFailure[] =>
+    this.#recent(jobUid).filter((failure) => failure.isRetried);
+
   #recent(jobUid: string): readonly Failure[] {
-    const sinceMs = this.#clock.nowMs() - MEMORY_MS;
-    return this.#byJob.get(jobUid)?.filter(({ atMs }) => atMs > sinceMs) ?? [];
+    const nowMs = this.#clock.nowMs();
+    return this.#byJob.get(jobUid)?.filter(({ untilMs }) => untilMs > nowMs) ?? [];
   }
 
-  #add({ jobUid, agent, createdAtMs, pod }: TaskView, atMs: number): void {
-    if (jobUid === undefined || atMs <= this.#clock.nowMs() - MEMORY_MS) return;
+  #add(task: TaskView, atMs: number): void {
+    const { jobUid, instance, agent, createdAtMs, pod } = task;
+    const untilMs = atMs + MEMORY_MS;
+    if (jobUid === undefined || untilMs <= this.#clock.nowMs()) return;
     const [known, podUid] = [this.#recent(jobUid), pod.metadata.uid];
     if (known.some((other) => other.podUid === podUid)) return;
     // A creation time is rounded down to seconds.
     const fromMs = Math.max(createdAtMs + 1000, atMs - AFTERMATH_MS);
     const isFirst = !known.some((other) => other.atMs >= fromMs && other.atMs <= atMs);
-    const all = [...known, { podUid, agent, atMs, isFirst }];
+    const added = { podUid, instance, agent, atMs, untilMs, isFirst, isRetried: isRetried(task) };
+    const all = [...known, added].sort((left, right) => left.atMs - right.atMs);
     // The many members of a gang must not displace the one that failed first.
     const follower = all.findIndex((failure) => !failure.isFirst);
     if (all.length > MAX_FAILURES) all.splice(Math.max(0, follower), 1);
     this.#byJob.set(jobUid, all);
   }
 }
+
+/** Only batch work has a limited number of retries. A kubelet's refusal has a shorter wait of its own. */
+const isRetried = ({ pod, jobKey = '' }: TaskView): boolean =>
+  (pod.guest ? controllerOf(pod)?.kind === BATCH_JOBS.kind : jobKey.startsWith('AdhocJob/')) &&
+  endOfPod(pod) !== 'refused';
 
 /** A Pod that is stopped while a container waits with an error has failed too. */
 const hasFailed = (pod: Pod, isGone = false): boolean =>

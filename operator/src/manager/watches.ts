@@ -93,9 +93,11 @@ export class Watches {
     this.#options = options;
     const nodesAndPods = this.#nodesAndPods();
     this.#pauses = new PauseBook({ ...nodesAndPods, clock: options.clock });
+    const failures = new FailureBook(nodesAndPods.pods, options.clock);
     this.world = {
       ...nodesAndPods,
-      failuresOf: new FailureBook(nodesAndPods.pods, options.clock).of,
+      failuresOf: failures.of,
+      retriedOf: failures.retriedOf,
       canGrow: options.canGrow,
       gangsOf: options.gangsOf,
       topologyLevels: options.topologyLevels,

@@ -90,6 +90,11 @@ export class AllocationState {
     for (const { facts } of this.#parts.agentCache.records.values()) yield facts;
   }
 
+  /** One entry of `agents`. */
+  lastFacts(id: AgentId): AgentFacts | undefined {
+    return this.#parts.agentCache.record(id)?.facts;
+  }
+
   offers(): readonly Offer[] {
     return this.#parts.outstanding.all();
   }

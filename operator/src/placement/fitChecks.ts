@@ -206,6 +206,7 @@ export function constraintVeto(rule: PlacementConstraint): Veto {
   if (rule.ofGang === true)
     return { code: 'GangDomain', detail: `${attribute}=${rule.values?.join()}` };
   if (rule.isPoolWait === true) return { code: 'PoolNotOpenYet' };
+  if (rule.isRetryWait === true) return { code: 'TaskFailed' };
   if (rule.isMissed === true)
     return { code: 'TaskRefused', detail: 'passed over by kube-scheduler' };
   if (perAgent === true) return { code: operator === 'In' ? 'OtherAgent' : 'HasInstance' };

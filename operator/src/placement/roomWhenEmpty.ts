@@ -11,8 +11,15 @@ import { groupPlacement } from './groupPlacement.ts';
 import { termMatchesPod } from './podRules/podCounter.ts';
 import type { SeenCluster } from './podRules/seen.ts';
 import { topologyOf } from './podRules/spreading.ts';
+import { Simulation } from './simulation.ts';
 
 const OF_AGENT = checksReading('agent');
+
+/** Returns the context for checks that read no other task of the group's job. */
+export const contextAlone = (group: TaskGroup, cluster: SeenCluster): FitContext =>
+  new Simulation({ hosts: [], attributesOf: () => ({}), agentsOfJob: () => [], cluster }).contextOf(
+    group,
+  );
 
 /**
  * Whether the group's constraints and `checks` would allow a task on the agent if the agent were

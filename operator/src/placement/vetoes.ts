@@ -83,6 +83,10 @@ export const SENTENCES = {
     'have rejected several Pods with such devices, and get none for now',
   ],
   TaskRefused: ['refused a task of the job just now (%)'],
+  TaskFailed: [
+    'is avoided, because a task of the job failed there',
+    'are avoided, because tasks of the job failed there',
+  ],
   Insufficient: ['has too little % free', 'have too little % free'],
   InsufficientRevocable: ['lends too little revocable %', 'lend too little revocable %'],
   // The next five codes say why resources are `Insufficient`; see `shortageOn`.

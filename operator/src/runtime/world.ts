@@ -1,3 +1,4 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type {
   DisruptionBudget,
@@ -64,8 +65,18 @@ export interface World {
   readonly gangsOf?: readonly string[] | undefined;
   /** Counts the recent failures of a workload's tasks, by agent. */
   readonly failuresOf?: (jobUid: string) => ReadonlyMap<string, number>;
+  /** Lists the recent failures after which a workload's instances are retried, the oldest first. */
+  readonly retriedOf?: (jobUid: string) => readonly RetriedFailure[];
   /** Unset unless `--device-resources` maps a device class to a resource. */
   readonly devices?: CountedDevices;
+}
+
+export interface RetriedFailure {
+  /** The replacement of a guest takes the lowest free number, which is usually this one. */
+  readonly instance: number;
+  readonly agent: AgentId;
+  /** When the failure is forgotten. */
+  readonly untilMs: number;
 }
 
 /** The devices by claim that count as resources. */

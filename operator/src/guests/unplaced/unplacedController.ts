@@ -69,7 +69,8 @@ export class UnplacedController implements Controller {
 
   #decide(): Iterable<Release> {
     const { allocation, unplaced, scheduler, clock, config } = this.#options;
-    const isDue = ({ sinceMs }: PendingTask): boolean => clock.nowMs() - sinceMs >= ROUND_MS;
+    const isDue = ({ sinceMs, group }: PendingTask): boolean =>
+      clock.nowMs() - sinceMs >= ROUND_MS && !group.takesOnlyFreeRoom;
     const due = scheduler.front().filter(isDue);
     unplaced.considered = new Set(due.map(({ gatedUid }) => gatedUid));
     const lines = this.#lines(due);

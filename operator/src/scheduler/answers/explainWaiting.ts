@@ -16,6 +16,7 @@ import { type ClusterSources, simulateAll, simulateQuota } from '../obstacles/si
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { describePoolWait } from '../queue/decidePoolWait.ts';
 import { withPoolWait } from '../queue/poolWaits.ts';
+import { describeRetryWait, withRetryWait } from '../queue/retryWaits.ts';
 import { describeGathering } from '../records/gatheringRecords.ts';
 import { roomBeingMade } from '../records/roomBeingMade.ts';
 import type { Gathering, Preemption } from '../workload.ts';
@@ -40,17 +41,21 @@ const DATED_FROM_MS = 10_000;
  * evaluated.
  */
 export function explainWaiting(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
-  const wait = waiting.preemption?.poolWaits.waitOf(waiting.group, waiting.sinceMs);
-  const report = explainInOpenPools(sources, {
-    ...waiting,
-    group: withPoolWait(waiting.group, wait),
-  });
-  if (wait === undefined || report.fits) return report;
-  const note = `; ${describePoolWait(wait)}`;
-  return { ...report, summary: report.summary.slice(0, MAX_SUMMARY - note.length) + note };
+  const { pools, retry } =
+    waiting.preemption?.poolWaits.waitOf(waiting.group, waiting.sinceMs) ?? {};
+  const group = withRetryWait(withPoolWait(waiting.group, { pools }), retry);
+  const report = explainOnOpenAgents(sources, { ...waiting, group });
+  if (report.fits) return report;
+  return withNotes(report, pools && describePoolWait(pools), retry && describeRetryWait(retry));
 }
 
-function explainInOpenPools(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
+/** Appends sentences to the summary, which is cut if they would not fit. */
+function withNotes(report: PendingReport, ...notes: readonly (string | undefined)[]) {
+  const text = notes.map((note) => (note === undefined ? '' : `; ${note}`)).join('');
+  return { ...report, summary: report.summary.slice(0, MAX_SUMMARY - text.length) + text };
+}
+
+function explainOnOpenAgents(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
   const { group, preemptions, gathering, preemption } = waiting;
   const notes = { roomBeingMade: roomBeingMade(preemptions) };
   if (preemption === undefined)
@@ -64,8 +69,7 @@ function explainInOpenPools(sources: ClusterSources, waiting: WaitingGroup): Pen
   const report = explainFrom(figures, waiting, preemption);
   if (sources.nowMs - figures.atMs < DATED_FROM_MS || preemption.obstacles.areCurrent(figures))
     return report;
-  const date = `; the agents were counted at ${isoTime(figures.atMs)}`;
-  return { ...report, summary: report.summary.slice(0, MAX_SUMMARY - date.length) + date };
+  return withNotes(report, `the agents were counted at ${isoTime(figures.atMs)}`);
 }
 
 /** Adds the present state of limits, preemption, gathering and shares to the figures. */

@@ -9,8 +9,8 @@
  * | `rule`      | other Pods forbid every agent with room | that; a Pod that a rule counts | all agents |
  * | `guarantee` | the quota checks forbid the rest        | any of these                   | all agents |
  *
- * The limit of a pool counts as `guarantee`. When a fallback time ends, the task gets another
- * group (`PoolWaits`), and so another line and shape.
+ * The limit of a pool counts as `guarantee`. When a fallback time or the wait of a retry ends, the
+ * task gets another group (`PoolWaits`), and so another line and shape.
  *
  * Placement (`Lines`) asks after each update of the ledger whether any obstacle may have ended.
  * Offered room is taken for it. It also wakes when the workload's tasks or holds change, and in each

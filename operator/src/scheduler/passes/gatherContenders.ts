@@ -32,6 +32,7 @@ export function gatherContenders(
   const needy = waiting.filter(
     (task) =>
       task.group.tier !== 'revocable' &&
+      !task.group.takesOnlyFreeRoom &&
       purposeOf(task)?.covers !== 'whole' &&
       !awaitsScheduler?.(task),
   );

@@ -7,26 +7,36 @@ import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import { POD_SETS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { type Hold, PURPOSES } from '../../capacity/hold.ts';
+import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import { isSpecChange } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
 import type { Demand } from '../workload.ts';
 import { decidePoolWait, fallbackMsOf, type PoolWait } from './decidePoolWait.ts';
 import { PoolCatalog } from './poolCatalog.ts';
+import { type RetryWait, RetryWaits } from './retryWaits.ts';
 
 interface Options {
   readonly world: World;
   readonly clock: Clock;
+  readonly loop: Pick<AllocationLoop, 'state'>;
   readonly consumption: () => RoleConsumption;
   readonly mayUseReservations: (role: string) => boolean;
   /** Asks for a call of `review`. */
   readonly onDue: () => void;
 }
 
+/** The waits that close agents to a task now. */
+interface TaskWaits {
+  readonly pools: PoolWait | undefined;
+  readonly retry: RetryWait | undefined;
+}
+
 /**
  * Applies `fallbackSeconds`. While later pools are closed to a task, the queue has it with one more
  * constraint, so that placement, passes and placeholders obey the wait without knowing of it.
- * Guarantees: a wait follows from `PendingTask.sinceMs`, so a new leader continues it.
+ * `RetryWaits` then closes single agents to a retry in the same way.
+ * Guarantees: a wait for a pool follows from `PendingTask.sinceMs`, so a new leader continues it.
  */
 export class PoolWaits {
   readonly catalog: PoolCatalog;
@@ -35,12 +45,18 @@ export class PoolWaits {
   readonly #applied = new Map<string, { pending: readonly Demand[]; waits: string }>();
   /** The workloads with a task that is young enough to wait. */
   readonly #young = new Set<string>();
+  readonly #retries: RetryWaits;
   #holds: LedgerNews['holds'] = new Map();
   #timer: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
 
   constructor(options: Options) {
     this.#options = options;
     this.catalog = new PoolCatalog(options.world);
+    this.#retries = new RetryWaits({
+      ...options,
+      allocation: options.loop.state,
+      holdsOf: (key) => byWorkload(this.#holds).get(key) ?? [],
+    });
     options.world.pools.subscribeToChanges((event) => {
       if (!isSpecChange(event) || this.#applied.size === 0) return;
       for (const key of this.#applied.keys()) this.#young.add(key);
@@ -48,30 +64,43 @@ export class PoolWaits {
     });
   }
 
-  /** Returns the pending tasks of a workload, with the pools that are closed to them now. */
+  /** Returns the pending tasks of a workload, with the pools and agents that are closed to them now. */
   apply(key: string, pending: readonly Demand[]): readonly Demand[] {
     const waits = this.#decide(key, pending);
     if (pending.length === 0) this.#applied.delete(key);
     else this.#applied.set(key, { pending, waits: textOf(waits) });
-    if (waits.size === 0) return pending;
+    if (waits.size === 0) return this.#retries.apply(key, pending);
     const waitOf = new Map([...waits].flatMap(([own, wait]) => own.map((each) => [each, wait])));
-    return pending.map((demand) => ({
+    const inOpenPools = pending.map((demand) => ({
       ...demand,
-      task: { ...demand.task, group: withPoolWait(demand.task.group, waitOf.get(demand)) },
+      task: {
+        ...demand.task,
+        group: withPoolWait(demand.task.group, { pools: waitOf.get(demand) }),
+      },
     }));
+    return this.#retries.apply(key, inOpenPools);
   }
 
   /** Returns the workloads whose waits have changed since `apply`. */
   review(holds: LedgerNews['holds']): readonly string[] {
     this.#holds = holds;
-    return [...this.#young].filter((key) => {
+    const retrying = this.#retries.review();
+    this.#reviewAt(this.#retries.nextEndMs());
+    const falling = [...this.#young].filter((key) => {
       const { pending = [], waits } = this.#applied.get(key) ?? {};
       return textOf(this.#decide(key, pending)) !== waits;
     });
+    return [...new Set([...falling, ...retrying])];
   }
 
-  /** Returns the wait for a report. Holds count only if no task of the workload is without one. */
-  waitOf(group: TaskGroup, sinceMs: number): PoolWait | undefined {
+  /** Returns the waits for a report, if there are any. */
+  waitOf(group: TaskGroup, sinceMs: number): TaskWaits | undefined {
+    const [pools, retry] = [this.#poolWaitOf(group, sinceMs), this.#retries.waitOf(group.jobKey)];
+    return (pools ?? retry) && { pools, retry };
+  }
+
+  /** Holds count only if no task of the workload is without one. */
+  #poolWaitOf(group: TaskGroup, sinceMs: number): PoolWait | undefined {
     if (!this.#hasFallback() || !isInMainPart(group.gang)) return undefined;
     const { pending = [] } = this.#applied.get(group.jobKey) ?? {};
     const holds = byWorkload(this.#holds).get(group.jobKey) ?? [];
@@ -122,7 +151,7 @@ export class PoolWaits {
 
   #reviewAt(atMs: number): void {
     const { clock, onDue } = this.#options;
-    if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
+    if ((this.#timer?.atMs ?? Number.POSITIVE_INFINITY) <= atMs) return;
     this.#timer?.cancel();
     const cancel = clock.setTimer(atMs - clock.nowMs(), () => {
       this.#timer = undefined;
@@ -173,7 +202,11 @@ function byHolds(demands: readonly Demand[], holds: readonly Hold[]) {
 const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
 
 /** Adds the constraint of a wait. Tasks with the same closed pools share a group, and so a line. */
-export function withPoolWait(group: TaskGroup, wait: PoolWait | undefined): TaskGroup {
+export function withPoolWait(
+  group: TaskGroup,
+  waits: Pick<TaskWaits, 'pools'> | undefined,
+): TaskGroup {
+  const wait = waits?.pools;
   if (wait === undefined) return group;
   const rule = { attribute: POOL_ATTRIBUTE, operator: 'NotIn', isPoolWait: true } as const;
   return entryOf(narrowed(group), wait.closed.join(), () => ({

@@ -4,8 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { agentsById } from '../../placement/clusterFigures.ts';
-import { fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import { Simulation } from '../../placement/simulation.ts';
+import { contextAlone, fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { requirementsOf } from '../queuesOf.ts';
 
 /**
@@ -59,7 +58,7 @@ export class RunnableCounts {
     if ((isSufficient && known.agents === agents) || this.#budget.visits > MAX_VISITS)
       return isSufficient ? Math.min(wanted, known.count) : wanted;
     const cluster = this.#allocation.cluster();
-    const context = this.#contextOf(group);
+    const context = contextAlone(group, cluster);
     function* possibleAgents(): Generator<AllocatorAgent> {
       for (const agent of agents) if (fitsWhenEmpty(agent, context)) yield agent;
     }
@@ -73,21 +72,13 @@ export class RunnableCounts {
   /** Returns how many of the running tasks use room that `of` counts for the group. */
   placesTakenBy(tasks: readonly { readonly agent: AgentId }[], group: TaskGroup): number {
     if (tasks.length === 0) return 0;
-    const [agents, context] = [agentsById(this.#agents), this.#contextOf(group)];
+    const agents = agentsById(this.#agents);
+    const context = contextAlone(group, this.#allocation.cluster());
     let taken = 0;
     for (const [id, { length }] of Map.groupBy(tasks, ({ agent }) => agent)) {
       const agent = agents.get(id);
       if (agent !== undefined && fitsWhenEmpty(agent, context)) taken += length;
     }
     return taken;
-  }
-
-  #contextOf(group: TaskGroup) {
-    return new Simulation({
-      hosts: [],
-      attributesOf: () => ({}),
-      agentsOfJob: () => [],
-      cluster: this.#allocation.cluster(),
-    }).contextOf(group);
   }
 }

@@ -181,6 +181,22 @@
   replacement: ({ fallbackMs }) => 1000 * fallbackMs)
   scenario: pools
 
+- name: retryDoesNotWait
+  bug: a retry returns to the node on which it has failed as soon as no other one has room
+  file: scheduler/queue/retryWaits.ts
+  text: 'avoided: failedOn.filter((agent) => agent !== heldOn),'
+  replacement: 'avoided: [],'
+  scenario: training
+  caughtBy: 'placement: a retry does not wait'
+
+- name: retryWaitsForNoNode
+  bug: a retry waits although no other node could hold it
+  file: scheduler/queue/retryRoom.ts
+  text: agent && !failedOn.includes(agent.id) && couldHold(agent)
+  replacement: agent
+  scenario: training
+  caughtBy: 'due: a task does not get free room'
+
 - name: moveDoesNotWaitForReady
   bug: a move stops the old instance before the new one is ready
   file: scheduler/passes/moves/gatherMovers.ts

@@ -16,5 +16,5 @@ actions:
   - {kind: delete, of: pod, name: blocker13}
   - {kind: wait, seconds: 2}
   - {kind: nodeBreaks, name: node-3, defect: failsPrograms}
-  - {kind: job, name: job16, role: a/x, instances: 1, cpus: 0.25, gpus: 1, isAdhoc: true, isGuest: true, spec: {movable: true}}
+  - {kind: job, name: job16, role: a/x, instances: 2, cpus: 0.25, gpus: 1, isAdhoc: true, isGuest: true, spec: {movable: true}}
   - {kind: wait, seconds: 50}

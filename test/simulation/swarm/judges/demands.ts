@@ -33,6 +33,7 @@ import { EXEMPT, gradeOf } from '../../untidy/essential.ts';
 import { withHoldsOfOthers } from '../../untidy/gathered.ts';
 import { fits, outranks, withTask } from '../../untidy/reference.ts';
 import { forBorrowers, type Rest, workloads } from './restScene.ts';
+import { retryWaitOf } from './retries.ts';
 
 /** The tasks that a job or gang must start together. */
 export interface Demand {
@@ -41,6 +42,8 @@ export interface Demand {
   readonly tasks: readonly SharedJob[];
   /** Set for a gang. It needs one pool and one value of this label, those of its members on `nodes`. */
   readonly gang?: { readonly label: string; readonly nodes: readonly string[] };
+  /** The nodes that a retry may not use yet. */
+  readonly avoided?: readonly string[];
 }
 
 export function demandOf(scene: Scene, job: SharedJob): Demand {
@@ -80,13 +83,20 @@ function demandOfParts({ jobs }: Scene, gang: GangController): readonly Demand[]
 export const isPart = ({ run }: Rest, { name }: Job): boolean =>
   run.gangs.has(name.split('-')[0] ?? '');
 
+function withRetryWait(rest: Rest, demand: Demand): Demand {
+  const wait = demand.gang ? undefined : retryWaitOf(rest, demand.job);
+  if (wait === undefined) return demand;
+  const job = wait.hasPassedRoom ? { ...demand.job, mayPreempt: false } : demand.job;
+  return { ...demand, job, avoided: wait.avoided };
+}
+
 /** Returns all work that waits. A gang that needs the instance of a stuck Pod asks for nothing. */
 export function demandsOf(rest: Rest): readonly Demand[] {
   const { run, scene } = rest;
   return [
     ...waitingJobs(scene)
       .filter((job) => !isPart(rest, job) && nextCount(scene, job) <= waitingCount(scene, job))
-      .map((job) => demandOf(scene, job)),
+      .map((job) => withRetryWait(rest, demandOf(scene, job))),
     ...[...run.gangs.values()].flatMap((gang) =>
       gang.gated.length > 0 ? demandOfParts(scene, gang) : [],
     ),
@@ -154,7 +164,8 @@ export function canStart(
   const seen = job.tier === 'revocable' ? forBorrowers(rest, held) : seenBy(held, job);
   const domainOf = (agent: Agent) => gang && `${poolOf(agent).name} ${agent.labels[gang.label]}`;
   const used = seen.agents.filter(({ name }) => gang?.nodes.includes(name)).map(domainOf);
-  return [...Map.groupBy(seen.agents.filter(isUsable), domainOf)].some(
+  const open = seen.agents.filter(({ name }) => !demand.avoided?.includes(name));
+  return [...Map.groupBy(open.filter(isUsable), domainOf)].some(
     ([domain, agents]) =>
       used.every((other) => other === domain) && fitTogether(seen, tasks, agents),
   );

@@ -1,13 +1,14 @@
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
-import { isOperator, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { instanceOf, isOperator, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { FIRST_PAUSE_MS, IN_A_ROW } from '../../safety/facts/rejections.ts';
 import { isOpen, poolOf, readPod } from '../../untidy/cluster.ts';
 import { fits } from '../../untidy/reference.ts';
 import type { JudgeOf, Run } from '../run.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { workloads } from './restScene.ts';
+import { hasFailed, otherAgents } from './retries.ts';
 
 /** A Pod may be placed this long after its node was chosen, for example in held room. */
 const CHOICE_MS = 4000;
@@ -87,6 +88,37 @@ function judgeRetry(
   };
 }
 
+/** A retry outside a gang does not return to such a node at all while another one could hold it. */
+function judgeWait(
+  { stage: { facts, api }, observer: { cluster } }: Run,
+  record: PodRecord,
+): Verdict | undefined {
+  const { pod, node, owner = '' } = record;
+  const job = cluster.jobs.find(({ name }) => name === readPod(pod, api).task?.job);
+  if (!job?.isAdhoc || job.framework || job.tier === 'revocable' || readGang(facts, record))
+    return undefined;
+  const own = facts.podsOf(owner);
+  const former = own.findLast(
+    (other) => other !== record && instanceOf(other) === instanceOf(record),
+  );
+  // Only the Pod of a Job that runs one at a time is surely the retry of the one before it.
+  const isRetry = former && hasFailed(former) && !(job.isGuest && job.instances > 1);
+  if (!isRetry || former.node !== node || (former.endedMs ?? 0) < facts.nowMs - MEMORY_MS)
+    return undefined;
+  const sinceMs = (former.endedMs ?? 0) - facts.lagMs - CHOICE_MS;
+  const other = otherAgents(cluster, job, own.filter(hasFailed)).find(
+    ({ name }) =>
+      facts.isOpen(name, sinceMs) &&
+      !facts.hasChanged(name, sinceMs) &&
+      facts.rejections.on(name).length === 0,
+  );
+  return {
+    subject: `${pod.metadata.name} on ${node}, although ${other?.name} could hold it`,
+    fault: other && 'a retry does not wait for another node',
+    excuse: isNewLeader(facts, former),
+  };
+}
+
 export const hasBrokenNodes = ({ story }: Run): boolean =>
   story.actions.some(({ kind }) => kind === 'nodeBreaks');
 
@@ -100,7 +132,11 @@ export const judgeBrokenNodes: JudgeOf = (run) => {
     const record = ref.plural === PODS.plural ? facts.recordOf(change.object) : undefined;
     if (!record?.placed || !isOperator(record.placed.by) || judged.has(record.placed)) return;
     judged.add(record.placed);
-    const verdicts = { retries: judgeRetry(run, record), 'paused GPUs': judgePause(facts, record) };
+    const verdicts = {
+      retries: judgeRetry(run, record),
+      'waits of retries': judgeWait(run, record),
+      'paused GPUs': judgePause(facts, record),
+    };
     for (const [judge, verdict] of Object.entries(verdicts))
       if (verdict) pronounce(run, judge, 'placement', verdict);
   });

@@ -1,0 +1,160 @@
+/**
+ * Keeps a retry of batch work off the agents on which its workload has failed. A low rank for those
+ * agents is not enough: on a full cluster a broken one alone has room, and uses up every retry.
+ *
+ * The retry waits only if another agent could hold it, and only while its failure is remembered.
+ * The wait must cost no other task its room. So a retry that has passed over free room takes nothing
+ * but free room from then on, even if another job has filled the agent since.
+ *
+ * Example: a production task fails on A at 10:00, and preemptible tasks fill B. If A has room when
+ * the back-off ends, the retry waits for B, and may use A again at 11:00. If A is full by then, the
+ * retry would have preempted anyway, and does so on B.
+ */
+
+import { equalJson } from '../../../../common/model/hash.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Hold } from '../../capacity/hold.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import type { World } from '../../runtime/world.ts';
+import type { Demand } from '../workload.ts';
+import { findOtherAgent, lackOn } from './retryRoom.ts';
+
+export interface RetryWait {
+  readonly avoided: readonly AgentId[];
+  readonly untilMs: number;
+  /**
+   * A retry is `backingOff` until it is due. It has `passedRoom` once it could have started on an
+   * avoided agent. Only while it has `noRoom` may it preempt, reclaim or gather.
+   */
+  readonly state: 'backingOff' | 'noRoom' | 'passedRoom';
+}
+
+interface Options {
+  readonly world: Pick<World, 'retriedOf'>;
+  readonly clock: Clock;
+  readonly allocation: AllocationState;
+  readonly holdsOf: (key: string) => readonly Hold[];
+}
+
+/** A workload with a pending retry. It is decided again at `dueMs`, or if a `watched` agent changes. */
+interface Entry {
+  readonly pending: readonly Demand[];
+  /** By the name of the Pod. */
+  readonly waits: Map<string, RetryWait>;
+  readonly watched: AgentId[];
+  dueMs: number;
+}
+
+/** Assumes: a new leader knows only the failed Pods that still exist, and not who has passed over room. */
+export class RetryWaits {
+  readonly #options: Options;
+  readonly #entries = new Map<string, Entry>();
+  readonly #changed = new Set<AgentId>();
+
+  constructor(options: Options) {
+    this.#options = options;
+    options.allocation.followAgents((agent) => this.#changed.add(agent));
+  }
+
+  /** Returns the pending tasks of a workload, with the agents that its retries avoid now. */
+  apply(key: string, pending: readonly Demand[]): readonly Demand[] {
+    const waits = this.#decide(key, pending);
+    if (waits.size === 0) return pending;
+    return pending.map(({ task, ...demand }) => ({
+      ...demand,
+      task: { ...task, group: withRetryWait(task.group, waits.get(task.podName)) },
+    }));
+  }
+
+  /** Returns the workloads whose waits have changed since `apply`. */
+  review(): readonly string[] {
+    const nowMs = this.#options.clock.nowMs();
+    const due = [...this.#entries].filter(
+      ([, { dueMs, watched }]) => dueMs <= nowMs || watched.some((id) => this.#changed.has(id)),
+    );
+    this.#changed.clear();
+    return due.flatMap(([key, { pending, waits }]) =>
+      equalJson([...waits], [...this.#decide(key, pending)]) ? [] : key,
+    );
+  }
+
+  /** Returns when the next wait ends, or infinity. */
+  nextEndMs(): number {
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { waits } of this.#entries.values())
+      for (const { untilMs } of waits.values()) nextMs = Math.min(nextMs, untilMs);
+    return nextMs;
+  }
+
+  /** Returns the wait for a report: the longest one. There is none while a first try is pending too. */
+  waitOf(key: string): RetryWait | undefined {
+    const { pending, waits } = this.#entries.get(key) ?? {};
+    if (waits === undefined || waits.size !== pending?.length) return undefined;
+    const all = [...waits.values()].sort((left, right) => right.untilMs - left.untilMs);
+    return all.find(({ state }) => state !== 'backingOff') ?? all[0];
+  }
+
+  #decide(key: string, pending: readonly Demand[]): Entry['waits'] {
+    const { world, clock, allocation, holdsOf } = this.#options;
+    const former = this.#entries.get(key)?.waits;
+    const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
+    const forgottenMs = new Map(failures.map(({ instance, untilMs }) => [instance, untilMs]));
+    const retries = pending.filter(({ task }) => forgottenMs.has(task.instance) && mayWait(task));
+    const failedOn = [...new Set(failures.map(({ agent }) => agent))].sort();
+    const dueMs = Math.min(...failures.map(({ untilMs }) => untilMs));
+    const entry: Entry = { pending, waits: new Map(), watched: [...failedOn], dueMs };
+    if (retries.length === 0) this.#entries.delete(key);
+    else this.#entries.set(key, entry);
+    for (const [group, alike] of Map.groupBy(retries, ({ task }) => task.group)) {
+      const other = findOtherAgent(allocation, group, failedOn);
+      if (other === undefined) continue;
+      entry.watched.push(other);
+      const lacks = failedOn.map((agent) => lackOn(allocation, group, agent));
+      const hasRoom = lacks.includes(undefined);
+      // Quota can come without a change of these agents, so each cycle looks again.
+      if (lacks.includes('quota')) entry.dueMs = 0;
+      for (const { task, notBeforeMs = 0 } of alike) {
+        // Room that was made for the retry is not given up.
+        const heldOn = holdsOf(key).find(({ instance }) => instance === task.instance)?.agent;
+        const hasPassed = former?.get(task.podName)?.state === 'passedRoom' || (hasRoom && !heldOn);
+        const isDue = notBeforeMs <= clock.nowMs();
+        if (!isDue) entry.dueMs = Math.min(entry.dueMs, notBeforeMs);
+        entry.waits.set(task.podName, {
+          avoided: failedOn.filter((agent) => agent !== heldOn),
+          untilMs: forgottenMs.get(task.instance) as number,
+          state: isDue ? (hasPassed ? 'passedRoom' : 'noRoom') : 'backingOff',
+        });
+      }
+    }
+    return entry.waits;
+  }
+}
+
+/** A gang has rules of its own for failures, and `perAgent` leaves a task no choice. */
+const mayWait = ({ group }: Demand['task']): boolean =>
+  group.gang === undefined && !group.constraints.some(({ perAgent }) => perAgent);
+
+const ONLY_FREE_ROOM = {
+  takesOnlyFreeRoom: true,
+  neverPreempts: 'a retry evicts nothing in order to avoid an agent',
+} as const;
+
+const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
+
+/** Adds the constraint of a wait. Retries with equal waits share a group, and so a line. */
+export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): TaskGroup {
+  if (wait === undefined) return group;
+  const rule = { attribute: 'hostname', operator: 'NotIn', isRetryWait: true } as const;
+  return entryOf(narrowed(group), `${wait.state} ${wait.avoided.join()}`, () => ({
+    ...group,
+    ...(wait.state !== 'noRoom' && ONLY_FREE_ROOM),
+    constraints: [...group.constraints, { ...rule, values: wait.avoided }],
+  }));
+}
+
+export const describeRetryWait = ({ untilMs, state }: RetryWait): string =>
+  `the retry waits for an agent on which the job has not failed, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? ', and evicts nothing meanwhile' : ''}`;

@@ -1,0 +1,73 @@
+import { copiesIn, perResource, sum } from '../../safety/facts/amounts.ts';
+import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import { instanceOf, type PodRecord, showsError } from '../../safety/facts/podRecord.ts';
+import { type Agent, type Cluster, type Job, waitingCount } from '../../untidy/cluster.ts';
+import { fits } from '../../untidy/reference.ts';
+import { historyOf, type Rest } from './restScene.ts';
+
+// The wait of a retry for another node, from Pods and specs. Source: docs/reference/broken-nodes.md.
+
+const RETRY_WAIT_MS = 3_600_000;
+
+/** A kubelet's rejection has a wait of its own. */
+export const hasFailed = ({ pod, stopped }: PodRecord): boolean =>
+  stopped
+    ? showsError(pod)
+    : pod.status?.phase === 'Failed' && !pod.status.message?.startsWith('Pod was rejected');
+
+/** Returns the agents without a failure that could hold the task if no role used room or quota. */
+export function otherAgents(
+  cluster: Cluster,
+  job: Job,
+  failures: readonly PodRecord[],
+): readonly Agent[] {
+  const empty = {
+    ...cluster,
+    pods: cluster.pods.filter(({ task }) => task === undefined),
+    quotas: cluster.quotas.map((quota) => ({ ...quota, guarantees: {} })),
+  };
+  return cluster.agents.filter(
+    (agent) => !failures.some(({ node }) => node === agent.name) && fits(empty, job, agent),
+  );
+}
+
+/** Whether the agent has had room for the job's task at some moment since `sinceMs`. */
+function hasHadRoom(facts: Facts, agent: Agent, job: Job, sinceMs: number): boolean {
+  const pods = facts.aliveSince(sinceMs).filter(({ node }) => node === agent.name);
+  return [sinceMs, ...pods.flatMap(({ endedMs }) => endedMs ?? [])].some((atMs) => {
+    const there = pods.filter(
+      ({ placed, endedMs = Infinity }) => (placed?.atMs ?? 0) < atMs && atMs < endedMs,
+    );
+    const free = perResource(
+      (name) => (agent.allocatable[name] ?? 0) - sum(there, ({ amounts }) => amounts[name]),
+    );
+    return copiesIn(free, job.amounts) > 0;
+  });
+}
+
+/** Says which nodes the waiting tasks of a job avoid. Returns undefined unless all of them are retries. */
+export function retryWaitOf(rest: Rest, job: Job) {
+  const { facts, scene } = rest;
+  if (!job.isAdhoc || job.framework) return undefined;
+  const history = historyOf(facts, job);
+  const failures = history.filter(
+    (record) =>
+      hasFailed(record) && facts.nowMs - (record.endedMs ?? 0) < RETRY_WAIT_MS + REACTION_MS,
+  );
+  const latest = new Map(history.map((record) => [instanceOf(record), record]));
+  const retried = [...new Set(failures.map(instanceOf))].filter(
+    (instance) => latest.get(instance)?.endedMs !== undefined,
+  );
+  // A guest does not say which Pod it replaces.
+  const retries = job.isGuest ? failures.length : retried.length;
+  if (retries < waitingCount(scene, job) || otherAgents(scene, job, failures).length === 0)
+    return undefined;
+  const avoided = scene.agents.filter(({ name }) => failures.some(({ node }) => node === name));
+  // The clock of a node can shorten a job's back-off to nothing.
+  const gated = history.find(({ node, endedMs }) => node === '' && endedMs === undefined);
+  const dueMs = gated?.createdMs ?? failures[0]?.endedMs ?? 0;
+  return {
+    avoided: avoided.map(({ name }) => name),
+    hasPassedRoom: avoided.some((agent) => hasHadRoom(facts, agent, job, dueMs)),
+  };
+}

@@ -1,0 +1,209 @@
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { BROKEN, breaks, REPAIR, setUpGpus } from '../../../bench/fairness/brokenNodeRows.ts';
+import { PODS, PRIORITY_CLASSES } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ADHOC_JOBS, type AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
+import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
+import type { ConfigChanges } from '../../support/testOperator.ts';
+import { job, PRODUCTION, quota, reclaiming, Trial } from '../../support/trial.ts';
+import { onHost } from '../guests/guestPlan.ts';
+import { NAMESPACE } from '../jobs.ts';
+import type { Change, JobPlan } from '../untidy/changes.ts';
+
+let trial: Trial;
+afterEach(() => void trial.close([]));
+
+/** A long lease makes an hour cheap. */
+const LONG_LEASE = { ...leaseOf(600_000), retryPeriodMs: 100_000 };
+const FAILS = { runSeconds: 2, annotations: { 'sim.mezzo.dev/exit-code': '1' } };
+
+/** Adds nodes of 8 GPUs. A service of role b fills each but the first `free`. */
+async function start(count: number, free: number, config: ConfigChanges = LONG_LEASE) {
+  trial = new Trial({ ...reclaiming('FairShare'), ...config }, true);
+  trial.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
+  const cluster = await setUpGpus(trial, count);
+  const fillers = Array.from({ length: count - free }, (_item, at) => {
+    const { nodeSelector } = onHost(`node-${free + at + 1}`);
+    return job(`filler${at}`, 1, { role: 'b', gpus: 8, nodeSelector });
+  });
+  await trial.play([breaks('failsPrograms'), ...fillers]);
+  return { ...cluster, nodesOf: (app: string) => cluster.podsOf(app).map(nodeOf) };
+}
+
+const nodeOf = ({ spec }: Pod) => spec.nodeName ?? '';
+const build = (plan: Partial<JobPlan> = {}, name = 'build'): Change =>
+  job(name, 1, { role: 'a', gpus: 8, runSeconds: 1800, spec: { maxRetries: 2 }, ...plan });
+const statusOf = (name = 'build') =>
+  (trial.api.get(ADHOC_JOBS, { namespace: NAMESPACE, name }) as AdhocJobObject).status;
+const FREE_A_NODE: Change = { kind: 'delete', of: 'service', name: 'filler0' };
+
+describe('a retry on a full cluster', () => {
+  test('waits for another node as an AdhocJob, a run of a CronJob and a Job', async () => {
+    const { batch, tries, nodesOf } = await start(2, 1);
+    const guest = batch('guest', {}, 2);
+    const template = { image: 'build', resources: { cpus: 1, gpus: 1 } };
+    const spec = {
+      schedule: '* * * * *',
+      collisionPolicy: 'CancelNew',
+      jobTemplate: { spec: { role: 'a', maxRetries: 2, template } },
+    };
+    await trial.play([build({ gpus: 1 }), { kind: 'create', of: 'cron', name: 'cron', spec }], 180);
+    expect(['build', 'cron', 'guest'].map(tries)).toEqual([1, 1, 1]);
+    await trial.play([FREE_A_NODE]);
+    for (const app of ['build', 'cron', 'guest']) expect(nodesOf(app)).toEqual([BROKEN, 'node-2']);
+    expect(guest.running).toHaveLength(1);
+  });
+
+  test('says why it waits, and returns to the node when the hour ends', async () => {
+    const { tries } = await start(2, 1);
+    await trial.play([build()], 60);
+    await trial.play([REPAIR]);
+    const { summary = '', heldBack } = statusOf()?.pending ?? {};
+    const until = /until (\S+) at the latest/.exec(summary)?.[1] ?? '';
+    expect(summary).toMatch(
+      /1 agent is avoided, because a task of the job failed there; .*the retry waits for an agent on which the job has not failed, until \S+ at the latest, and evicts nothing meanwhile$/,
+    );
+    expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
+    const leftSeconds = (Date.parse(until) - trial.clock.nowMs()) / 1000;
+    expect(Math.round((leftSeconds + 70) / 60)).toBe(60);
+    await trial.play([], leftSeconds - 1);
+    expect(tries()).toBe(1);
+    await trial.play([], 3);
+    expect(tries()).toBe(2);
+  });
+
+  test('avoids two broken nodes', async () => {
+    const { nodesOf } = await start(3, 2);
+    await trial.play([breaks('failsPrograms', 'node-2'), build()], 180);
+    await trial.play([FREE_A_NODE]);
+    expect(nodesOf('build').toSorted()).toEqual([BROKEN, 'node-2', 'node-3']);
+  });
+
+  test('waits on under a new leader', async () => {
+    const { tries } = await start(2, 1, {});
+    await trial.play([build(PRODUCTION)], 60);
+    const until = () => /until (.{16})/.exec(statusOf()?.pending?.summary ?? '')?.[1];
+    const before = until();
+    trial.killOperator();
+    await trial.play([], 120);
+    expect([tries(), trial.victims.size, until()]).toEqual([1, 0, before ?? 'a time']);
+  });
+
+  test('does not keep a first try of its job from the node', async () => {
+    const { nodesOf } = await start(2, 1);
+    await trial.play([build({ instances: 2 })], 120);
+    expect(nodesOf('build')).toEqual([BROKEN, BROKEN]);
+    expect(statusOf()?.pending?.summary).toContain('the retry waits');
+  });
+});
+
+describe('a retry that no other node could hold does not wait', () => {
+  const reserve = { role: 'b', resources: { gpus: 8 }, agent: 'node-2' };
+  const pool = { selector: { 'kubernetes.io/hostname': 'node-2' } };
+  test.each<[string, readonly Change[], Partial<JobPlan>]>([
+    ['it selects one node', [], onHost(BROKEN)],
+    ['the other one has left', [{ kind: 'nodeLeaves', name: 'node-2' }], {}],
+    [
+      'the other one is reserved',
+      [{ kind: 'create', of: 'reservation', name: 'b', spec: reserve }],
+      {},
+    ],
+    [
+      'its role may not use the other pool',
+      [
+        { kind: 'create', of: 'pool', name: 'dear', spec: pool },
+        quota('a', { pools: [{ name: 'dear', limits: { gpus: 0 } }] }),
+      ],
+      {},
+    ],
+  ])('if %s', async (_why, changes, plan) => {
+    const { tries } = await start(2, 2);
+    await trial.play(changes);
+    await trial.play([build(plan)], 120);
+    expect([tries('build'), statusOf()?.result]).toEqual([3, 'Failed']);
+  });
+
+  test('once the other one leaves', async () => {
+    const { tries } = await start(2, 1);
+    await trial.play([build()], 60);
+    await trial.play([{ kind: 'nodeLeaves', name: 'node-2' }], 3);
+    expect(tries()).toBe(2);
+  });
+});
+
+describe('the wait of a retry', () => {
+  test.each([
+    ['preempts', PRODUCTION],
+    ['reclaims', {}],
+  ])('%s nothing, also after a later job has taken the node', async (_verb, rank) => {
+    await start(3, 1);
+    await trial.play([build(rank)], 60);
+    await trial.play([REPAIR, job('later', 1, { role: 'b', gpus: 8 })]);
+    expect(trial.running('later')).toBe(1);
+    await trial.play([], 400);
+    expect([trial.victims.size, statusOf()?.gathering]).toEqual([0, undefined]);
+  });
+
+  test('gathers no room', async () => {
+    await start(2, 2);
+    const timed = { maxRunSeconds: 600, parallelism: 8 };
+    const { nodeSelector } = onHost('node-2');
+    await trial.play([job('b', 80, { gpus: 1, runSeconds: 500, nodeSelector, spec: timed })]);
+    await trial.play([build()], 120);
+    expect([trial.started('build'), statusOf()?.gathering]).toEqual([1, undefined]);
+  });
+
+  test('takes no right to preempt if the node is full when the retry is due', async () => {
+    const { nodesOf } = await start(2, 1);
+    await trial.play([build(PRODUCTION)], 1);
+    const later = job('later', 1, { role: 'b', gpus: 8, ...PRODUCTION, ...onHost(BROKEN) });
+    await trial.play([later], 3);
+    await trial.play([REPAIR], 60);
+    expect([nodesOf('build'), [...trial.victims.values()]]).toEqual([
+      [BROKEN, 'node-2'],
+      ['filler0'],
+    ]);
+  });
+
+  test('takes no right to preempt for quota', async () => {
+    const { nodesOf } = await start(2, 2);
+    await trial.play([quota('a', { limits: { gpus: 8 } }), build(PRODUCTION)], 1);
+    const { nodeSelector } = onHost('node-2');
+    await trial.play([job('a', 1, { gpus: 8, nodeSelector })], 60);
+    expect([nodesOf('build'), [...trial.victims.values()]]).toEqual([[BROKEN, 'node-2'], ['a']]);
+  });
+
+  test('lets its placeholder use the node, and so brings no new one', async () => {
+    const placeholders = { priorityClass: 'low', image: 'pause', maxPods: 10 };
+    await start(2, 1, { ...LONG_LEASE, placeholders });
+    const pool = { selector: { 'kubernetes.io/hostname': BROKEN }, order: -1, fallbackSeconds: 30 };
+    await trial.play([{ kind: 'create', of: 'pool', name: 'own', spec: pool }]);
+    await trial.play([build()], 120);
+    const asked = ([...trial.api.all(PODS)] as Pod[]).filter(isPlaceholder);
+    // It selects no pool, so an autoscaler finds room for it on the avoided node.
+    expect(asked.map(({ spec }) => spec.affinity?.nodeAffinity ?? spec.nodeSelector)).toEqual([
+      undefined,
+    ]);
+  });
+});
+
+describe('a Job with two retries that fails on every node', () => {
+  test('waits only until other tasks end', async () => {
+    const { batch } = await start(3, 3);
+    await trial.play([REPAIR, job('b', 2, { gpus: 8, runSeconds: 300 })]);
+    const bad = batch('bad', FAILS, 2);
+    expect(Math.round((await trial.until(() => bad.hasFailed)) / 60)).toBe(5);
+  });
+
+  test.each([
+    ['an idle cluster', 0, 3],
+    ['a cluster whose other nodes never have room', 120, 1],
+  ])('ends on %s after %i minutes', async (_where, minutes, free) => {
+    const { batch } = await start(3, free);
+    await trial.play([REPAIR]);
+    const [bad, sinceMs] = [batch('bad', FAILS, 2), trial.clock.nowMs()];
+    for (let step = 0; step < 750 && !bad.hasFailed; step += 1) await trial.play([]);
+    expect(Math.floor((trial.clock.nowMs() - sinceMs) / 60_000)).toBe(minutes);
+  });
+});
