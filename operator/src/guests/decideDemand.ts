@@ -61,10 +61,7 @@ export const PENDING = 'Pending';
 export function decideDemand(facts: DemandFacts): PodSetDemand {
   const { gang, policy, bounds } = facts;
   const { pending: single, blocked } = ofSinglePods(facts);
-  const pending = withExtraPods(
-    withGrowth(withOutdated(withNewFirst(single, facts), facts), facts),
-    facts,
-  );
+  const pending = withExtraPods(withRolloutTerms(withNewFirst(single, facts), facts), facts);
   if (gang === undefined || bounds === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
@@ -143,19 +140,23 @@ function withElastic(
   );
 }
 
-function withGrowth(
+/** Tells the groups of a rollout whether they have an old template, and how far they may grow. */
+function withRolloutTerms(
   pending: readonly GuestDemand[],
-  { succession }: DemandFacts,
+  { succession: { rollout } }: DemandFacts,
 ): readonly GuestDemand[] {
-  const { growsTo } = succession.rollout ?? {};
-  if (growsTo === undefined) return pending;
+  if (rollout?.deployment.current === undefined) return pending;
+  const { growsTo, deployment } = rollout;
   const groups = new Map<TaskGroup, TaskGroup>();
-  const growing = (group: TaskGroup) => entryOf(groups, group, () => ({ ...group, growsTo }));
-  return pending.map((demand) =>
-    isReplica(demand.pod)
-      ? { ...demand, task: { ...demand.task, group: growing(demand.task.group) } }
-      : demand,
-  );
+  return pending.map((demand) => {
+    // No old Pod waits while a rollout grows.
+    const isOutdated = replicaSetOf(demand.pod) !== deployment.current;
+    if (!isReplica(demand.pod) || (growsTo === undefined && !isOutdated)) return demand;
+    const { group } = demand.task;
+    const terms = growsTo === undefined ? { isOutdated } : { growsTo };
+    const marked = entryOf(groups, group, () => ({ ...group, ...terms }));
+    return { ...demand, task: { ...demand.task, group: marked } };
+  });
 }
 
 function withNewFirst(
@@ -166,22 +167,6 @@ function withNewFirst(
     demand.task.sinceMs >= overtakenSinceMs && replicaSetOf(demand.pod) === current
       ? { ...demand, task: { ...demand.task, sinceMs: overtakenSinceMs - 1 } }
       : demand,
-  );
-}
-
-function withOutdated(
-  pending: readonly GuestDemand[],
-  { succession }: DemandFacts,
-): readonly GuestDemand[] {
-  const { current } = succession.rollout?.deployment ?? {};
-  if (current === undefined) return pending;
-  const groups = new Map<TaskGroup, TaskGroup>();
-  const outdated = (group: TaskGroup) =>
-    entryOf(groups, group, () => ({ ...group, isOutdated: true }));
-  return pending.map((demand) =>
-    replicaSetOf(demand.pod) === current || !isReplica(demand.pod)
-      ? demand
-      : { ...demand, task: { ...demand.task, group: outdated(demand.task.group) } },
   );
 }
 
