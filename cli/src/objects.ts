@@ -3,6 +3,7 @@ import type { Revision } from '../../common/model/revisions.ts';
 import type { DeclaredParameter, ParameterValue } from '../../common/model/runParameters.ts';
 import type { UpdatedJob, UpdateEvent } from '../../common/model/update/situation.ts';
 import type { ContainerState } from '../../common/schema/kubeObjects.ts';
+import type { Eviction } from './job/lastEviction.ts';
 
 /** Kubernetes object types, limited to the fields that the CLI reads. */
 
@@ -88,6 +89,7 @@ export interface JobObject extends KubeObject {
       readonly summary: string;
       readonly position?: number;
     };
+    readonly preempted?: readonly Eviction[];
     readonly templateHash?: string;
     readonly revisions?: readonly Revision[];
     readonly update?: UpdateStatus;

@@ -5,6 +5,7 @@ import type { DisruptionBudget, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent, RoleSpec } from '../../operator/src/allocator/types.ts';
 import type { SeenCluster } from '../../operator/src/placement/podRules/seen.ts';
 import { Budgets } from '../../operator/src/placement/preemption/budgets.ts';
+import type { Burst } from '../../operator/src/placement/preemption/burstCover.ts';
 import {
   Forecast,
   type RescindableOffer,
@@ -101,6 +102,7 @@ export interface ClusterSetting {
   readonly roles?: readonly RoleSpec[];
   /** Enables reclaim. */
   readonly sharesOf?: (index: TaskIndex) => ShareBooks;
+  readonly bursts?: readonly Burst[];
   readonly offers?: readonly RescindableOffer[];
   readonly budgets?: readonly DisruptionBudget[];
   readonly refused?: ReadonlyMap<string, string>;
@@ -128,7 +130,9 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     agents,
     index,
     offers,
-    shares: books && (() => books),
+    bursts: cluster.bursts ?? [],
+    books: books && (() => books),
+    hasReclaim: books !== undefined,
     quota: quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, []),
     cluster: seenCluster(cluster),
   });

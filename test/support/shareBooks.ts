@@ -1,12 +1,16 @@
 import { rolePath } from '../../common/model/ids.ts';
 import type { TaskGroup } from '../../common/model/job.ts';
+import { DEFAULT_POOL } from '../../common/model/pools.ts';
 import { DEFAULT_SHARING, type ReclaimPolicy } from '../../common/model/sharing.ts';
 import type { RoleSpec } from '../../operator/src/allocator/types.ts';
+import type { TaskIndex } from '../../operator/src/placement/preemption/taskIndex.ts';
 import {
   decideEntitlements,
   type EntitlementInput,
   type Entitlements,
 } from '../../operator/src/sharing/decideEntitlements.ts';
+import type { PoolShare } from '../../operator/src/sharing/pools/decidePoolEntitlements.ts';
+import { ShareBooks } from '../../operator/src/sharing/shareBooks.ts';
 import { type CountedClass, classOf } from '../../operator/src/sharing/taskClasses.ts';
 import { roleWith, waitingGroup } from './preemptionState.ts';
 
@@ -37,4 +41,23 @@ export function reclaiming(reclaim: ReclaimPolicy, path?: string): RoleSpec {
   return path === undefined
     ? roleWith('*', { topLevelSharing: sharing })
     : roleWith(path, { sharing });
+}
+
+/** Returns the books of a cluster without Pools. */
+export function booksOf(
+  index: TaskIndex,
+  roles: readonly RoleSpec[],
+  waiting: readonly CountedClass[],
+) {
+  const running = index.kinds().flatMap(({ classes }) => [...classes.values()]);
+  const production = new Map(
+    index
+      .kinds()
+      .flatMap(({ rank, resources }) =>
+        rank.tier === 'production' ? [[rank.role, resources] as const] : [],
+      ),
+  );
+  const entitlements = entitlementsOf({ roles, production, demand: [...running, ...waiting] });
+  const pools = new Map([[DEFAULT_POOL.name, { entitlements } as PoolShare]]);
+  return new ShareBooks({ roles, running, entitlements: pools, waitingIn: () => waiting });
 }

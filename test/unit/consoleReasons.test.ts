@@ -6,8 +6,8 @@ import {
   ruleText,
   withRuleTexts,
 } from '../../console/words/reasons.ts';
-import { PREEMPTION_RULES } from '../../operator/src/placement/preemption/rules.ts';
 import type { VetoCode } from '../../operator/src/placement/vetoes.ts';
+import { PREEMPTION_RULES } from '../../operator/src/sharing/rank.ts';
 
 /** A veto without a text does not compile. `vetoText` never writes `AgentUnschedulable`. */
 const VETO_TEXTS: Record<Exclude<VetoCode, 'AgentUnschedulable'>, string> = CHECK_TEXTS;

@@ -6,6 +6,7 @@ import { podRequests } from '../../../common/schema/podRequests.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Answer, Call } from '../command.ts';
 import { explainFront, type WaitingJob } from '../job/explainFront.ts';
+import { describeLastEviction } from '../job/lastEviction.ts';
 import { explainPods, isUnschedulable, type PodEvent, waitsForMezzo } from './explainPods.ts';
 import type { Owners } from './orOwner.ts';
 import { obstacleOf } from './ownerState.ts';
@@ -15,7 +16,7 @@ import { type Listed, ownersOf } from './owners.ts';
  * Explains why a Pod, or the Pods of an owner, wait.
  * It reads only what the user may read, and does not call the operator.
  */
-export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer> {
+export async function whyPods(owners: Owners, { cluster, now }: Call): Promise<Answer> {
   const pods = owners.flatMap((owner) => owner.pods);
   const obstacles = owners
     .flatMap((owner) => [owner, ...(owner.runs?.slice(0, 1) ?? [])])
@@ -47,7 +48,13 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
   const ofFronts = await Promise.all(
     sets.map((set) => explainFront(waitingJobOf(set, own), listOthers)),
   );
-  const text = [...ofPods, ...ofStuck, ...new Set(ofFronts.flat()), ...obstacles].join('\n');
+  const evictions = stored
+    .filter(({ spec }) => own.has(ownerKeyOf('', spec.owner)))
+    .flatMap(({ status }) => status?.preempted ?? []);
+  const lost = describeLastEviction(evictions, now);
+  const text = [...ofPods, ...ofStuck, ...new Set(ofFronts.flat()), ...obstacles, ...lost].join(
+    '\n',
+  );
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
 }
 

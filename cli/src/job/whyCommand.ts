@@ -5,15 +5,20 @@ import { whyPods } from '../guest/whyPods.ts';
 import type { JobObject } from '../objects.ts';
 import { explainFront, type WaitingJob } from './explainFront.ts';
 import { FoundCronJob, findJob, resourceOf } from './findJob.ts';
+import { describeLastEviction } from './lastEviction.ts';
 import { explainJob, whyOf } from './show.ts';
 
-async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
+async function why({ cluster, args: [name = ''], now }: Call): Promise<Answer> {
   try {
     const job = await findJob(cluster, name);
     const ofFront = await explainFront(waitingJobOf(job), async () =>
       (await cluster.list<JobObject>(resourceOf(job))).map(waitingJobOf),
     );
-    return { text: [explainJob(job), ...ofFront].join('\n'), data: job.status?.conditions ?? [] };
+    const lost = describeLastEviction(job.status?.preempted ?? [], now);
+    return {
+      text: [explainJob(job), ...ofFront, ...lost].join('\n'),
+      data: job.status?.conditions ?? [],
+    };
   } catch (error) {
     if (error instanceof FoundCronJob)
       return { text: whyOf(error.cron), data: error.cron.status?.conditions ?? [] };

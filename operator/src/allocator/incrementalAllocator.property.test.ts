@@ -302,7 +302,6 @@ class Replay {
     this.#enter(offers);
     const faults = [...this.#facts.keys()].flatMap((id) => this.allocator.faultOn(id) ?? []);
     expect([...faults, ...this.allocator.faultsOfFrameworks()]).toEqual([]);
-    this.#recountOwned();
     const allocator = this.allocator.plan();
     this.#counts = allocator?.counts ?? [];
     if (isFull) {
@@ -314,18 +313,6 @@ class Replay {
     const again = allocate(this.#snapshot(), options);
     expect(again.offers).toEqual([]);
     expect(again.shares).toEqual(allocator?.shares);
-  }
-
-  /** Compares what each role owns, in the cluster and each pool, with a ledger that has no history. */
-  #recountOwned(): void {
-    const fresh = new IncrementalAllocator(OPTIONS);
-    for (const [id, facts] of this.#facts) fresh.setAgent(id, facts);
-    const pools = this.#snapshot().agents.map((agent) => poolOf(agent).name);
-    const ownedIn = (allocator: IncrementalAllocator) =>
-      [undefined, ...pools].map((pool) =>
-        ROLES.map((path) => allocator.shareTree(pool).ownedBy(path)),
-      );
-    expect(ownedIn(this.allocator)).toEqual(ownedIn(fresh));
   }
 
   #enter(offers: readonly PlannedOffer[]): void {

@@ -33,7 +33,7 @@ const NEED: Need = {
   maySuit: () => true,
 };
 
-type Task = Pick<Allocation, 'role'> & Partial<Allocation>;
+type Task = Pick<Allocation, 'role' | 'tier'>;
 
 /** Enters an agent of 8 CPUs with tasks of 2 CPUs. */
 function put(
@@ -248,21 +248,4 @@ test('after each change, a search finds the agents that the checks of a single t
     }
   });
   fc.assert(property, { numRuns: 200 });
-});
-
-test('what a role owns in a pool excludes its sub-roles and revocable resources', () => {
-  const allocator = withSpark({});
-  const lending = { revocable: { cpus: 4 } };
-  const borrower = { role: A, tier: 'revocable', resources: {}, revocable: { cpus: 1 } } as const;
-  const owned = () =>
-    [undefined, 'default', 'x'].map((pool) => allocator.shareTree(pool).ownedBy(A));
-  put(allocator, '1', lending, [{ role: A }, borrower]);
-  put(allocator, '2', { ...lending, pool: X }, [
-    { role: A },
-    borrower,
-    { role: rolePath('a/sub') },
-  ]);
-  expect(owned()).toEqual([{ cpus: 4 }, { cpus: 2 }, { cpus: 2 }]);
-  put(allocator, '2', { ...lending, pool: X }, [{ role: A }, { role: A }]);
-  expect(owned()).toEqual([{ cpus: 6 }, { cpus: 2 }, { cpus: 4 }]);
 });

@@ -19,8 +19,6 @@ export interface ShareTree {
   readonly total: Resources;
   /** Returns the nodes from the top level down to the role's own frameworks. */
   nodesOf(role: RolePath): readonly ShareNode[];
-  /** Returns the tasks, offers and holds of a role, without sub-roles and revocable resources. */
-  ownedBy(role: RolePath): Resources;
 }
 
 /**
@@ -29,7 +27,7 @@ export interface ShareTree {
  */
 export function shareTreeOf({ roles, quota, pools, space }: Ledger, poolName?: string): ShareTree {
   const pool = poolName === undefined ? undefined : pools.find(poolName);
-  const { totals, allocated, revocable } = pool?.roles ?? roles.shares;
+  const { totals, allocated } = pool?.roles ?? roles.shares;
   const counted = totals.column.data.map((amount, k) => (totals.counts(k) ? amount : 0));
   const read = ({ data }: VectorColumn, row: number) => space.write(data, row * space.stride);
   const guaranteesOf = (row: number): Resources => {
@@ -45,22 +43,16 @@ export function shareTreeOf({ roles, quota, pools, space }: Ledger, poolName?: s
     allocated: read(allocated, row),
     guarantees: guaranteesOf(row),
   });
-  const ownRow = (role: number) =>
-    roles.leaf[role] === NONE ? role : (roles.leaf[role] as number);
   return {
     total: space.write(counted, 0),
     nodesOf(path) {
       const role = roles.find(path);
       if (role === undefined) return [];
+      const leaf = roles.leaf[role] as number;
       const nodes: ShareNode[] = [];
-      for (let row = ownRow(role); row !== ROOT; row = roles.parent[row] as number)
+      for (let row = leaf === NONE ? role : leaf; row !== ROOT; row = roles.parent[row] as number)
         nodes.unshift(nodeAt(row));
       return nodes;
-    },
-    ownedBy(path) {
-      const role = roles.find(path);
-      if (role === undefined) return {};
-      return subtract(read(allocated, ownRow(role)), read(revocable, role));
     },
   };
 }

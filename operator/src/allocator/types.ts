@@ -165,6 +165,12 @@ export interface AllocatorFramework {
 
 export type RunOptions = Pick<AllocateOptions, 'nowMs' | 'seed'>;
 
+/** An external framework in one of its roles, or without `framework` Mezzo's own scheduler. */
+export interface Client {
+  readonly role: RolePath;
+  readonly framework?: FrameworkId | undefined;
+}
+
 export interface TurnOptions extends RunOptions {
   /** The pool whose shares and guarantees order the turns, and whose agents are offered. Default: `default`. */
   readonly pool?: string;
@@ -172,13 +178,20 @@ export interface TurnOptions extends RunOptions {
   readonly roles: readonly RolePath[];
   /**
    * Asks the scheduler to place one task of the role, and to charge it. `claim` is set if the role
-   * has this turn because of a guarantee, and says what is unmet. `stop` ends all turns.
+   * has this turn because of a guarantee, and says what is unmet. After `missed` the role has
+   * further tasks, but the turn is given anew. `stop` ends all turns.
    */
-  readonly ask: (role: RolePath, claim: Resources | undefined) => 'placed' | 'none' | 'stop';
-  /** True while the scheduler wants no turn in the role beyond its guarantee. Never true for all. */
-  readonly defers: (role: RolePath) => boolean;
-  /** Returns the roles whose external frameworks get offers before the scheduler has such a turn. */
-  readonly yieldsTo?: (role: RolePath) => readonly RolePath[];
+  readonly ask: (
+    role: RolePath,
+    claim: Resources | undefined,
+  ) => 'placed' | 'missed' | 'none' | 'stop';
+  /** True while a client gets no turn beyond its guarantee. Never true for all roles of the scheduler. */
+  readonly defers: (client: Client) => boolean;
+  /**
+   * Returns the external frameworks that get offers before a client has such a turn. Without a
+   * client, those that go before any other framework: the turns go on until these are served.
+   */
+  readonly yieldsTo?: (client?: Client) => readonly Client[];
   /** Returns `part` if the turn took only a part of the offer, so that the next one may take more. */
   readonly onOffer: (offer: PlannedOffer) => 'part' | undefined;
   /**

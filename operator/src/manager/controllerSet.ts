@@ -260,7 +260,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     takers,
     onSync: (key) => holds.successors.noteWorkload(key),
     priorityClasses: config.priorityClasses,
-    shares: () => preemption.shares(),
+    books: () => preemption.latestBooks(),
     decided: () => holds.decided.list,
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
     isDrained: (task) => holds.successors.isDrained(task),

@@ -103,7 +103,8 @@ export class AllocationCycle {
     const cycle = { number: this.#unfinished ?? this.#number, offered: new Map() };
     for (let round = 0; round < MAX_ROUNDS; round++) {
       this.#unfinished = undefined;
-      if (scheduler?.hasWork(cycle.number) !== true || !options.mayAct()) return;
+      const isDue = scheduler?.hasWork(cycle.number) || scheduler?.ordersOffers();
+      if (!isDue || !options.mayAct()) return;
       atOnce(this.#update());
       const { isComplete, hasPlaced, issued } = this.#turns.round(cycle, (offer) =>
         this.#issue([offer]),

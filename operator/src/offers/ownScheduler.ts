@@ -17,6 +17,8 @@ export interface OwnScheduler {
   wake(news: LedgerNews): void;
   /** True if some task is worth trying in the cycle with this number. */
   hasWork(cycle: number): boolean;
+  /** True if one framework may have to get offers before another, which takes a round too. */
+  ordersOffers(): boolean;
   /** Places and launches a bounded number of tasks. Returns false if it has more to try. */
   place(round: Round): boolean;
 }

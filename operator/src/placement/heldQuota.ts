@@ -1,7 +1,7 @@
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { type Hold } from '../capacity/hold.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
-import { type Rank, ruleFor } from './preemption/rules.ts';
+import { type Rank, ruleFor } from '../sharing/rank.ts';
 
 interface Claimant extends Omit<Rank, 'priority'> {
   readonly jobKey?: string | undefined;

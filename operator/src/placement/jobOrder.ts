@@ -1,6 +1,7 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import { compareRanks, type Rank, rankOfWaiting } from '../sharing/rank.ts';
 import { byUser, shareOf, type UserShares, type UserStanding } from './userShares.ts';
 
 /** The data needed to sort the jobs of a role. Shares matter only under `jobOrder: fair`. */
@@ -26,7 +27,7 @@ export interface JobShares {
  */
 export interface Turn {
   readonly task: PendingTask;
-  readonly isEssential: boolean;
+  readonly rank: Rank;
   readonly isDrained: boolean;
   /** Unset unless the role is fair. It follows `UserShares.charge`. */
   readonly user?: UserStanding | undefined;
@@ -39,13 +40,13 @@ export interface Turn {
 /** Returns the sort keys for the next task of a job. */
 export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   const { role, jobUid } = task.group;
-  const isEssential = (shares.lackedBy?.(task.group) ?? 0) > 0;
+  const rank = rankOfWaiting(task.group, shares.lackedBy?.(task.group) ?? 0);
   const isDrained = shares.isDrained?.(task) ?? false;
-  if (!shares.isFair(role)) return { task, isEssential, isDrained, share: 0, pastShare: 0 };
+  if (!shares.isFair(role)) return { task, rank, isDrained, share: 0, pastShare: 0 };
   const share = shareOf(shares.heldBy(jobUid), shares.total);
   return {
     task,
-    isEssential,
+    rank,
     isDrained,
     user: shares.users?.of(task.group),
     share,
@@ -53,11 +54,9 @@ export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   };
 }
 
-/** Orders a role's queue: by tier and priority, essential and then drained tasks first, then by user, by the job's share and past use, and by waiting time. */
+/** Orders a role's queue: by rank, drained tasks first, then by user, by the job's share and past use, and by waiting time. */
 export const byTurn = (left: Turn, right: Turn): number =>
-  TIER_RANK[right.task.group.tier] - TIER_RANK[left.task.group.tier] ||
-  right.task.group.priority - left.task.group.priority ||
-  Number(right.isEssential) - Number(left.isEssential) ||
+  compareRanks(right.rank, left.rank) ||
   Number(right.isDrained) - Number(left.isDrained) ||
   byUser(left.user, right.user) ||
   left.share - right.share ||

@@ -181,7 +181,7 @@ function startLeader(sliceMs?: number) {
   });
   const scheduler = createWorkloadScheduler({
     jobUse: loop.state.jobUse(),
-    shareTree: () => ({ total: {}, nodesOf: () => [], ownedBy: () => ({}) }),
+    shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...shared,
     loop,
     starts: new StartTimes(shared),

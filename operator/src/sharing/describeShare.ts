@@ -4,6 +4,7 @@ import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.
 import { ARE_ESSENTIAL, NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
 import { pastShareOf } from '../allocator/effectiveWeight.ts';
 import { ownPath } from './decideEntitlements.ts';
+import { EVICTION_RULES, nameRules } from './rank.ts';
 import type { ShareBook } from './shareBook.ts';
 import type { ShareBooks } from './shareBooks.ts';
 import { type Level, Taker } from './taker.ts';
@@ -35,7 +36,8 @@ export function describeShare(
   );
   const due = borrowed.filter((taskClass) => taker.ruleFor(taskClass) !== undefined);
   const coming = due.find(
-    (taskClass) => !isExempt(book, taskClass) || taker.ruleFor(taskClass) === 'ReclaimGuarantee',
+    (taskClass) =>
+      !isExempt(book, taskClass) || taker.ruleFor(taskClass) === EVICTION_RULES.guarantee,
   );
   const first = coming ?? due[0] ?? borrowed[0];
   if (first === undefined) return undefined;
@@ -47,8 +49,9 @@ export function describeShare(
   const owed = level.isGuaranteed ? 'guarantee' : 'fair share';
   const where = pool === undefined ? '' : ` in pool ${pool}`;
   const fact = `role ${waiting.role} is below its ${owed}${where} while ${borrowers} capacity`;
-  if (due.length === 0) return `${fact}, ${howToTurnOn(level)}`;
-  return isBlocked ? fact : `${fact}, ${coming ? whenItComes(level) : ONLY_WITH_CONSENT}`;
+  const rule = nameRules([EVICTION_RULES[level.isGuaranteed ? 'guarantee' : 'fairShare']]);
+  if (due.length === 0) return `${fact}, ${howToTurnOn(level)} (${rule})`;
+  return isBlocked ? fact : `${fact}, ${coming ? whenItComes(level) : ONLY_WITH_CONSENT} (${rule})`;
 }
 
 const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes them only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption`;

@@ -1,4 +1,5 @@
 import {
+  amountOf,
   devicesIn,
   isEmpty,
   NO_RESOURCES,
@@ -12,7 +13,8 @@ import { sharingAt } from '../allocator/sharingAt.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { wouldBeAlternate } from './alternates.ts';
-import { COVERS, ownPath } from './decideEntitlements.ts';
+import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
+import { EVICTION_RULES, type EvictionRule } from './rank.ts';
 import type { ShareBook } from './shareBook.ts';
 import {
   type Bound,
@@ -22,8 +24,6 @@ import {
   type TaskClass,
   usesDevices,
 } from './taskClasses.ts';
-
-export type ReclaimRule = 'ReclaimGuarantee' | 'ReclaimFairShare';
 
 /** What a waiting instance is owed by the roles that branch off its own at one level. */
 export interface Level {
@@ -46,7 +46,16 @@ export interface Level {
    */
   readonly isBeyondCut: boolean;
   /** The rule by which this level lets the instance reclaim misplaced tasks of its own role. */
-  readonly inOwnRole: ReclaimRule | undefined;
+  readonly inOwnRole: EvictionRule | undefined;
+  /** Whether `branch` has some of its guarantee or entitlement left, even if too little for the instance. */
+  readonly isBelow: (cover: 'guaranteed' | 'entitled') => boolean;
+}
+
+/** Returns the `Rank.cover` with which an instance reclaims at a level, or undefined if it cannot. */
+export function coverAt(level: Level, policy = level.sharing.reclaim): Cover | undefined {
+  if (level.isGuaranteed) return policy === 'Never' ? undefined : 'guaranteed';
+  if (!level.isEntitled || policy !== 'FairShare') return undefined;
+  return level.isBase ? 'base' : 'entitled';
 }
 
 export const guaranteesOf = (roles: readonly RoleSpec[], path: string): Resources =>
@@ -64,11 +73,9 @@ export function readLevels(
   const { role, pools } = taskClass;
   const own = ownPath(role);
   const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
-  const { staysWithin, fitsSum, fitsGuarantee, fitsPoolGuarantee, fitsClusterGuarantee } = testsFor(
-    book,
-    taskClass,
-    later,
-  );
+  const { guarantee, fairShare } = EVICTION_RULES;
+  const { isBelow, staysWithin, fitsSum, fitsGuarantee, fitsPoolGuarantee, fitsClusterGuarantee } =
+    testsFor(book, taskClass, later);
   const [isGuaranteed = false, isBase = false, isWithinShare = false] = COVERS.map(
     (cover) =>
       staysWithin(own, ofTasks[cover].get(own)) &&
@@ -91,7 +98,7 @@ export function readLevels(
       staysWithin(branch, ofBranch.entitled.get(branch)) &&
       fitsSum(branch, 'ofBranch');
     const forShare =
-      mayMove && isEntitled && sharing.reclaim === 'FairShare' ? 'ReclaimFairShare' : undefined;
+      mayMove && isEntitled && sharing.reclaim === 'FairShare' ? fairShare : undefined;
     return {
       parent,
       branch,
@@ -101,7 +108,12 @@ export function readLevels(
       isEntitled,
       isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),
       isBeyondCut,
-      inOwnRole: hasOnceMoved && sharing.reclaim !== 'Never' ? 'ReclaimGuarantee' : forShare,
+      inOwnRole: hasOnceMoved && sharing.reclaim !== 'Never' ? guarantee : forShare,
+      isBelow: (cover) =>
+        isBelow(
+          branch,
+          cover === 'entitled' ? book.entitlementOf(branch) : guaranteesOf(book.roles, branch),
+        ),
     };
   });
 }
@@ -122,7 +134,7 @@ function testsFor(book: ShareBook, taskClass: TaskClass, later: Resources) {
   const { pools } = taskClass;
   // A role's work without devices must not keep it from its devices, so only these are counted.
   const resources = usesDevices(taskClass) ? devicesIn(taskClass.resources) : taskClass.resources;
-  const count = Math.max(1, book.minCountOf(taskClass) - book.countOf(taskClass));
+  const count = book.nextCountOf(taskClass);
   const fits = (bound: Bound, held: Resources): boolean =>
     countCovered(resources, boundAfter(bound, isEmpty(later) ? held : subtract(held, later))) >=
     count;
@@ -133,6 +145,11 @@ function testsFor(book: ShareBook, taskClass: TaskClass, later: Resources) {
   const fitsPoolGuarantee = (path: string, heldInPool: Resources): boolean =>
     scope !== undefined && fits(guaranteesOf(scope.written, path), heldInPool);
   return {
+    isBelow(path: string, bound: Bound): boolean {
+      const named = Object.keys(resources).filter((name) => name in bound);
+      const isLeft = (name: string) => amountOf(book.heldBy(path), name) < amountOf(bound, name);
+      return named.length > 0 && named.every(isLeft);
+    },
     staysWithin,
     fitsPoolGuarantee,
     fitsClusterGuarantee,

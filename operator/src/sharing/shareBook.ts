@@ -239,10 +239,21 @@ export class ShareBook {
 
   /** Whether the bound would cover one more task of the class, before tasks that rank lower. */
   wouldCover(taskClass: TaskClass, cover: Cover): boolean {
-    this.change(taskClass, 1);
-    const isCovered = !this.exceeds(taskClass, cover);
-    this.change(taskClass, -1);
-    return isCovered;
+    return this.supposing(taskClass, 1, () => !this.exceeds(taskClass, cover));
+  }
+
+  /** Calls `read` while the book has `more` further tasks of the class, or fewer if it is negative. */
+  supposing<T>(taskClass: TaskClass, more: number, read: () => T): T {
+    if (more === 0) return read();
+    this.change(taskClass, more);
+    const result = read();
+    this.change(taskClass, -more);
+    return result;
+  }
+
+  /** Returns how many tasks of the class start next: one, or the members that its gang lacks. */
+  nextCountOf(taskClass: TaskClass): number {
+    return Math.max(1, this.minCountOf(taskClass) - this.countOf(taskClass));
   }
 }
 

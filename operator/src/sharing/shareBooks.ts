@@ -41,6 +41,8 @@ interface Contents {
   readonly entitlements: PoolEntitlements;
   /** The tasks that are not being stopped. */
   readonly running: readonly (RunningTasks & CountedClass)[];
+  /** The unused parts of reservations, which count like running tasks. */
+  readonly idle?: Contents['running'];
   /** Unset in a cluster without Pools. */
   readonly routeOf?: RouteOf;
   /** Leaves out the tasks that are only assumed for a framework. */
@@ -58,11 +60,15 @@ export class ShareBooks {
   readonly pools: ReadonlyMap<string, ShareBook>;
   /** Returns the tasks that wait and could run in a pool, entitled or not. Default: in any pool. */
   readonly waitingIn: Contents['waitingIn'];
+  readonly #contents: Contents;
   readonly #routeOf: RouteOf | undefined;
   readonly #withoutAgents = new Map<string, ShareBook>();
   readonly #classOf = memoize((tasks: RunningTasks) => runningClassOf(tasks, this.#routeOf));
 
-  constructor({ roles, entitlements, running, routeOf, waitingIn }: Contents) {
+  constructor(contents: Contents) {
+    const { roles, entitlements, idle = [], routeOf, waitingIn } = contents;
+    const running = [...contents.running, ...idle];
+    this.#contents = contents;
     this.roles = roles;
     this.entitlements = entitlements;
     this.waitingIn = waitingIn;
@@ -105,6 +111,10 @@ export class ShareBooks {
     this.pools = new Map(
       Array.from(entitlements, ([name, share]) => [name, open(name, share, strandedIn(name))]),
     );
+  }
+
+  withTasks(running: Contents['running']): ShareBooks {
+    return new ShareBooks({ ...this.#contents, running });
   }
 
   get hasPools(): boolean {

@@ -6,8 +6,9 @@ import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/share
 import type { RoleSpec } from '../allocator/types.ts';
 import type { Cover } from './decideEntitlements.ts';
 import { describeShare } from './describeShare.ts';
+import type { PreemptionRule } from './rank.ts';
 import { ShareBook } from './shareBook.ts';
-import { type ReclaimRule, Taker } from './taker.ts';
+import { Taker } from './taker.ts';
 import { byPrecedence, type CountedClass, mergeClasses } from './taskClasses.ts';
 
 interface Situation {
@@ -36,7 +37,7 @@ function situationOf({
   return { book, victim, first, taker: new Taker(book, first) };
 }
 
-test.each<Situation & { readonly name: string; readonly rule?: ReclaimRule }>([
+test.each<Situation & { readonly name: string; readonly rule?: PreemptionRule }>([
   { name: 'a role below its share reclaims', rule: 'ReclaimFairShare' },
   { name: 'nothing is reclaimed by default', roles: [guaranteed('b', 6)] },
   { name: 'Guarantee reclaims no share', roles: [reclaiming('Guarantee')] },
@@ -90,7 +91,7 @@ test.each<Situation & { readonly name: string; readonly rule?: ReclaimRule }>([
   },
 ])('$name', ({ rule, ...situation }) => {
   const { taker, victim } = situationOf(situation);
-  expect(taker.ruleFor(victim)).toBe(rule);
+  expect(taker.ruleFor(victim)?.recordedAs).toBe(rule);
 });
 
 test.each([
@@ -120,7 +121,7 @@ describe('a higher priority that fits the entitlement but not the base share', (
     expect(taker.outranks(victim)).toBe(true);
   });
 
-  test.each<Situation & { readonly name: string; readonly rule?: ReclaimRule }>([
+  test.each<Situation & { readonly name: string; readonly rule?: PreemptionRule }>([
     {
       name: 'leaves the lower priorities their right to the base share',
       running: [high('b'), little],
@@ -150,7 +151,7 @@ describe('a higher priority that fits the entitlement but not the base share', (
     },
   ])('$name', ({ rule, ...situation }) => {
     const { taker, victim } = situationOf(situation);
-    expect(taker.ruleFor(victim)).toBe(rule);
+    expect(taker.ruleFor(victim)?.recordedAs).toBe(rule);
   });
 });
 
@@ -159,7 +160,7 @@ describe('a waiting job is told', () => {
     [
       'the flag',
       { roles: [] },
-      /^role b is below its fair share while role a borrows .* --reclaim .* is FairShare$/,
+      /^role b is below its fair share while role a borrows .* --reclaim .* is FairShare \(eviction rule "fair share"\)$/,
     ],
     [
       'the Role',
@@ -168,9 +169,13 @@ describe('a waiting job is told', () => {
         running: [tasksOf('p/a', 12)],
         waiting: [tasksOf('p/b', 1)],
       },
-      /below its guarantee .* Role with path p is Guarantee or FairShare$/,
+      /below its guarantee .* Role with path p is Guarantee or FairShare \(eviction rule "guarantee"\)$/,
     ],
-    ['the times', {}, /after a wait of 30 s from tasks that have run 300 s$/],
+    [
+      'the times',
+      {},
+      /after a wait of 30 s from tasks that have run 300 s \(eviction rule "fair share"\)$/,
+    ],
   ])('%s', (_name, situation, sentence) => {
     const { book, first } = situationOf(situation);
     expect(describeShare(book, first, () => true)).toMatch(sentence);

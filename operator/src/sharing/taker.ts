@@ -16,15 +16,24 @@ import { sharingAt } from '../allocator/sharingAt.ts';
 import { isAlternate, wouldBeAlternate } from './alternates.ts';
 import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
-import { guaranteesOf, type Level, type ReclaimRule, readLevels } from './levels.ts';
+import { coverAt, guaranteesOf, type Level, readLevels } from './levels.ts';
+import { compareRanks, EVICTION_RULES, type EvictionRule, type Rank, ruleFor } from './rank.ts';
 import { leadsOutOf, type ShareBook } from './shareBook.ts';
 import { type Bound, countFrom, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
 
-export type { Level, ReclaimRule };
+export type { Level };
 
 /** No fair share takes an exempt task, so in its role it ranks as if its share covered it. */
 const isExemptFrom = (cover: Cover, { grade }: TaskClass): boolean =>
   grade === GRADE.exempt && cover !== 'guaranteed';
+
+/** Whoever reclaims does so as a preemptible task: a higher tier needs no share. */
+const rankOf = ({ role, priority }: TaskClass, cover?: Cover): Rank => ({
+  role,
+  tier: 'preemptible',
+  priority,
+  cover,
+});
 
 const spareBeside = (book: ShareBook, { role, tier, priority }: TaskClass): Resources =>
   sumOf(
@@ -84,7 +93,7 @@ export class Taker {
   }
 
   /** Returns the rule by which the instance may reclaim a misplaced task of its own role. */
-  ruleInOwnRole(victim: TaskClass): ReclaimRule | undefined {
+  ruleInOwnRole(victim: TaskClass): EvictionRule | undefined {
     if (!this.#isMisplaced(victim) || victim.priority > this.#class.priority) return undefined;
     // The victim starts again elsewhere, so moving it helps only in the pool that it leaves.
     if (this.#bookOf(victim) !== this.#book || !canMove(this.#book, victim)) return undefined;
@@ -96,7 +105,7 @@ export class Taker {
    * Returns the rule for a *detour*: the instance cannot get the room that this pool owes it, and
    * starts in another pool. No bound may cover it there, so it takes only tasks that none covers.
    */
-  ruleForDetour(victim: TaskClass): ReclaimRule | undefined {
+  ruleForDetour(victim: TaskClass): EvictionRule | undefined {
     const book = this.#book;
     if (victim.role === this.#class.role || this.ruleFor(victim) === undefined) return undefined;
     if (this.#isMisplaced(victim) || !this.isBorrowed(victim)) return undefined;
@@ -104,15 +113,15 @@ export class Taker {
     if (!mayDetour(this.#class) || book.surplusOf(this.#class) >= 0) return undefined;
     if (mayDetour(victim) && book.surplusOf(victim) <= 0) return undefined;
     const { isGuaranteedAnywhere, isEntitled, sharing } = this.levelTo(victim.role);
-    if (isGuaranteedAnywhere) return 'ReclaimGuarantee';
-    return isEntitled && sharing.reclaim === 'FairShare' ? 'ReclaimFairShare' : undefined;
+    if (isGuaranteedAnywhere) return EVICTION_RULES.guarantee;
+    return isEntitled && sharing.reclaim === 'FairShare' ? EVICTION_RULES.fairShare : undefined;
   }
 
   /**
    * Like `ruleForDetour`, but a cluster guarantee may also take entitled tasks beyond their own
    * guarantees. It spares the roles under `FairShare`, which could reclaim the room again.
    */
-  ruleForLastDetour(victim: TaskClass): ReclaimRule | undefined {
+  ruleForLastDetour(victim: TaskClass): EvictionRule | undefined {
     const book = this.#book;
     const isDue =
       victim.role !== this.#class.role &&
@@ -127,12 +136,10 @@ export class Taker {
   }
 
   /** Returns the rule by which an exempt instance gets back the room that a drain has taken from it, or borrows room to roll out. */
-  ruleForSuccessor(victim: TaskClass): ReclaimRule | undefined {
-    const isSpare = victim.tier === 'preemptible' && !isEssential(victim.grade);
-    const isShared = this.levelTo(victim.role).sharing.reclaim === 'FairShare';
-    return isSpare && isShared && this.#isBeyond(victim, 'guaranteed')
-      ? 'ReclaimFairShare'
-      : undefined;
+  ruleForSuccessor(victim: TaskClass): EvictionRule | undefined {
+    if (this.levelTo(victim.role).sharing.reclaim !== 'FairShare') return undefined;
+    const cover = this.#isBeyond(victim, 'guaranteed') ? 'base' : 'guaranteed';
+    return ruleFor({ ...rankOf(this.#class), succeeds: 'exemptTask' }, { ...victim, cover });
   }
 
   /** Whether a higher priority or grade lets the instance preempt a task of this class in its own role. */
@@ -170,19 +177,20 @@ export class Taker {
    * Returns the rule by which the instance may reclaim a task of another role under `policy`.
    * Does not: consider how long either side has waited or run.
    */
-  ruleFor(
-    victim: TaskClass,
-    policy = this.levelTo(victim.role).sharing.reclaim,
-  ): ReclaimRule | undefined {
-    const { isGuaranteed, isEntitled } = this.levelTo(victim.role);
-    if (policy === 'Never' || victim.tier !== 'preemptible') return undefined;
-    if (isGuaranteed) return this.#isBeyond(victim, 'guaranteed') ? 'ReclaimGuarantee' : undefined;
-    if (!isEntitled || policy !== 'FairShare') return undefined;
+  ruleFor(victim: TaskClass, policy?: Sharing['reclaim']): EvictionRule | undefined {
+    const own = coverAt(this.levelTo(victim.role), policy);
+    if (own === undefined || victim.tier !== 'preemptible') return undefined;
+    return ruleFor(rankOf(this.#class, own), rankOf(victim, this.#coverOf(victim)));
+  }
+
+  /** Returns the `Rank.cover` of a running task of another role. */
+  #coverOf(victim: TaskClass): Cover | undefined {
+    if (!this.#isBeyond(victim, 'guaranteed')) return 'guaranteed';
+    if (this.#isMisplaced(victim))
+      return canMove(this.#bookOf(victim), victim) || this.#staysAhead(victim) ? undefined : 'base';
+    if (this.isBorrowed(victim)) return undefined;
     // Free room that is too scattered to use counts in entitlements, so it can hide all borrowing.
-    const isDue = this.#isMisplaced(victim)
-      ? canMove(this.#bookOf(victim), victim) || this.#staysAhead(victim)
-      : this.isBorrowed(victim) || this.#mayTakeForBaseShare(victim);
-    return isDue && this.#isBeyond(victim, 'guaranteed') ? 'ReclaimFairShare' : undefined;
+    return this.#mayTakeForBaseShare(victim) ? 'entitled' : 'base';
   }
 
   /**
@@ -207,7 +215,7 @@ export class Taker {
     const [own, other] = [this.levelTo(victim.role).branch, this.pathsTo(victim.role).at(-1)];
     // The book already shows the members of a gang that this search has taken or placed.
     const lost = Math.min(victim.minCount, book.countOf(victim));
-    const gained = Math.max(1, book.minCountOf(this.#class) - book.countOf(this.#class));
+    const gained = book.nextCountOf(this.#class);
     return (
       shareOf(other as string, subtract, victim, lost) >= shareOf(own, add, this.#class, gained)
     );
@@ -286,4 +294,28 @@ export class Taker {
   #isMisplaced(victim: TaskClass): boolean {
     return victim.pools !== undefined && this.#bookOf(victim).misplacedOf(victim) > 0;
   }
+}
+
+/**
+ * Returns the rule by which a waiting task could reclaim the next task of another role, or the rest
+ * of its gang, if that started now.
+ * Guarantees: no chain of such pairs returns to its first class, so not all can wait for another.
+ */
+export function ruleOnceStarted(
+  book: ShareBook,
+  waiting: TaskClass,
+  starting: TaskClass,
+): EvictionRule | undefined {
+  if (waiting.tier === 'revocable' || starting.role === waiting.role) return undefined;
+  const best = (taskClass: TaskClass): Rank => {
+    const covers = readLevels(book, taskClass).map((level) => coverAt(level));
+    return rankOf(
+      taskClass,
+      COVERS.find((cover) => covers.includes(cover)),
+    );
+  };
+  if (compareRanks(best(waiting), best(starting)) <= 0) return undefined;
+  return book.supposing(starting, book.nextCountOf(starting), () =>
+    new Taker(book, waiting).ruleFor(starting),
+  );
 }

@@ -1,14 +1,15 @@
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { decideEntitlements, type Entitlements } from './decideEntitlements.ts';
-import { guaranteesOf, type ReclaimRule } from './levels.ts';
+import { guaranteesOf } from './levels.ts';
+import { type EvictionRule, isForShare } from './rank.ts';
 import type { ShareBook } from './shareBook.ts';
 import type { Taker } from './taker.ts';
 import { type Bound, boundAfter, countCovered, counted, type TaskClass } from './taskClasses.ts';
 
 interface Loss {
   readonly victim: TaskClass;
-  readonly rule: ReclaimRule;
+  readonly rule: EvictionRule;
   /** One entry for each task in the victim's pool that ends with it. */
   readonly ended: readonly TaskClass[];
 }
@@ -23,14 +24,14 @@ export function wouldReturn(book: ShareBook, taker: Taker, loss: Loss): boolean 
   const { role, resources } = loss.victim;
   const covers = (bound: Bound, held: Resources): boolean =>
     countCovered(resources, boundAfter(bound, subtract(held, resources))) > 0;
-  const isForShare = loss.rule === 'ReclaimFairShare';
   // Of all guarantees, only those for the cluster move between pools with the demand.
-  if (!isForShare && !taker.levelTo(role).isGuaranteedAnywhere) return false;
+  if (!isForShare(loss.rule) && !taker.levelTo(role).isGuaranteedAnywhere) return false;
   const [paths, cluster] = [taker.pathsTo(role), book.scope?.cluster];
   if (cluster && paths.some((at) => covers(guaranteesOf(cluster.roles, at), cluster.heldBy(at))))
     return true;
   const branch = paths.at(-1) as string;
-  const share = isForShare && entitlementsAfter(book, loss)?.ofBranch.entitled.get(branch);
+  const share =
+    isForShare(loss.rule) && entitlementsAfter(book, loss)?.ofBranch.entitled.get(branch);
   return share ? covers(share, book.heldBy(branch)) : false;
 }
 

@@ -2,8 +2,8 @@ import { AGENT_FAULTS } from '../../../common/model/agentMessages.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { CHECK_MESSAGES } from '../../../operator/src/offers/decideOfferReasons.ts';
 import type { RescindReason } from '../../../operator/src/offers/decideRescinds.ts';
-import type { PreemptionRule } from '../../../operator/src/placement/preemption/rules.ts';
 import { SENTENCES, type VetoCode } from '../../../operator/src/placement/vetoes.ts';
+import type { PreemptionRule } from '../../../operator/src/sharing/rank.ts';
 
 type Meanings = { readonly [reason: string]: string };
 

@@ -295,7 +295,7 @@ export function chargeElsewhere(core: Core, allocation: Allocation, sign: 1 | -1
   const pool = ledger.pools.find();
   ledger.chargeClient(client, amounts, 0, sign, pool);
   ledger.consume(role, amounts, 0, sign, pool);
-  ledger.chargeRevocable(client, vectorOf(core, allocation.revocable), 0, sign, pool);
+  ledger.chargeClient(client, vectorOf(core, allocation.revocable), 0, sign, pool);
   if (allocation.kind === 'task') {
     addTo(amounts, vectorOf(core, allocation.revocable), 1);
     ledger.tiers.charge(role, TIERS.indexOf(allocation.tier ?? 'production'), amounts, sign);

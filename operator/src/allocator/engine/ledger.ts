@@ -377,9 +377,7 @@ export class Ledger {
    */
   #charge(client: number, bucket: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const pool = this.pools.ofBucket(bucket);
-    if (this.buckets.kind[bucket] === BucketKind.revocable)
-      this.chargeRevocable(client, amounts, base, sign, pool);
-    else this.chargeClient(client, amounts, base, sign, pool);
+    this.chargeClient(client, amounts, base, sign, pool);
     if (this.buckets.isConsumed(bucket))
       this.consume(this.clients.role[client] as number, amounts, base, sign, pool);
   }
@@ -398,20 +396,6 @@ export class Ledger {
     pool?.clients.charge(client, amounts, base, sign);
     if (clients.eligible[client] === 1) clients.groups[role]?.touch(client);
     this.roles.charge(role, amounts, base, sign, pool?.roles);
-  }
-
-  /** Like `chargeClient`, for revocable amounts. */
-  chargeRevocable(
-    client: number,
-    amounts: Float64Array,
-    base: number,
-    sign: 1 | -1,
-    pool?: PoolSums,
-  ): void {
-    const role = this.clients.role[client] as number;
-    this.chargeClient(client, amounts, base, sign, pool);
-    this.roles.shares.revocable.add(role, amounts, base, sign);
-    pool?.roles.revocable.add(role, amounts, base, sign);
   }
 
   /**

@@ -45,8 +45,6 @@ export class ClusterTotals {
 export class Shares {
   readonly totals: ClusterTotals;
   readonly allocated: VectorColumn;
-  /** The revocable part of what a role holds without its sub-roles. Other members have none. */
-  readonly revocable: VectorColumn;
   count = new Float64Array(16);
   /** The dominant share of the member's average use. It stays 0 in mode `mesos`. */
   past = new Float64Array(16);
@@ -56,7 +54,6 @@ export class Shares {
   constructor(totals: ClusterTotals) {
     this.totals = totals;
     this.allocated = totals.space.column();
-    this.revocable = totals.space.column();
   }
 
   /** Empties a row, which is created if needed. */
@@ -68,8 +65,6 @@ export class Shares {
     }
     this.allocated.ensure(row);
     this.allocated.clear(row);
-    this.revocable.ensure(row);
-    this.revocable.clear(row);
     this.count[row] = 0;
     this.past[row] = 0;
     this.factor[row] = 0;
@@ -77,7 +72,6 @@ export class Shares {
 
   copy(from: Shares): void {
     this.allocated.data = from.allocated.data.slice();
-    this.revocable.data = from.revocable.data.slice();
     this.count = from.count.slice();
     this.past = from.past.slice();
     this.factor = from.factor.slice();

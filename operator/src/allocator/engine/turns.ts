@@ -1,6 +1,6 @@
-import { JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
+import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
-import type { TurnOptions } from '../types.ts';
+import type { Client, TurnOptions } from '../types.ts';
 import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
@@ -65,17 +65,24 @@ function serve(core: Core, stage: Stage, clients: Clients): boolean {
   const { cycle, ledger } = core;
   const passed = new Set<number>();
   const roleOf = (client: number) => ledger.clients.paths[client] as RolePath;
-  const isCandidate = (client: number): boolean =>
-    !passed.has(client) && !(stage === 'rest' && own.has(client) && defers(roleOf(client)));
+  const clientAt = (row: number): Client => ({
+    role: roleOf(row),
+    framework: own.has(row) ? undefined : (ledger.clients.shares.names[row] as FrameworkId),
+  });
+  const isCandidate = (row: number): boolean =>
+    !passed.has(row) && !(stage === 'rest' && defers(clientAt(row)));
+  const firstOf = (some: readonly Client[] = []): number => {
+    const isListed = ({ role, framework }: Client): boolean =>
+      some.some((each) => each.role === role && each.framework === framework);
+    if (some.length === 0) return NONE;
+    return cycle.first(stage, (row) => !passed.has(row) && isListed(clientAt(row)));
+  };
   const next = (): number => {
     const first = cycle.first(stage, isCandidate);
-    const roles = (stage === 'rest' && own.has(first) && yieldsTo?.(roleOf(first))) || [];
-    const goesBefore = (client: number): boolean =>
-      !own.has(client) && !passed.has(client) && roles.includes(roleOf(client));
-    const framework = roles.length === 0 ? NONE : cycle.first(stage, goesBefore);
-    return framework === NONE ? first : framework;
+    const before = stage === 'rest' && first !== NONE ? firstOf(yieldsTo?.(clientAt(first))) : NONE;
+    return before === NONE ? first : before;
   };
-  while (own.size > 0) {
+  while (own.size > 0 || firstOf(yieldsTo?.()) !== NONE) {
     const client = next();
     if (client === NONE) break;
     if (!own.has(client)) {
@@ -85,6 +92,7 @@ function serve(core: Core, stage: Stage, clients: Clients): boolean {
     const claim = stage === 'guarantees' ? cycle.claim() : undefined;
     const answer = ask(roleOf(client), claim);
     if (answer === 'stop') return false;
+    if (answer === 'missed') continue;
     if (answer === 'placed') ledger.addCount(client, 1, pool);
     else if (stage === 'guarantees') passed.add(client);
     else if (own.delete(client)) setEligible(core, client, false);

@@ -220,7 +220,7 @@ describe('a preemption', () => {
     expect(victim?.metadata.annotations).toMatchObject({
       [ANNOTATION.intent]: 'preempt',
       [ANNOTATION.preemptedBy]: record?.id,
-      [ANNOTATION.killReason]: `preempted by ${VIP} (TierAboveVictims, record ${record?.id})`,
+      [ANNOTATION.killReason]: `preempted by ${VIP} (TierAboveVictims, record ${record?.id}); eviction rule "higher tier": production goes before the lower tiers`,
     });
     expect(job('batch').status?.preempted).toMatchObject([
       { id: record?.id, pod: record?.victims[0]?.pod, by: VIP, rule: 'TierAboveVictims' },

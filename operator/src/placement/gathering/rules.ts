@@ -1,19 +1,15 @@
 import { minimumSizeOf } from '../../../../common/model/gang.ts';
-import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
-import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { RoleConsumption } from '../../allocator/types.ts';
-import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
-import { boundAfter, countCovered } from '../../sharing/taskClasses.ts';
+import { compareRanks, ruleFor } from '../../sharing/rank.ts';
+import { ruleOnceStarted, Taker } from '../../sharing/taker.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from '../preemption/forecast.ts';
 import { booksFor, Rights } from '../preemption/rights.ts';
-import { ruleFor } from '../preemption/rules.ts';
 import type { PreemptionState } from '../preemption/state.ts';
 import type { Terms } from '../preemption/terms.ts';
-import { useIn } from '../quotaUse.ts';
 
 /**
  * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
@@ -44,10 +40,8 @@ export function isOvertaken(
         !fits(needed, taskClass.resources),
     );
     if (!hasStarted || rank.tier === 'revocable') return false;
-    if (rank.tier !== group.tier) return TIER_RANK[rank.tier] < TIER_RANK[group.tier];
-    return isOwn
-      ? rank.priority <= group.priority
-      : order.compareShares(rank.role, group.role, pool) > 0;
+    const lead = compareRanks(group, rank);
+    return lead === 0 ? isOwn || order.compareShares(rank.role, group.role, pool) > 0 : lead > 0;
   });
 }
 
@@ -73,43 +67,17 @@ interface Rivalry {
   readonly awaitsOtherRoom?: boolean;
 }
 
-/** Whether two waiting groups have one role and rank, and only the first has an essential task. */
-export const isMoreEssential = (
-  group: TaskGroup,
-  other: TaskGroup,
-  lackedBy: (group: TaskGroup) => number,
-): boolean =>
-  group.role === other.role &&
-  group.tier === other.tier &&
-  group.priority === other.priority &&
-  lackedBy(group) > 0 &&
-  lackedBy(other) <= 0;
-
 /** The reasons for which a group may use gathered room. */
 const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boolean } = {
   HigherRank: ({ group, gatherer }) => ruleFor(group, gatherer) !== undefined,
-  Essential: ({ state, group, gatherer, awaitsOtherRoom }) =>
-    !awaitsOtherRoom &&
-    isMoreEssential(group, gatherer, (each) => state.forecast.essentials.lackedBy(each)),
+  Essential: (rivalry) => !rivalry.awaitsOtherRoom && goesFirstInRole(rivalry),
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
   Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
-  Guarantee: (rivalry) => guaranteeRank(rivalry) > guaranteeRank(reversed(rivalry)),
-  FairShare: (rivalry) =>
-    rivalry.gatherer.tier === 'preemptible' &&
-    !yieldsToBurst(rivalry) &&
-    isOwedShare(rivalry) &&
-    !isOwedShare(reversed(rivalry)) &&
-    !completesEntitledGang(rivalry) &&
-    guaranteeRank(reversed(rivalry)) === 0,
+  Guarantee: hasBetterGuarantee,
+  FairShare: (rivalry) => !yieldsToBurst(rivalry) && couldReclaim(rivalry),
 };
 
 type Rivals = Pick<Rivalry, 'state' | 'group' | 'gatherer' | 'pool'>;
-
-const reversed = (rivals: Rivals): Rivals => ({
-  ...rivals,
-  group: rivals.gatherer,
-  gatherer: rivals.group,
-});
 
 /**
  * Whether `rivalry.group` may use the room that is being kept for `rivalry.gatherer`.
@@ -130,23 +98,18 @@ export const precedes = (rivals: Rivals): boolean =>
     awaitsOtherRoom: rivals.state.forecast.bursts.keepsRoomFor(rivals.gatherer),
   });
 
-/** A guarantee for the pool (2) goes before one for the cluster (1), and that before none (0). */
-function guaranteeRank({ state, group, gatherer, pool }: Rivals): number {
-  const { quota } = state.forecast;
-  const scopes = [quota, quota && useIn(quota, pool)];
-  return 1 + scopes.findLastIndex((use) => use && isGuaranteed(use, group, gatherer));
+function goesFirstInRole({ state: { forecast }, group, gatherer }: Rivals): boolean {
+  if (group.role !== gatherer.role || group.tier !== gatherer.tier) return false;
+  return compareRanks(forecast.rankOf(group), forecast.rankOf(gatherer)) > 0;
 }
 
-/**
- * Whether `group` fits into the unused guarantee of its role or of an ancestor role. A role that
- * contains both `group` and `other` is skipped, because its guarantee favors neither group.
- */
-function isGuaranteed(quota: RoleConsumption, group: TaskGroup, other: TaskGroup): boolean {
-  return pathAndAncestors(group.role).some((path) => {
-    const { guarantees = {} } = guaranteedRoles(quota.roles).specs.get(path) ?? {};
-    const left = boundAfter(guarantees, quota.consumed.get(path) ?? {});
-    return !isWithin(other.role, path) && countCovered(minimumSizeOf(group), left) > 0;
-  });
+/** A guarantee keeps its room also against a higher tier, and while reclaim is off. */
+function hasBetterGuarantee({ state: { forecast }, group, gatherer, pool }: Rivals): boolean {
+  const { books } = forecast;
+  if (books === undefined || group.role === gatherer.role) return false;
+  const isGuaranteed = (own: TaskGroup, other: TaskGroup): boolean =>
+    new Taker(books.in(pool), books.classOfWaiting(own)).levelTo(other.role).isGuaranteed;
+  return isGuaranteed(group, gatherer) && !isGuaranteed(gatherer, group);
 }
 
 const yieldsToBurst = ({
@@ -158,22 +121,12 @@ const yieldsToBurst = ({
   forecast.bursts.keepsRoomFor(gatherer) &&
   (awaitsOtherRoom || !forecast.bursts.yieldsTo(gatherer, group));
 
-/** A gang that has started cannot change its pool, so what its role holds in other pools does not count. */
-function completesEntitledGang({ state: { forecast }, gatherer, pool }: Rivals): boolean {
-  const { shares } = forecast;
-  if (!shares?.hasPools || gatherer.gang === undefined) return false;
-  const members = forecast.stayingOf(gatherer.jobUid).length;
-  return (
-    members > 0 &&
-    members < gatherer.gang.minCount &&
-    shares.in(pool).wouldCover(shares.classOfWaiting(gatherer), 'entitled')
-  );
-}
-
-function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
-  if (group.role === other.role) return false;
-  const level = new Rights(state, group, { pool }).taker?.levelTo(other.role);
-  return level?.sharing.reclaim === 'FairShare' && level.isEntitled;
+function couldReclaim({ state, group, gatherer, pool }: Rivals): boolean {
+  const books = booksFor(state, group);
+  const rule =
+    books &&
+    ruleOnceStarted(books.in(pool), books.classOfWaiting(group), books.classOfWaiting(gatherer));
+  return rule !== undefined && !rule.isLastResort;
 }
 
 /** An unstarted gang is owed room only as a whole, so its other parts count in the role's share. */

@@ -15,6 +15,7 @@ import {
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL } from '../../../../common/model/sharing.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import type { EvictionRule } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { mainDeviceOf } from '../commonSizes.ts';
 import { blameOn } from '../failures.ts';
@@ -29,7 +30,6 @@ import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import { isReachable } from './isReachable.ts';
 import type { Rights } from './rights.ts';
-import type { PreemptionRule } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
@@ -180,7 +180,11 @@ export class Candidates {
     return `by ${ARE_ESSENTIAL}, such as ${task.key}, which ${why}; ${remedy} or add capacity`;
   }
 
-  #ruleFor(task: TaskView): PreemptionRule | undefined {
+  ruleWithConsent(task: TaskView): EvictionRule | undefined {
+    return this.#rights.ruleWithConsent(task);
+  }
+
+  #ruleFor(task: TaskView): EvictionRule | undefined {
     const rule = this.#heedsBudgets
       ? this.#rights.ruleFor(task)
       : this.#rights.ruleWithConsent(task);

@@ -385,7 +385,7 @@ describe('disruption budgets', () => {
     };
     expect(decide(vip(1), cluster, 2)).toEqual([
       'A: open',
-      `${blocked}, which allows no eviction now; relax that budget or add capacity`,
+      `${blocked}, which allows no eviction now; relax that budget or add capacity (eviction rule "higher tier")`,
     ]);
   });
   test('no task is stopped if the budget allows only a part of the victims', () => {
@@ -406,7 +406,7 @@ describe('disruption budgets', () => {
     const refused = new Map([['kept0', 'denied by a webhook']]);
     expect(decide(vip(1), { agents: [agent('A', 2)], tasks: kept, refused }, 2)).toEqual([
       'A: kept1',
-      'preemption is blocked by the API server, which refused to evict apps/kept0: denied by a webhook',
+      'preemption is blocked by the API server, which refused to evict apps/kept0: denied by a webhook (eviction rule "higher tier")',
     ]);
   });
 });

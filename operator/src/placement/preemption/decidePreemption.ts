@@ -3,6 +3,7 @@ import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths, isWithin } from '../../../../common/model/rolePaths.ts';
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { type EvictionRule, PREEMPTION_RULES, type PreemptionRule } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { quotaVeto } from '../quotaChecks.ts';
 import { withBrokenGangs } from './brokenGangs.ts';
@@ -11,7 +12,6 @@ import { domainsOf, draftGang } from './draftGang.ts';
 import { type Drafted, draftRoom, type Wanted } from './draftRoom.ts';
 import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
-import { PREEMPTION_RULES, type PreemptionRule } from './rules.ts';
 import type { NoPlan } from './searchAgents.ts';
 import { MAX_VICTIMS } from './searchVictims.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
@@ -25,6 +25,8 @@ export interface PreemptionPlan extends Delay {
    * other agents than `agent`.
    */
   readonly victims: readonly TaskView[];
+  /** The rows of the table that allow these victims, and the name under which they are recorded. */
+  readonly rules: readonly EvictionRule[];
   readonly rule: PreemptionRule | undefined;
   /**
    * The role that keeps quota for the waiting task. Set only if quota is scarce (see
@@ -102,14 +104,15 @@ export function decidePreemption(
 function planOf(
   forecast: Forecast,
   { placed: { agent, group }, victims }: Draft,
-  rules: Drafted['rules'],
+  byVictim: Drafted['rules'],
 ): Omit<PreemptionPlan, 'quotaRole'> {
-  const rule = PREEMPTION_RULES.find((name) => victims.some((task) => rules.get(task) === name));
+  const rules = [...new Set(victims.flatMap((task) => byVictim.get(task) ?? []))];
+  const rule = PREEMPTION_RULES.find((name) => rules.some(({ recordedAs }) => recordedAs === name));
   const delay = delayOn(forecast, group, agent);
   const rescind = [...delay.rescind, ...offersUnderQuota(forecast, group, agent, delay.rescind)];
   forecast.rescind(rescind);
   forecast.place(group, agent);
-  return { ...delay, agent, victims, rule, rescind };
+  return { ...delay, agent, victims, rules, rule, rescind };
 }
 
 /**

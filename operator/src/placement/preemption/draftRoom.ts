@@ -3,11 +3,11 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { EVICTION_RULES, type EvictionRule, isForShare } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { Candidates } from './candidates.ts';
 import { findClaim, keepNeeded, removeLowerPriorities, withLowerWait } from './lowerPriorities.ts';
 import { Rights } from './rights.ts';
-import type { PreemptionRule } from './rules.ts';
 import { explain, type FailedSearch, type NoPlan, searchAgents } from './searchAgents.ts';
 import { type SearchStep, searchSteps } from './searchSteps.ts';
 import { MAX_VICTIMS } from './searchVictims.ts';
@@ -123,8 +123,9 @@ function draftOverLowerPriorities(
   const changesAtMs = Math.min(failed.changesAtMs, early.changesAtMs, found.changesAtMs);
   const [draft] = found.drafts;
   const rules = new Map(found.rules);
-  if (draft !== undefined && (forSharesOf || ![...rules.values()].includes('ReclaimFairShare'))) {
-    for (const task of keepNeeded(state, draft, lower)) rules.set(task, 'PriorityWithinRole');
+  if (draft !== undefined && (forSharesOf || ![...rules.values()].some(isForShare))) {
+    for (const task of keepNeeded(state, draft, lower))
+      rules.set(task, EVICTION_RULES.higherPriority);
     draft.victims = [...rules.keys()];
     if (rules.size <= MAX_VICTIMS) return { ...found, rules, changesAtMs };
   }
@@ -147,7 +148,7 @@ function draftOneByOne(
   const { forecast } = state;
   const { maxVictims = Number.POSITIVE_INFINITY, maxVisits = Number.POSITIVE_INFINITY } = wanted;
   const drafts: Draft[] = [];
-  const rules = new Map<TaskView, PreemptionRule | undefined>();
+  const rules = new Map<TaskView, EvictionRule | undefined>();
   const steps = searchSteps(state, group, wanted, agents);
   const failed = new Map<SearchStep['agents'], FailedSearch>();
   const tasksLeft = () => wanted.tasks - drafts.length;
@@ -185,7 +186,7 @@ function draftOneByOne(
       drafts.push({ placed: forecast.place(group, agent), victims });
       if (victims.length > 0) forecast.effort.notePlaced();
       if (wanted.whole === undefined)
-        fairShareVictims -= victims.filter((task) => rules.get(task) === 'ReclaimFairShare').length;
+        fairShareVictims -= victims.filter((task) => isForShare(rules.get(task))).length;
       rights = rightsNow();
       // Stop once the role has reached its guarantee or fair share. Its remaining tasks get no hold,
       // even if the victims free enough room for them.

@@ -16,6 +16,7 @@ import type { Allocation, AllocatorAgent, QuotaScope } from '../../allocator/typ
 import { totalChargeOf } from '../../capacity/limits.ts';
 import { roomFor, totalFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
+import { type Rank, rankOfWaiting } from '../../sharing/rank.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { chargedNow } from '../chargedNow.ts';
@@ -48,11 +49,11 @@ export interface ForecastInput
   readonly bursts?: readonly Burst[];
   readonly possibleAgents?: PossibleAgents;
   /**
-   * Returns the `ShareBooks`, which have each role's entitlement and usage. Set only while reclaim is
-   * enabled. The forecast calls this function when it first needs the book, and then updates the
-   * book as tasks are removed and placed.
+   * Returns the `ShareBooks`, which have each role's entitlement and usage. The forecast calls this
+   * function when it first needs the books, and then updates them as tasks are removed and placed.
    */
-  readonly shares?: (() => ShareBooks) | undefined;
+  readonly books?: (() => ShareBooks) | undefined;
+  readonly hasReclaim?: boolean;
 }
 
 /**
@@ -115,7 +116,7 @@ export class Forecast {
   #quotaNow: QuotaUse | undefined;
   #shares: ShareBooks | undefined;
   /**
-   * Queues changes to the roles' usage until `#shares` exists. The getter `shares` applies them.
+   * Queues changes to the roles' usage until `#shares` exists. The getter `books` applies them.
    */
   readonly #unbooked: (readonly [RunningClass | Placed, 1 | -1, Grade])[] = [];
 
@@ -152,8 +153,14 @@ export class Forecast {
     return this.#quotaNow;
   }
 
+  /** The `books`, but only while reclaim is on. */
   get shares(): ShareBooks | undefined {
-    this.#shares ??= this.#input.shares?.();
+    return this.#input.hasReclaim ? this.books : undefined;
+  }
+
+  /** Set while any role has a guarantee, or reclaim is on. */
+  get books(): ShareBooks | undefined {
+    this.#shares ??= this.#input.books?.();
     for (const change of this.#unbooked.splice(0)) if (this.#shares) this.#book(...change);
     return this.#shares;
   }
@@ -189,6 +196,11 @@ export class Forecast {
   /** Returns the tasks of a job that are neither terminating nor chosen as victims. */
   stayingOf(jobUid: string | undefined): readonly TaskView[] {
     return this.index.tasksOfJob(jobUid).filter((task) => !task.deleting && !this.#gone.has(task));
+  }
+
+  /** Returns the rank of the group's next task within its role. */
+  rankOf(group: TaskGroup): Rank {
+    return rankOfWaiting(group, this.essentials.lackedBy(group));
   }
 
   contextOf(group: TaskGroup): FitContext {

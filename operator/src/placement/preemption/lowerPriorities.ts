@@ -5,11 +5,9 @@
  */
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import { guaranteesOf, readLevels } from '../../sharing/levels.ts';
+import { readLevels } from '../../sharing/levels.ts';
+import { EVICTION_RULES } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import type { TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import { compareDamage } from './damage.ts';
@@ -20,28 +18,6 @@ import type { Draft } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import type { Terms } from './terms.ts';
 
-const isBelowGuarantee = (book: ShareBook, { role, resources }: TaskGroup): boolean =>
-  pathAndAncestors(role).some((path) => {
-    const named = Object.entries(guaranteesOf(book.roles, path)).filter(
-      ([name]) => name in resources,
-    );
-    return (
-      named.length > 0 && named.every(([name, all]) => amountOf(book.heldBy(path), name) < all)
-    );
-  });
-
-/** Returns the branches that are below their fair share, if the instance's own role is. */
-function branchesBelowShare(book: ShareBook, waiting: TaskClass): readonly string[] {
-  const levels = readLevels(book, waiting);
-  const below = levels.filter(({ branch }) =>
-    Object.entries(book.entitlementOf(branch)).every(
-      ([name, all]) => !(name in waiting.resources) || amountOf(book.heldBy(branch), name) < all,
-    ),
-  );
-  if (below[0] !== levels[0]) return [];
-  return below.flatMap(({ branch, sharing }) => (sharing.reclaim === 'FairShare' ? branch : []));
-}
-
 /** Finds a pool in which the role is below a guarantee or fair share that would cover the instance. */
 export function findClaim(
   state: PreemptionState,
@@ -51,13 +27,21 @@ export function findClaim(
   const books = booksFor(state, group);
   if (books === undefined) return undefined;
   const [pools, waiting] = [books.poolsOf(group), books.classOfWaiting(group)];
-  for (const pool of pools)
-    if (isBelowGuarantee(books.in(pool), group) && books.in(pool).wouldCover(waiting, 'guaranteed'))
-      return { pool };
-  for (const pool of pools) {
+  const standings = pools.map((pool) => {
     const book = books.in(pool);
+    return { pool, book, levels: readLevels(book, waiting) };
+  });
+  for (const { pool, book, levels } of standings)
+    if (
+      levels.some(({ isBelow }) => isBelow('guaranteed')) &&
+      book.wouldCover(waiting, 'guaranteed')
+    )
+      return { pool };
+  for (const { pool, book, levels } of standings) {
     const hasLower = terms.lowerSinceMs !== undefined || hasLowerPriorities(book, group);
-    const forSharesOf = hasLower ? branchesBelowShare(book, waiting) : [];
+    const forSharesOf = (hasLower && levels[0]?.isBelow('entitled') ? levels : [])
+      .filter(({ sharing, isBelow }) => sharing.reclaim === 'FairShare' && isBelow('entitled'))
+      .map(({ branch }) => branch);
     if (forSharesOf.length > 0 && book.wouldCover(waiting, 'entitled'))
       return { pool, forSharesOf };
   }
@@ -97,7 +81,7 @@ export function removeLowerPriorities(
     forecast.visits += 1;
     if (forecast.isGone(task) || !isReachable(forecast.agents.get(task.agent))) continue;
     if (order.standingOf(task).gang || budgets.limitOf(task.pod)?.left === 0) continue;
-    if (rights.ruleFor(task) !== 'PriorityWithinRole') continue;
+    if (rights.ruleFor(task) !== EVICTION_RULES.higherPriority) continue;
     expectEnd(state, task);
     removed.push(task);
   }

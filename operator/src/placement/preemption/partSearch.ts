@@ -2,6 +2,7 @@ import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts'
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, sumOf } from '../../../../common/model/resources.ts';
+import { isReclaim } from '../../sharing/rank.ts';
 import { closestSites, levelsOf, type Site } from './closestSites.ts';
 import { type Domain, draftFreeRoom, type FreeRoomDrafts, preferenceFor } from './draftFreeRoom.ts';
 import { draftMembers } from './draftMembers.ts';
@@ -169,7 +170,7 @@ function mayReclaimAsWhole(
   { drafts, rules }: Drafted,
   terms: Wanted,
 ): boolean {
-  const reclaimed = [...rules].flatMap(([task, rule]) => (rule?.startsWith('Reclaim') ? task : []));
+  const reclaimed = [...rules].flatMap(([task, rule]) => (isReclaim(rule) ? task : []));
   const lastOfPart = new Map(drafts.map((draft) => [draft.placed.group.gang?.part, draft]));
   if (reclaimed.length === 0 || lastOfPart.size < 2) return true;
   return [...lastOfPart.values()].every((draft) => {

@@ -4,14 +4,24 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { coverAt, type Level } from '../../sharing/levels.ts';
+import {
+  arePeers,
+  EVICTION_RULES,
+  type EvictionRule,
+  isForShare,
+  isReclaim,
+  type Rank,
+  rankOfWaiting,
+  ruleFor,
+} from '../../sharing/rank.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { type Level, Taker } from '../../sharing/taker.ts';
+import { Taker } from '../../sharing/taker.ts';
 import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { ruleForMember } from './ruleForMember.ts';
 import { ruleInFamily } from './ruleInFamily.ts';
-import { arePeers, type PreemptionRule, type Rank, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
 import type { Terms } from './terms.ts';
@@ -75,6 +85,7 @@ export class Rights {
   /** True once a task was ruled out only because it is exempt. */
   hasMetExempt = false;
   readonly #grade: Grade;
+  readonly #rank: Rank;
   /** Set for a spare instance that `isGrowing`. Towards its peers, it has the `taker` of an essential one. */
   readonly #growth: { readonly taker: Taker | undefined } | undefined;
   /** True if `Taker.ruleForSuccessor` applies. */
@@ -92,6 +103,7 @@ export class Rights {
     this.#group = group;
     this.#terms = terms;
     this.#grade = state.forecast.essentials.gradeOfWaiting(group);
+    this.#rank = rankOfWaiting(group, Number(isEssential(this.#grade)));
     const ignoresSpare = terms.isForEssential === true && isSingleEssential(state, group);
     const { essentials } = state.forecast;
     const open = lazy(() => new Set(state.forecast.agentsFor(group).map(({ id }) => id)));
@@ -119,11 +131,7 @@ export class Rights {
 
   /** Whether the instance may reclaim for the guarantee of its role or of a parent role. */
   get isGuaranteed(): boolean {
-    return (
-      this.taker?.levels.some(
-        (level) => level.isGuaranteed && level.sharing.reclaim !== 'Never',
-      ) === true
-    );
+    return this.taker?.levels.some((level) => coverAt(level) === 'guaranteed') === true;
   }
 
   /**
@@ -272,24 +280,21 @@ export class Rights {
   }
 
   /** Returns the rule that allows the group to preempt the task, or undefined if none does. */
-  ruleFor(task: TaskView): PreemptionRule | undefined {
+  ruleFor(task: TaskView): EvictionRule | undefined {
     const rule = this.ruleWithConsent(task);
     if (rule === undefined || !this.#needsConsent(rule)) return rule;
     if (this.#state.forecast.essentials.judge(task).grade !== GRADE.exempt) return rule;
     this.hasMetExempt = true;
-    return rule === 'TierAboveVictims' ? this.#ruleForGuarantee(task) : undefined;
+    return rule === EVICTION_RULES.higherTier ? this.#ruleForGuarantee(task) : undefined;
   }
 
   /** Whether the rule takes no exempt task: it is for a fair share, or for a rank that nobody chose. */
-  #needsConsent(rule: PreemptionRule): boolean {
-    return (
-      rule === 'ReclaimFairShare' ||
-      (rule !== 'ReclaimGuarantee' && this.#group.isRankedByDefault === true)
-    );
+  #needsConsent(rule: EvictionRule): boolean {
+    return isReclaim(rule) ? isForShare(rule) : this.#group.isRankedByDefault === true;
   }
 
   /** A task that is production by default takes exempt tasks only as any other would: for a guarantee. */
-  #ruleForGuarantee(task: TaskView): PreemptionRule | undefined {
+  #ruleForGuarantee(task: TaskView): EvictionRule | undefined {
     const { pool } = this.#state.forecast.index.classOf(task);
     const group = { ...this.#group, onlyReclaims: true };
     const rights = new Rights(this.#state, group, { ...this.#terms, pool, isLastResort: true });
@@ -299,7 +304,7 @@ export class Rights {
   }
 
   /** Like `ruleFor`, but as if the task were not exempt. */
-  ruleWithConsent(task: TaskView): PreemptionRule | undefined {
+  ruleWithConsent(task: TaskView): EvictionRule | undefined {
     const { forecast, order } = this.#state;
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
@@ -317,10 +322,9 @@ export class Rights {
       return ruleForMember(this.#state, each, (running) => this.#ruleForClass(running, own));
     };
     const rule = ruleInFamily(this.#state, task, { taker: this.taker, ruleAlone });
-    const isInBurst =
-      rule === 'ReclaimFairShare' && forecast.bursts.needs(task, order.standingOf(task).gang);
+    const isInBurst = isForShare(rule) && forecast.bursts.needs(task, order.standingOf(task).gang);
     if (isInBurst && !this.#passesBurstOf(task)) return undefined;
-    if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
+    if (!isReclaim(rule) || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
     if (this.#isUrgent) return rule;
     const { minRunMs } = this.taker.sharingWith(task.role);
@@ -338,15 +342,15 @@ export class Rights {
     if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
     const { forecast } = this.#state;
     const grade = forecast.essentials.gradeOfWaiting(held, { isPlaced: isWhole });
-    const allows = (rule: PreemptionRule | undefined) =>
+    const allows = (rule: EvictionRule | undefined) =>
       rule !== undefined && !(grade === GRADE.exempt && this.#needsConsent(rule));
     if (!this.taker || !this.#books) return allows(this.#ruleByRank(held, grade));
     const booked = isWhole ? undefined : forecast.place(held, agent);
     const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
     if (booked) forecast.unplace(booked);
-    const isInBurst = rule === 'ReclaimFairShare' && (hasBurst ?? forecast.bursts.awaits(held));
+    const isInBurst = isForShare(rule) && (hasBurst ?? forecast.bursts.awaits(held));
     if (isInBurst && !(times && this.#passesBurstOf(held))) return false;
-    if (!allows(rule) || rule === 'PriorityWithinRole' || !times) return allows(rule);
+    if (!allows(rule) || !isReclaim(rule) || !times) return allows(rule);
     return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
   }
 
@@ -383,21 +387,19 @@ export class Rights {
     return members === taskClass.minCount && (booked ?? 0) > members;
   }
 
-  /** Within a role and priority, an essential task ranks above the spare ones. */
-  #ruleByRank(victim: Rank, grade: Grade | undefined): PreemptionRule | undefined {
-    const takesSpare =
-      isEssential(this.#grade) && !isEssential(grade) && arePeers(this.#group, victim);
-    return takesSpare ? 'PriorityWithinRole' : ruleFor(this.#group, victim);
+  #ruleByRank({ role, tier, priority }: Rank, grade: Grade | undefined): EvictionRule | undefined {
+    return ruleFor(this.#rank, { role, tier, priority, grade });
   }
 
-  #ruleForGrowth(running: RunningClass, grade: Grade): PreemptionRule | undefined {
+  #ruleForGrowth(running: RunningClass, grade: Grade): EvictionRule | undefined {
     if (!this.#growth || this.#terms.detour !== undefined) return undefined;
-    if (isEssential(grade) || !arePeers(this.#group, running)) return undefined;
+    const rule = ruleFor({ ...this.#rank, succeeds: 'smallerTask' }, inGrade(running, grade));
+    if (rule !== EVICTION_RULES.largerReplacement) return undefined;
     const victim = this.#books && inGrade(this.#books.classOfRunning(running), grade);
-    return !victim || this.#growth.taker?.outranks(victim) ? 'PriorityWithinRole' : undefined;
+    return !victim || this.#growth.taker?.outranks(victim) ? rule : undefined;
   }
 
-  #ruleForClass(running: RunningClass, grade: Grade): PreemptionRule | undefined {
+  #ruleForClass(running: RunningClass, grade: Grade): EvictionRule | undefined {
     if (this.#books === undefined) return this.#ruleByRank(running, grade);
     return this.#ruleForVictim(inGrade(this.#books.classOfRunning(running), grade));
   }
@@ -415,7 +417,7 @@ export class Rights {
     );
   }
 
-  #ruleForVictim(victim: TaskClass): PreemptionRule | undefined {
+  #ruleForVictim(victim: TaskClass): EvictionRule | undefined {
     const taker = this.taker as Taker;
     const { times, fairShareVictims = 1, isLastResort = false, detour } = this.#terms;
     const isOwn = victim.role === this.#group.role && detour === undefined;
@@ -432,19 +434,19 @@ export class Rights {
     const rule = isOwn ? taker.ruleInOwnRole(victim) : this.#ruleInOtherRole(taker, victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
     if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
-    if (rule === 'ReclaimGuarantee') return this.#defers(victim, dueMs) ? undefined : rule;
+    if (rule === EVICTION_RULES.guarantee) return this.#defers(victim, dueMs) ? undefined : rule;
     if (fairShareVictims > 0) return rule;
     this.isPaced = true;
     this.#hasCome((times?.nowMs ?? 0) + PACE_CHECK_MS);
     return undefined;
   }
 
-  #ruleInOtherRole(taker: Taker, victim: TaskClass): PreemptionRule | undefined {
+  #ruleInOtherRole(taker: Taker, victim: TaskClass): EvictionRule | undefined {
     const { detour, forSharesOf } = this.#terms;
     if (forSharesOf !== undefined) {
       const { branch, isEntitled, sharing } = taker.levelTo(victim.role);
       const isOwed = isEntitled && sharing.reclaim === 'FairShare' && forSharesOf.includes(branch);
-      return isOwed && taker.ruleFor(victim) ? 'ReclaimFairShare' : undefined;
+      return isOwed && taker.ruleFor(victim) ? EVICTION_RULES.fairShare : undefined;
     }
     if (detour !== undefined)
       return detour === 'first' ? taker.ruleForDetour(victim) : taker.ruleForLastDetour(victim);
@@ -464,8 +466,7 @@ const isOfService = ({ pod: { guest, metadata } }: TaskView, { service }: TaskGr
   guest !== undefined &&
   ownerKeyOf(metadata.namespace ?? '', guest.owner) === service;
 
-const isOwedAt = ({ isGuaranteed, isEntitled, sharing: { reclaim } }: Level): boolean =>
-  (isGuaranteed && reclaim !== 'Never') || (isEntitled && reclaim === 'FairShare');
+const isOwedAt = (level: Level): boolean => coverAt(level) !== undefined;
 
 /** Maps each role to the kinds of tasks in that role and in its sub-roles. */
 export const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {

@@ -1,7 +1,7 @@
 import { isInMainPart } from '../../../../common/model/gang.ts';
+import type { EvictionRule } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { partNameOf, spareAmong } from '../gangParts.ts';
-import type { PreemptionRule } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 import type { RunningClass } from './taskIndex.ts';
 
@@ -13,8 +13,8 @@ import type { RunningClass } from './taskIndex.ts';
 export function ruleForMember(
   { forecast, order }: PreemptionState,
   task: TaskView,
-  ruleForClass: (running: RunningClass) => PreemptionRule | undefined,
-): PreemptionRule | undefined {
+  ruleForClass: (running: RunningClass) => EvictionRule | undefined,
+): EvictionRule | undefined {
   const { index, shares } = forecast;
   const own = index.classOf(task);
   const gang = task.pod.guest?.gang && order.standingOf(task).gang;
@@ -28,9 +28,5 @@ export function ruleForMember(
   const running = index.classOf(main);
   const [book, taskClass] = [shares.in(running.pool), shares.classOfRunning(running)];
   const beyondMinimum = book.countOf(taskClass) - book.minCountOf(taskClass);
-  if (beyondMinimum === 0) return ruleForClass(running);
-  book.change(taskClass, -beyondMinimum);
-  const rule = ruleForClass(running);
-  book.change(taskClass, beyondMinimum);
-  return rule;
+  return book.supposing(taskClass, -beyondMinimum, () => ruleForClass(running));
 }

@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import {
   agentWith,
   preemptionState,
@@ -7,15 +6,10 @@ import {
   runningTask,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
-import { entitlementsOf, reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
-import type { PoolShare } from '../../sharing/pools/decidePoolEntitlements.ts';
-import { ShareBooks } from '../../sharing/shareBooks.ts';
-import type { CountedClass } from '../../sharing/taskClasses.ts';
+import { booksOf, reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { Rights } from './rights.ts';
 import { expectEnd } from './state.ts';
-import type { TaskIndex } from './taskIndex.ts';
 
 const OWNED = { ownerReferences: [{ kind: 'Pod', name: 'head' }] };
 
@@ -47,7 +41,7 @@ describe.each([
     const rights = new Rights(state, waitingGroup({ cpus: 1000 }, { tier: 'preemptible' }));
     const victims: string[] = [];
     for (const task of tasks) {
-      if (rights.ruleFor(task) !== 'ReclaimFairShare') continue;
+      if (rights.ruleFor(task)?.recordedAs !== 'ReclaimFairShare') continue;
       victims.push(task.key);
       expectEnd(state, task);
     }
@@ -74,10 +68,3 @@ test('a parent stays if only its grandchild, of a higher priority, takes it beyo
   const rights = new Rights(state, waitingGroup({ cpus: 1000 }, { tier: 'preemptible' }));
   expect(rights.ruleFor(head)).toBeUndefined();
 });
-
-function booksOf(index: TaskIndex, roles: readonly RoleSpec[], waiting: readonly CountedClass[]) {
-  const running = index.kinds().flatMap(({ classes }) => [...classes.values()]);
-  const entitlements = entitlementsOf({ roles, demand: [...running, ...waiting] });
-  const pools = new Map([[DEFAULT_POOL.name, { entitlements } as PoolShare]]);
-  return new ShareBooks({ roles, running, entitlements: pools, waitingIn: () => waiting });
-}

@@ -1,18 +1,15 @@
-import type { ReclaimRule, Taker } from '../../sharing/taker.ts';
+import { type EvictionRule, isForShare, isReclaim } from '../../sharing/rank.ts';
+import type { Taker } from '../../sharing/taker.ts';
 import { wouldReturn } from '../../sharing/wouldReturn.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isParent } from './families.ts';
-import type { PreemptionRule } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 
 interface Judge {
   readonly taker: Taker;
   /** Returns the rule for a task by itself. */
-  readonly ruleAlone: (task: TaskView) => PreemptionRule | undefined;
+  readonly ruleAlone: (task: TaskView) => EvictionRule | undefined;
 }
-
-const isReclaim = (rule: PreemptionRule | undefined): rule is ReclaimRule =>
-  rule?.startsWith('Reclaim') === true;
 
 /**
  * Returns the rule by which a task may be taken. A parent is reclaimed only if it is beyond the bound
@@ -23,14 +20,16 @@ export function ruleInFamily(
   state: PreemptionState,
   task: TaskView,
   judge: Judge,
-): PreemptionRule | undefined {
+): EvictionRule | undefined {
   const { families } = state.forecast.index;
   const own = judge.ruleAlone(task);
   if (task.pod.guest === undefined || families.isEmpty) return own;
   if (own !== undefined) {
     if (!isReclaim(own) || !isParent(task) || isInGang(state, task)) return own;
     const rule = ruleWithoutStandIns(state, task, judge);
-    return isReclaim(rule) && staysWithoutFamily(state, task, rule, judge) ? undefined : rule;
+    return rule && isReclaim(rule) && staysWithoutFamily(state, task, rule, judge)
+      ? undefined
+      : rule;
   }
   for (const parent of families.parentsOf(task)) {
     const rule = canStandIn(state, task, parent) ? judge.ruleAlone(parent) : undefined;
@@ -82,7 +81,7 @@ function ruleWithoutStandIns(state: PreemptionState, parent: TaskView, { ruleAlo
 function staysWithoutFamily(
   { forecast }: PreemptionState,
   parent: TaskView,
-  rule: ReclaimRule,
+  rule: EvictionRule,
   { taker, ruleAlone }: Judge,
 ): boolean {
   const { index, shares } = forecast;
@@ -96,7 +95,7 @@ function staysWithoutFamily(
   const loss = { victim: shares.classOfRunning(running), rule, ended };
   return forecast.withoutSharesOf(family, () =>
     ruleAlone(parent) === undefined
-      ? rule === 'ReclaimFairShare'
+      ? isForShare(rule)
       : wouldReturn(shares.in(running.pool), taker, loss),
   );
 }

@@ -1,6 +1,7 @@
 import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { nameRules } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, vetoText } from '../vetoes.ts';
 import type { AgentObstacle, Failure } from './agentObstacle.ts';
@@ -154,6 +155,8 @@ export function explain(searches: readonly FailedSearch[]): NoPlan {
 }
 
 function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
+  const rules = [...new Set(victims.flatMap((task) => candidates.ruleWithConsent(task) ?? []))];
+  const ground = rules.length === 0 ? '' : ` (${nameRules(rules)})`;
   const limits = { limitOf: (task: TaskView) => candidates.limitOf(task) };
   const causes = victims
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))
@@ -165,19 +168,20 @@ function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
     candidates.forecast.toggle(task);
   }
   for (const _task of victims) candidates.forecast.undo();
-  const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
+  const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}${ground}`;
   if (causes.length > 0) return { kind: 'blocked', why };
   const [ofGang] = victims
     .flatMap(({ pod, jobUid }) => (pod.guest?.gang ? candidates.forecast.stayingOf(jobUid) : []))
     .flatMap((member) => candidates.exemptionOf(member) ?? []);
-  if (ofGang !== undefined) return { kind: 'blocked', why: `preemption is blocked ${ofGang}` };
+  if (ofGang !== undefined)
+    return { kind: 'blocked', why: `preemption is blocked ${ofGang}${ground}` };
   // The disruption budgets allow all of these victims, yet the search with budgets failed. Either a
   // budget protects other members of a victim's gang, or that search reached its step limit.
   const cause = victims.map((task) => candidates.limitOf(task)?.cause).find(Boolean);
   const detail = cause === undefined ? '' : `: it is limited ${cause}`;
   return {
     kind: 'blocked',
-    why: `preemption has found no victims within the disruption budgets${detail}`,
+    why: `preemption has found no victims within the disruption budgets${detail}${ground}`,
   };
 }
 

@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { type EvictionRule, isReclaim } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { quotaVeto, withTask } from '../quotaChecks.ts';
 import { seenPodOf } from '../seenPod.ts';
@@ -9,7 +10,6 @@ import { obstacleOn } from './agentObstacle.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { Placed } from './forecast.ts';
 import { Rights } from './rights.ts';
-import type { PreemptionRule } from './rules.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import type { Terms } from './terms.ts';
 import { compareDamage } from './victimOrder.ts';
@@ -21,7 +21,7 @@ export interface Draft {
 }
 
 /** The rule that allows the preemption of each victim. */
-export type VictimRules = ReadonlyMap<TaskView, PreemptionRule | undefined>;
+export type VictimRules = ReadonlyMap<TaskView, EvictionRule | undefined>;
 
 /** Maximum number of other agents to which `spareVictims` tries to move a waiting task. */
 const MAX_OTHER_AGENTS = 32;
@@ -102,7 +102,7 @@ function rulesWithout(
   const depthOf = ({ role }: TaskView) => taker?.levels.indexOf(taker.levelTo(role)) ?? 0;
   const reclaimed = drafts
     .flatMap(({ victims }) => victims)
-    .filter((task) => rules.get(task)?.startsWith('Reclaim') && depthOf(task) > depthOf(spared));
+    .filter((task) => isReclaim(rules.get(task)) && depthOf(task) > depthOf(spared));
   const last = drafts.findLast(({ placed }) => placed.group === group);
   if (reclaimed.length === 0 || last === undefined) return rules;
   const pool = poolOf(last.placed.agent).name;

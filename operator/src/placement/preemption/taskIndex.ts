@@ -23,13 +23,13 @@ import type { Toleration } from '../../../../common/model/taints.ts';
 import { backingOf } from '../../allocator/backing.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
+import type { Rank } from '../../sharing/rank.ts';
 import type { RunningTasks } from '../../sharing/shareBooks.ts';
 import { type CountedClass, classOf, countFrom } from '../../sharing/taskClasses.ts';
 import { type OwnerTerms, type Stake, stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { Families } from './families.ts';
 import { Quorums } from './quorums.ts';
-import type { Rank } from './rules.ts';
 import { type JobRules, twinKey, twinOf } from './twins.ts';
 
 /**

@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { Rank } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { guestRulesOf } from '../guestRules.ts';
 import { nodeRulesKey } from './possibleAgents.ts';
-import type { Rank } from './rules.ts';
 
 /** The rules of a job that its Pods do not show. */
 export type JobRules = Pick<TaskGroup, 'constraints' | 'needsLinux'>;

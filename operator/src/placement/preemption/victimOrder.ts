@@ -5,6 +5,7 @@ import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { amountOf, fits } from '../../../../common/model/resources.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import { EVICTION_RULES, ruleFor } from '../../sharing/rank.ts';
 import { hasLostFirstStart, timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
@@ -12,7 +13,6 @@ import { compareDamage, type Damage } from './damage.ts';
 import { Essentials } from './essentials.ts';
 import type { Forecast } from './forecast.ts';
 import { RoleShares } from './roleShares.ts';
-import { ruleFor } from './rules.ts';
 import { lowestGradeIn, type RunningClass, type Standing } from './taskIndex.ts';
 
 /**
@@ -213,7 +213,7 @@ export class VictimOrder {
     const own = index.classOf(task);
     return entryOf(this.#passesOn, own, () => {
       const lower = (this.#kindsByRole().get(own.role) ?? [])
-        .filter(({ rank }) => ruleFor(own, rank) === 'PriorityWithinRole')
+        .filter(({ rank }) => ruleFor(own, rank) === EVICTION_RULES.higherPriority)
         .flatMap(({ classes }) => [...classes.values()].filter(({ staying }) => staying > 0));
       return (
         lower.every((each) => isEssential(lowestGradeIn(each))) &&

@@ -17,7 +17,6 @@ import {
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
-import { needsReclaim } from '../../placement/preemption/rules.ts';
 import {
   type ConditionValue,
   type StoredCondition,
@@ -29,6 +28,7 @@ import {
   ownPath,
 } from '../../sharing/decideEntitlements.ts';
 import { howToTurnOn, nameRoles, whenItComes } from '../../sharing/describeShare.ts';
+import { needsReclaim } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
 import { boundAfter, type CountedClass, countCovered } from '../../sharing/taskClasses.ts';

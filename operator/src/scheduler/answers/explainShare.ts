@@ -5,11 +5,11 @@ import { amountOf, subtract } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
 import { hasLowerPriorities } from '../../placement/preemption/lowerPriorities.ts';
-import { needsReclaim } from '../../placement/preemption/rules.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { describePastUse, describeShare } from '../../sharing/describeShare.ts';
+import { EVICTION_RULES, nameRules, needsReclaim } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
@@ -54,7 +54,8 @@ export function explainShare(
   const used = describeUsedShare(books, group, figures);
   if (used === undefined) return undefined;
   const past = describePastUse(books, group.role, books.poolsOf(group));
-  return [used, past, explainMissingBurst(bursts, books, group)].filter(Boolean).join('; ');
+  const rule = `${nameRules([EVICTION_RULES.fairShare])} gives it no room`;
+  return [used, rule, past, explainMissingBurst(bursts, books, group)].filter(Boolean).join('; ');
 }
 
 /** Applies if the group is beyond its role's share in every pool that it can use. */
@@ -93,7 +94,7 @@ function usedUpIn(books: ShareBooks, pool: string, group: TaskGroup, { heldBack 
   // An entitlement ends at the demand that is counted, so it says nothing about other tasks.
   if (!rolesOf(books.waitingIn(pool)).has(role)) return [];
   const [book, waiting] = [books.in(pool), books.classOfWaiting(group)];
-  const count = Math.max(1, book.minCountOf(waiting) - book.countOf(waiting));
+  const count = book.nextCountOf(waiting);
   const free = subtract(book.entitlements.input.capacity, book.heldByAll());
   return Object.keys(resources)
     .sort()

@@ -9,7 +9,7 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask, spareTask } from '../../tasks/taskWrites.ts';
-import { describeGround, withGround } from '../records/describeGround.ts';
+import { describeGround, rulesAgainst, withGround } from '../records/describeGround.ts';
 import { MAX_RECORDS, openVictimsOf, type RecordTools } from '../records/preemptionRecords.ts';
 import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
 import type { Preemption, Workload } from '../workload.ts';
@@ -46,7 +46,7 @@ interface Tools extends RecordTools {
 
 /** The evictions of one preemption. */
 export interface EvictionOrder {
-  readonly record: Pick<Preemption, 'id' | 'rule' | 'instance'>;
+  readonly record: Pick<Preemption, 'id' | 'rule' | 'instance' | 'message'>;
   /** The victims that still run. None is evicted unless all pass their dry runs. */
   readonly victims: readonly TaskView[];
   /** The victims to evict now. */
@@ -165,7 +165,11 @@ export class Evictions {
   ): Eviction & Loss {
     const [tools, preemptor, { id, rule, instance }] = [this.#tools, this.#preemptor, order.record];
     const what = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
-    const ground = describeGround(tools.workloads, { rule, preemptor: preemptor.key }, [task]);
+    const rules = rulesAgainst(
+      tools.workloads,
+      { ...order.record, preemptor: preemptor.key },
+      task,
+    );
     return {
       order,
       task,
@@ -174,10 +178,10 @@ export class Evictions {
         by: preemptor.key,
         rule,
         at: isoTime(tools.clock.nowMs()),
-        ...(ground && { message: ground }),
+        ...(rules.length > 0 && { message: describeGround(rules) }),
         ...(stopsGang(tools, task, openVictims) && { stopsGang: true }),
       },
-      event: { reason: 'TaskPreempted', why: withGround(what, ground) },
+      event: { reason: 'TaskPreempted', why: withGround(what, rules) },
     };
   }
 

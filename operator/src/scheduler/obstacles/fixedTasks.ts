@@ -7,7 +7,6 @@ import { totalFor } from '../../capacity/roomFor.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
 import { kindsByBranch } from '../../placement/preemption/rights.ts';
-import { arePeers, type Rank, ruleFor } from '../../placement/preemption/rules.ts';
 import {
   lowestGradeIn,
   type Stock,
@@ -16,6 +15,7 @@ import {
 } from '../../placement/preemption/taskIndex.ts';
 import { LIMIT_CHECKS, type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import { arePeers, EVICTION_RULES, type Rank, ruleFor } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { WithStock } from './agentChanges.ts';
 import type { AgentSearch } from './changeLog.ts';
@@ -117,7 +117,7 @@ export class FixedTasks {
 }
 
 const isOutranked = ({ rank }: TaskKind, group: TaskGroup): boolean =>
-  ruleFor(group, rank) === 'PriorityWithinRole';
+  ruleFor(group, rank) === EVICTION_RULES.higherPriority;
 
 /** True if the task may stop tasks below the tier `production` in other roles. */
 const stopsLowerTiers = ({ group, sources }: Subject): boolean =>

@@ -27,7 +27,7 @@ import { MAX_WAIT_MS } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
-import { describeGround, withGround } from '../records/describeGround.ts';
+import { withGround } from '../records/describeGround.ts';
 import { recordPlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
 import { taskShareOf } from '../shares/taskShare.ts';
@@ -172,8 +172,9 @@ function inFewRecords(planned: readonly PlannedTask[], most: number): readonly P
   for (const next of planned) {
     const last = merged.at(-1);
     const victims = [...(last?.plan.victims ?? []), ...next.plan.victims];
+    const rules = [...new Set([...(last?.plan.rules ?? []), ...next.plan.rules])];
     if (last === undefined || victims.length > MAX_VICTIMS) merged.push(next);
-    else merged.splice(-1, 1, { ...last, plan: { ...last.plan, victims } });
+    else merged.splice(-1, 1, { ...last, plan: { ...last.plan, victims, rules } });
   }
   return merged;
 }
@@ -289,7 +290,7 @@ export async function record(
   ]);
   const nowMs = tools.clock.nowMs();
   const records = planned.map((entry) => ({
-    ...newRecord({ workload, workloads: tools.workloads }, entry, forecast, nowMs),
+    ...newRecord(workload, entry, forecast, nowMs),
     ...entry.move,
     shareBefore,
   }));
@@ -319,7 +320,7 @@ const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): b
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
 
 function newRecord(
-  { workload, workloads }: { readonly workload: Workload } & Pick<RecordTools, 'workloads'>,
+  workload: Workload,
   { task, plan }: PlannedTask,
   forecast: Forecast,
   nowMs: number,
@@ -364,7 +365,7 @@ function newRecord(
     startedAt: isoTime(nowMs),
     message: withGround(
       `${what} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
-      describeGround(workloads, { rule, preemptor: workload.key }, victims),
+      plan.rules,
     ),
   };
 }

@@ -1,6 +1,7 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import type { UserShares } from '../../placement/userShares.ts';
+import { compareRanks, type Rank, rankOfWaiting } from '../../sharing/rank.ts';
 import { queuesOf } from '../queuesOf.ts';
 
 /**
@@ -16,8 +17,8 @@ export interface Contender {
   readonly stopsNothing?: boolean;
   /** True if one of the tasks is the successor of a task that an update has stopped. */
   readonly isSuccessor?: boolean;
-  /** True if the tasks are essential, and other groups of their rank wait. */
-  readonly isEssential?: boolean;
+  /** The rank of the first task, if it differs from the group's and may decide against another group. */
+  readonly rank?: Rank;
   /** True if the group searches in the room of other holds, so that each plan needs a hold. */
   readonly displaces?: boolean;
   /** Since when a preemptible group of the same role with a lower priority has waited. */
@@ -56,28 +57,27 @@ export function decideSearchOrder(
   return ordered(
     contenders.toSorted((left, right) => byUrgency(left.tasks[0], right.tasks[0])),
     0,
-  ).toSorted(
-    (left, right) => Number(right.isSuccessor === true) - Number(left.isSuccessor === true),
-  );
+  ).toSorted(successorsFirst);
 }
 
-const rankOf = ({ tasks: [{ group }] }: Contender): string =>
+/** Groups are *peers* if they have one role, tier and priority. */
+const peersOf = ({ tasks: [{ group }] }: Contender): string =>
   `${group.role} ${group.tier} ${group.priority}`;
 
-/** Where groups of one rank compete, a service asks only for its essential tasks until they have room. */
+/** Where peers compete, a service asks only for its essential tasks until they have room. */
 export function withEssentials(
   contenders: readonly Contender[],
   lackedBy: (group: TaskGroup) => number,
 ): readonly Contender[] {
-  const byRank = Map.groupBy(contenders, rankOf);
+  const byPeers = Map.groupBy(contenders, peersOf);
   return contenders.map((contender) => {
     const [first, ...rest] = contender.tasks;
-    const lacked = byRank.get(rankOf(contender))?.length === 1 ? 0 : lackedBy(first.group);
+    const lacked = byPeers.get(peersOf(contender))?.length === 1 ? 0 : lackedBy(first.group);
     if (lacked <= 0) return contender;
     const isWhole = first.group.gang !== undefined || contender.isSuccessor;
     return {
       ...contender,
-      isEssential: true,
+      rank: rankOfWaiting(first.group, lacked),
       tasks: [first, ...(isWhole ? rest : rest.slice(0, lacked - 1))],
     };
   });
@@ -102,24 +102,34 @@ export function withLowerWaits(contenders: readonly Contender[]): readonly Conte
   });
 }
 
-/** Puts the successors and essential groups of each rank first. Each rank keeps its positions. */
-export function essentialsFirst(order: readonly Contender[]): readonly Contender[] {
-  const urgencyOf = ({ isSuccessor, isEssential }: Contender) =>
-    isSuccessor ? 2 : Number(isEssential === true);
-  const lastFirst = order.toReversed().sort((left, right) => urgencyOf(left) - urgencyOf(right));
-  const byRank = Map.groupBy(lastFirst, rankOf);
-  return order.map((contender) => byRank.get(rankOf(contender))?.pop() as Contender);
+/** Reorders the groups that have an equal key. Together they keep their positions. */
+function reorder(
+  order: readonly Contender[],
+  keyOf: (contender: Contender) => unknown,
+  sort: (equals: Contender[]) => readonly Contender[],
+): readonly Contender[] {
+  const lastFirst = new Map(
+    Array.from(Map.groupBy(order, keyOf), ([key, equals]) => [key, sort(equals).toReversed()]),
+  );
+  return order.map((contender) => lastFirst.get(keyOf(contender))?.pop() as Contender);
 }
 
-/** Sorts each rank of a fair role by the shares of its users. Each rank keeps its positions. */
-export function usersByShare(order: readonly Contender[], users: UserShares): readonly Contender[] {
-  const byRank = Map.groupBy(order, rankOf);
-  for (const [rank, rivals] of byRank)
-    byRank.set(rank, users.interleave(rivals, ({ tasks }) => tasks[0].group).toReversed());
-  return order.map((contender) => byRank.get(rankOf(contender))?.pop() as Contender);
-}
+const rankOf = ({ rank, tasks: [{ group }] }: Contender): Rank => rank ?? group;
 
-/** Adds the first of `all` in each rank if one of the `chosen` would pass its user, and sets its `behindSinceMs`. */
+/** Sorts peers: successors first, then by rank, and with `users` by the shares of their users. */
+export const sortPeers = (order: readonly Contender[], users: UserShares | undefined) =>
+  reorder(order, peersOf, (peers) =>
+    (users?.interleave(peers, ({ tasks }) => tasks[0].group) ?? peers).toSorted(
+      (left, right) =>
+        successorsFirst(left, right) ||
+        (left.isSuccessor ? 0 : compareRanks(rankOf(right), rankOf(left))),
+    ),
+  );
+
+const successorsFirst = (left: Contender, right: Contender): number =>
+  Number(right.isSuccessor === true) - Number(left.isSuccessor === true);
+
+/** Adds the first of `all` among each set of peers if one of the `chosen` would pass its user, and sets its `behindSinceMs`. */
 export function withPassedUsers(
   chosen: readonly Contender[],
   all: readonly Contender[],
@@ -128,10 +138,10 @@ export function withPassedUsers(
   const compare = ({ tasks: [left] }: Contender, { tasks: [right] }: Contender) =>
     users.compare(left.group, right.group);
   const fair = chosen.filter(({ tasks }) => users.of(tasks[0].group));
-  const byRank = Map.groupBy(fair.length === 0 ? [] : all, rankOf);
+  const byPeers = Map.groupBy(fair.length === 0 ? [] : all, peersOf);
   const result = new Map(chosen.map((each) => [each, each]));
-  for (const [rank, rivals] of Map.groupBy(fair, rankOf)) {
-    const first = (byRank.get(rank) ?? rivals).reduce((best, next) =>
+  for (const [peers, rivals] of Map.groupBy(fair, peersOf)) {
+    const first = (byPeers.get(peers) ?? rivals).reduce((best, next) =>
       (compare(next, best) || byUrgency(next.tasks[0], best.tasks[0])) < 0 ? next : best,
     );
     const times = rivals.flatMap((rival) =>
@@ -147,11 +157,11 @@ export function headsFirst(
   order: readonly Contender[],
   backlogOf: (key: string) => object | undefined,
 ): readonly Contender[] {
-  const queueOf = (contender: Contender) => backlogOf(contender.tasks[0].group.jobKey) ?? contender;
-  const queues = Map.groupBy(order, queueOf);
-  for (const queue of queues.values())
-    queue.sort((left, right) => byUrgency(right.tasks[0], left.tasks[0]));
-  return order.map((contender) => queues.get(queueOf(contender))?.pop() as Contender);
+  return reorder(
+    order,
+    (contender) => backlogOf(contender.tasks[0].group.jobKey) ?? contender,
+    (queue) => queue.sort((left, right) => byUrgency(left.tasks[0], right.tasks[0])),
+  );
 }
 
 /**

@@ -4,9 +4,9 @@ import { add, sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
-import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
 import type { UserShares } from '../../placement/userShares.ts';
+import { compareRanks, preemptsByTier } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { PlannedTask } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
@@ -98,11 +98,9 @@ function divideIn(
     order.credit(role, add(resources, revocable));
   const queues = new Set(waiting.filter(({ length }) => length > 0));
   const nextOf = (queue: readonly PendingTask[]) => queue.at(-1) as PendingTask;
-  const needOf = ({ group }: PendingTask) => Math.sign(forecast.essentials.lackedBy(group));
   const inOrder = (left: PendingTask, right: PendingTask): number =>
     order.compare(left.group.role, right.group.role) ||
-    right.group.priority - left.group.priority ||
-    needOf(right) - needOf(left) ||
+    compareRanks(forecast.rankOf(right.group), forecast.rankOf(left.group)) ||
     users.compare(left.group, right.group) ||
     byUrgency(left, right);
   const planned: PlannedTask[] = [];

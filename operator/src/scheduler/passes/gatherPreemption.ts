@@ -1,5 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
@@ -60,11 +61,16 @@ export function gatherPreemption(
   const nowMs = clock.nowMs();
   const current = sources.shares.refresh();
   const roles = imaginedRoles ?? current.roles;
-  const shares = hasReclaim(roles)
-    ? () => sources.shares.read(current, imagined, roles)
-    : undefined;
+  const books =
+    hasReclaim(roles) || hasGuarantees(roles)
+      ? () => sources.shares.read(current, imagined, roles)
+      : undefined;
   const requests = allocation.unspent(holds.requests());
-  const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, { shares, requests });
+  const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, {
+    books,
+    hasReclaim: hasReclaim(roles),
+    requests,
+  });
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
   const budgets = new Budgets(world.budgets.list(), refusals.answers, gated);
@@ -103,9 +109,9 @@ function forecastOf(
   { world, allocation, clock, index, possibleAgents, workloads }: Omit<PreemptionSources, 'holds'>,
   roles: readonly RoleSpec[],
   {
-    shares,
     requests,
-  }: Pick<ForecastInput, 'shares'> & { readonly requests: readonly HoldRequest[] },
+    ...sharing
+  }: Pick<ForecastInput, 'books' | 'hasReclaim'> & { readonly requests: readonly HoldRequest[] },
 ): Forecast {
   const gathered = allocation.snapshot();
   const { snapshot } = gathered;
@@ -114,7 +120,7 @@ function forecastOf(
     agents: snapshot.agents,
     index,
     possibleAgents,
-    shares,
+    ...sharing,
     bursts: burstsIn(workloads),
     quota: quotaOfTasks(index, gathered, roles, requests),
     cluster: allocation.cluster(),

@@ -2,14 +2,13 @@ import { batchesOf } from '../../../../common/model/gang.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { isPinned } from '../../placement/gangStarts.ts';
-import { isMoreEssential } from '../../placement/gathering/rules.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Wanted } from '../../placement/preemption/draftRoom.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { withLowerWait } from '../../placement/preemption/lowerPriorities.ts';
-import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { NO_HELP, type NoPlan } from '../../placement/preemption/searchAgents.ts';
 import type { Terms } from '../../placement/preemption/terms.ts';
+import { compareRanks, EVICTION_RULES, nameRules, preemptsByTier } from '../../sharing/rank.ts';
 import { MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlannedTask, PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
@@ -160,12 +159,11 @@ function alikeIn(
   tasks: readonly PendingTask[],
 ): readonly PendingTask[] {
   const group = tasks[0]?.group;
-  const lackedBy = (each: TaskGroup) => forecast.essentials.lackedBy(each);
-  return group &&
-    !group.gang &&
-    usable.some((other) => isMoreEssential(group, other.group, lackedBy))
-    ? tasks.slice(0, lackedBy(group))
-    : tasks;
+  if (group === undefined || group.gang) return tasks;
+  const needsGrade = ({ group: other }: JudgedGatherer): boolean =>
+    compareRanks(group, other) === 0 &&
+    compareRanks(forecast.rankOf(group), forecast.rankOf(other)) > 0;
+  return usable.some(needsGrade) ? tasks.slice(0, forecast.essentials.lackedBy(group)) : tasks;
 }
 
 /** Leaves out the tasks that already have enough gathered room. */
@@ -237,13 +235,14 @@ function withoutVictims(
   { isPaced, sparesLowerPriority }: ReturnType<typeof hasVictims>,
 ): NoPlan | undefined {
   const { role } = group;
+  const { higherTier, higherPriority } = EVICTION_RULES;
   if (isPaced) return pace.awaitsDemand() ? AWAITS_DEMAND : PACED;
   if (sparesLowerPriority)
     return {
       kind: 'waiting',
-      why: `tasks of role ${role} with a lower priority are not preempted while they are within its guarantee, base share or entitlement and this instance would be beyond it; make the instance smaller, or stop those tasks`,
+      why: `tasks of role ${role} with a lower priority are not preempted while they are within its guarantee, base share or entitlement and this instance would be beyond it; make the instance smaller, or stop those tasks (${nameRules([higherPriority])})`,
     };
   if (!preemptsByTier(group) || stopsNothing) return undefined;
-  const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role}`;
+  const why = `${NO_HELP}: no running task has a lower tier, or a lower priority in role ${role} (${nameRules([higherTier, higherPriority])})`;
   return { kind: 'noVictims', why };
 }

@@ -109,6 +109,7 @@ export interface PreemptionController extends Controller {
   whyNot(group: TaskGroup): NoPlan | undefined;
   /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
   shares(): ShareBooks;
+  readonly latestBooks: Shares['latest'];
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   previewSupposed(tasks: SupposedTasks): Promise<SupposedPreview>;
   /**
@@ -200,6 +201,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     whyNot: (group) => passes.whyNot(group),
     forgoesVictims: (key) => passes.forgoesVictims(key),
     shares: () => tools.shares.now(),
+    latestBooks: () => tools.shares.latest(),
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     previewSupposed: (tasks) => inSlices(previewSupposed(tools, tasks), { clock, sliceMs }),
     reconcile: (key) => drive(tools, key, inherited()),

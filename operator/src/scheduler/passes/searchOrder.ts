@@ -1,12 +1,6 @@
 import type { Tier } from '../../../../common/model/job.ts';
 import type { PlanTools } from './applyPlans.ts';
-import {
-  type Contender,
-  decideSearchOrder,
-  essentialsFirst,
-  headsFirst,
-  usersByShare,
-} from './decideSearchOrder.ts';
+import { type Contender, decideSearchOrder, headsFirst, sortPeers } from './decideSearchOrder.ts';
 
 /** Remembers the searches of earlier passes, and orders those of the present one. */
 export class SearchOrder {
@@ -34,8 +28,8 @@ export class SearchOrder {
     const rotated = [true, false].flatMap((part) =>
       decideSearchOrder(parts.get(part) ?? [], this.last),
     );
-    const ordered = this.#rotates(tier) ? rotated : usersByShare(rotated, userShares());
-    return headsFirst(essentialsFirst(ordered), (key) => backlogs.of(key));
+    const ordered = sortPeers(rotated, this.#rotates(tier) ? undefined : userShares());
+    return headsFirst(ordered, (key) => backlogs.of(key));
   }
 
   note({ queues }: Contender): void {

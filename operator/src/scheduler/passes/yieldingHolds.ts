@@ -9,10 +9,10 @@ import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
-import { ruleFor } from '../../placement/preemption/rules.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import type { Terms } from '../../placement/preemption/terms.ts';
 import { LIMIT_CHECKS, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
+import { compareRanks, ruleFor } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
@@ -63,19 +63,21 @@ function findYielding(
   const members = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
   const placedFor = (key: string) => state.placed.get(key) ?? members.get(key);
   const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
-  const ranks = insteadOf?.map((victim) => state.order.standingOf(victim));
-  const essential = insteadOf
-    ?.filter((victim) => isEssential(state.forecast.essentials.judge(victim).grade))
-    .map((victim) => state.order.standingOf(victim));
+  const victims = insteadOf?.map((victim) => ({
+    rank: state.order.standingOf(victim),
+    isSpare: !isEssential(state.forecast.essentials.judge(victim).grade),
+  }));
   let changesAtMs = Number.POSITIVE_INFINITY;
   const byPool = new Map<string, Rights>();
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
     // A hold also goes before a victim of its own rank if the hold is cheap, or the victim essential.
-    const spared = isCheap(holds, state, { hold, held }) ? ranks : essential;
-    const goesFirst = spared?.some((rank) => !ruleFor(held.group, rank));
-    if (!goesFirst && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
+    const sparesVictim = victims?.some(({ rank, isSpare }) => {
+      const lead = compareRanks(rank, held.group);
+      return lead === 0 ? !isSpare || isCheap(holds, state, { hold, held }) : lead > 0;
+    });
+    if (sparesVictim === false) return false;
     const pool = poolOf(held.agent).name;
     const rights = entryOf(byPool, pool, () => new Rights(state, group, { ...terms, pool }));
     const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);

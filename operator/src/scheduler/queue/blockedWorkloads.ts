@@ -1,4 +1,5 @@
-import { type PendingTask, TIER_RANK } from '../../../../common/model/job.ts';
+import { isEssential } from '../../../../common/model/grade.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -6,6 +7,7 @@ import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
 import { isSpecChange } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
+import { compareRanks } from '../../sharing/rank.ts';
 import type { BlockedTask, Workload, Workloads } from '../workload.ts';
 import { MAX_WAIT_MS } from './launches.ts';
 
@@ -89,11 +91,11 @@ export class BlockedWorkloads {
    * shares decide, so each waits for the others, except with an essential task or a higher tier.
    */
   delays(turn: Turn, turnOf: (task: PendingTask) => Turn): boolean {
-    const { role, tier, jobKey } = turn.task.group;
+    const { role, jobKey } = turn.task.group;
     const mayPrecede = (task: PendingTask): boolean =>
       task.group.role === role
         ? task.group.jobKey !== jobKey && byTurn(turnOf(task), turn) < 0
-        : !turn.isEssential && TIER_RANK[task.group.tier] >= TIER_RANK[tier];
+        : !isEssential(turn.rank.grade) && compareRanks(task.group, turn.rank) >= 0;
     this.#expire();
     for (const [path, { tasks }] of this.#awaited)
       for (const task of isWithin(role, path) ? tasks.values() : [])

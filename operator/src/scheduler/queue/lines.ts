@@ -55,8 +55,6 @@ export class Lines {
   readonly awake = new Set<Line>();
   /** The lines that a rule about other Pods keeps waiting. */
   readonly ruled = new Set<Line>();
-  /** The production workloads that were starting tasks when the last round ended. */
-  starting: ReadonlySet<string> = new Set();
   /** The pools that the unfinished sweep has visited; see `PoolQueues`. */
   readonly visited = new Set<string>();
   readonly #byWorkload = new Map<string, readonly Line[]>();

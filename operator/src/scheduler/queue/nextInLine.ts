@@ -2,9 +2,8 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
-import { isMoreEssential } from '../../placement/gathering/rules.ts';
-import { ruleFor } from '../../placement/preemption/rules.ts';
 import type { World } from '../../runtime/world.ts';
+import { compareRanks, rankOfWaiting } from '../../sharing/rank.ts';
 import type { Workloads } from '../workload.ts';
 
 /** How long an instance waits before room is gathered for it. */
@@ -150,13 +149,13 @@ export class NextInLine {
     const youngerByMs =
       (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
     const mustStayUp = own.deadlineMs === undefined || own.gang !== undefined;
+    const rankOf = (each: TaskGroup) => rankOfWaiting(each, lackedBy(each));
     return (
       clock.nowMs() - next.sinceMs >= GATHER_AFTER_MS &&
       this.#phaseOf(nextKey) !== 'Gathering' &&
       (byUser(group, next.group) || youngerByMs) >= 0 &&
-      ruleFor(group, next.group) === undefined &&
       !(mustStayUp && isRunning(own.uid)) &&
-      !isMoreEssential(group, next.group, lackedBy) &&
+      compareRanks(rankOf(group), rankOf(next.group)) <= 0 &&
       mayUsePool(group)
     );
   }

@@ -1,21 +1,22 @@
+import { isEssential } from '../../../../common/model/grade.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { fits, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
-import type { TurnOptions } from '../../allocator/types.ts';
-import type { Hold } from '../../capacity/hold.ts';
+import type { Client, TurnOptions } from '../../allocator/types.ts';
+import { type Hold, isWhole } from '../../capacity/hold.ts';
 import type { Round } from '../../offers/ownScheduler.ts';
 import { type GangInput, withoutWaitingGangs } from '../../placement/gangStarts.ts';
 import { type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
 import { Matcher, type MatchInput, type Miss, type Placement } from '../../placement/matcher.ts';
-import { preemptsByTier } from '../../placement/preemption/rules.ts';
+import { preemptsByTier } from '../../sharing/rank.ts';
 import { serviceOf } from '../../tasks/essential.ts';
 import type { Demand } from '../workload.ts';
 import type { Backlogs } from './backlogs.ts';
 import type { BlockedWorkloads } from './blockedWorkloads.ts';
-import type { Borrowing } from './gatherBorrowing.ts';
 import type { Line, Lines } from './lines.ts';
 import type { NextInLine } from './nextInLine.ts';
 import { type Cursor, PoolQueues } from './poolQueues.ts';
+import type { Precedence } from './precedence.ts';
 
 /** A round cannot pause, so it ends after placing this many tasks, or reading this many agents. */
 const MAX_PER_ROUND = { tasks: 64, agents: 8_000 } as const;
@@ -33,7 +34,7 @@ export interface PlaceInput
   readonly jobShares: JobShares;
   readonly nextInLine?: NextInLine;
   readonly blocked?: BlockedWorkloads;
-  readonly borrowing?: Borrowing | undefined;
+  readonly precedence?: Precedence | undefined;
 }
 
 interface Placed {
@@ -66,8 +67,8 @@ class Placing {
   readonly #added = new Map<string, Resources>();
   /** The number of placed tasks, by their service. */
   readonly #replicas = new Map<string | undefined, number>();
-  /** The production lines that have placed a task in their last turn, and have more. */
-  readonly #starting = new Set<Line>();
+  /** The queued lines whose next task could preempt the lower tiers. */
+  readonly #preempting = new Set<Line>();
   readonly #queues: PoolQueues;
   /** The number of times that a line was taken from its queue. */
   #tries = 0;
@@ -75,8 +76,8 @@ class Placing {
   #hasProgress = false;
   /** The agents that repeated searches read in vain. They count apart, so that they starve no line. */
   #rescanned = 0;
-  /** The role that last had an entitled task. It is asked first. */
-  #entitled: RolePath | undefined;
+  /** The role whose next task could last reclaim that of another. It is asked first. */
+  #reclaiming: RolePath | undefined;
 
   constructor(input: PlaceInput) {
     const { lines, toTry, holds, isReady } = input;
@@ -87,7 +88,9 @@ class Placing {
       const byInstance = new Map(own.map((hold) => [hold.instance, hold]));
       for (const demand of demandsOf(key)) {
         const hold = byInstance.get(demand.task.instance);
-        if (hold !== undefined && isReady(demand)) this.#holders.set(demand.task, hold);
+        if (hold === undefined || !isReady(demand)) continue;
+        this.#holders.set(demand.task, hold);
+        if (isWhole(hold)) input.precedence?.noteStart(demand.task.group, hold.agent);
       }
     }
     const gangs = new Set(toTry.flatMap(({ group }) => (group.gang ? group.jobKey : [])));
@@ -120,16 +123,20 @@ class Placing {
   }
 
   #takeTurns(): boolean {
-    const { lines, toTry, rooms } = this.#input;
+    const { toTry, rooms } = this.#input;
     this.#queues.skipUnchanged(toTry, rooms);
-    const cursors = toTry.flatMap((line) => this.#cursorOf(line, 0));
-    for (const cursor of cursors) this.#queues.add(cursor);
-    for (const { line } of cursors)
-      if (lines.starting.has(line.group.jobKey) && preemptsByTier(line.group))
-        this.#starting.add(line);
-    const isComplete = this.#sweep();
-    lines.starting = new Set(Array.from(this.#starting, ({ group }) => group.jobKey));
-    return isComplete;
+    for (const cursor of toTry.flatMap((line) => this.#cursorOf(line, 0))) this.#enqueue(cursor);
+    if (!this.#sweep()) return false;
+    if (this.#input.precedence?.exposedFrameworks().length)
+      for (const { name } of rooms.pools) this.#visit(name);
+    return true;
+  }
+
+  #enqueue(cursor: Cursor): void {
+    const { line, task } = cursor;
+    this.#queues.add(cursor);
+    if (preemptsByTier(line.group) && this.#input.precedence?.mayPreempt(task))
+      this.#preempting.add(line);
   }
 
   /** Visits the pools until a whole sweep has tried no line. Returns false if the round is full. */
@@ -158,38 +165,45 @@ class Placing {
       pool,
       roles: this.#queues.rolesIn(pool),
       ask: (role, claim) => this.#answer(role, claim, { pool, isOver }),
-      defers: (role) => this.#defers(role, pool),
-      yieldsTo: (role) => this.#frameworksBefore(role, pool),
+      defers: (client) => this.#defers(client, pool),
+      yieldsTo: (client) => {
+        const { precedence } = this.#input;
+        const starting = client ? [this.#nextOf(client, pool)] : precedence?.exposedFrameworks();
+        return (
+          starting?.flatMap(
+            (group) => (group && precedence?.frameworksBefore(group, pool)) ?? [],
+          ) ?? []
+        );
+      },
     });
   }
 
-  /** Lower tiers wait while production is starting tasks, because its next ones would preempt them. */
-  #defers(role: RolePath, pool: string): boolean {
-    for (const line of this.#starting)
-      if (this.#queues.mayReach(line, pool))
-        return this.#queues.of(pool, role).at(-1)?.task.group.tier !== 'production';
-    return this.#yieldsToEntitled(role, pool);
+  #nextIn(pool: string, role: RolePath): PendingTask | undefined {
+    return this.#queues.of(pool, role).at(-1)?.task;
   }
 
-  /** A reclaimed workload borrows again only after the entitled tasks, which would reclaim it again. */
-  #yieldsToEntitled(role: RolePath, pool: string): boolean {
-    const { borrowing } = this.#input;
-    const nextOf = (path: RolePath) => this.#queues.of(pool, path).at(-1)?.task.group;
-    const own = nextOf(role);
-    if (own === undefined || !borrowing?.borrowsAgain(own, pool)) return false;
-    const isEntitled = (path: RolePath | undefined): boolean => {
-      const next = path && nextOf(path);
-      return next ? borrowing.isEntitled(next, pool) : false;
+  #nextOf(client: Client, pool: string): TaskGroup | undefined {
+    const { precedence } = this.#input;
+    return client.framework ? precedence?.nextOf(client) : this.#nextIn(pool, client.role)?.group;
+  }
+
+  /** Whether a queued task could evict the client's next task, and so tries first. */
+  #defers(client: Client, pool: string): boolean {
+    const [{ precedence }, { role, framework }] = [this.#input, client];
+    const own = this.#nextOf(client, pool);
+    if (own === undefined) return false;
+    const colleague = framework && this.#nextIn(pool, role);
+    if (colleague && precedence?.couldPreempt(colleague, own)) return true;
+    if (own.tier === 'production') return false;
+    for (const line of this.#preempting) if (this.#queues.mayReach(line, pool)) return true;
+    if (!this.#queues.hasOthersThan(role, pool) || !precedence?.mayBeReclaimed(own)) return false;
+    const couldReclaim = (path: RolePath | undefined): boolean => {
+      const next = path && this.#nextIn(pool, path);
+      return next ? precedence.couldReclaim(next, own, pool) : false;
     };
-    if (!isEntitled(this.#entitled)) this.#entitled = this.#queues.rolesIn(pool).find(isEntitled);
-    return this.#entitled !== undefined;
-  }
-
-  /** Like `#yieldsToEntitled`, for the tasks of external frameworks. Returns their roles. */
-  #frameworksBefore(role: RolePath, pool: string): readonly RolePath[] {
-    const { borrowing } = this.#input;
-    const own = this.#queues.of(pool, role).at(-1)?.task.group;
-    return own && borrowing?.borrowsAgain(own, pool) ? borrowing.rolesOwedOffers(pool) : [];
+    if (!couldReclaim(this.#reclaiming))
+      this.#reclaiming = this.#queues.rolesIn(pool).find(couldReclaim);
+    return this.#reclaiming !== undefined;
   }
 
   #answer(
@@ -197,11 +211,17 @@ class Placing {
     claim: Resources | undefined,
     { pool, isOver }: { readonly pool: string; readonly isOver: () => boolean },
   ): ReturnType<TurnOptions['ask']> {
+    const { precedence } = this.#input;
     const isOwed = ({ line }: Cursor): boolean =>
       !claim || !isEmpty(min(claim, line.group.resources));
     while (this.#queues.of(pool, role).some(isOwed)) {
       if (isOver()) return 'stop';
-      if (this.#useTurn(this.#queues.take(pool, role), pool)) return 'placed';
+      const cursor = this.#queues.take(pool, role);
+      if (this.#useTurn(cursor, pool)) return 'placed';
+      // The role may have had this turn only by the rank of the task that found no place.
+      const next = claim ? undefined : this.#nextIn(pool, role)?.group;
+      if (next && (next.tier !== cursor.line.group.tier || precedence?.mayBeReclaimed(next)))
+        return 'missed';
     }
     return 'none';
   }
@@ -209,7 +229,7 @@ class Placing {
   /** Tries the line's next task, and queues the line again. Returns true if the task was placed. */
   #useTurn(cursor: Cursor, pool: string): boolean {
     const { line, at, hadTurnIn = [] } = cursor;
-    const wasStarting = this.#starting.delete(line);
+    this.#preempting.delete(line);
     this.#tries += 1;
     if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
     if (this.#input.nextInLine?.delays(line.group)) return false;
@@ -217,14 +237,15 @@ class Placing {
     const turnIn = [...hadTurnIn, pool];
     const result = this.#try(line, line.demands[at] as Demand, turnIn);
     const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];
-    if (isPlaced && (cursor.isEssential || this.#input.jobShares.isFair(line.group.role)))
+    if (
+      isPlaced &&
+      (isEssential(cursor.rank.grade) || this.#input.jobShares.isFair(line.group.role))
+    )
       this.#queues.rerank(line.group, ({ task }) => this.#turnOf(task));
     // A rule may have read the labels of the task, in which the members of a backlog differ.
     if (isPlaced || this.#misses.get(line)?.at(-1)?.isRuled) this.#leaveBacklog(line);
     const [next] = hasMoved ? [{ ...cursor, hadTurnIn: turnIn }] : this.#cursorOf(line, at + 1);
-    if (next === undefined) return isPlaced;
-    this.#queues.add(next);
-    if (hasMoved ? wasStarting : isPlaced && preemptsByTier(line.group)) this.#starting.add(line);
+    if (next !== undefined) this.#enqueue(next);
     return isPlaced;
   }
 
@@ -233,7 +254,7 @@ class Placing {
     const { backlogs, lines } = this.#input;
     const next = backlogs?.leave(group.jobKey);
     for (const line of next ? lines.of(next.key) : [])
-      for (const cursor of this.#cursorOf(line, 0)) this.#queues.add(cursor);
+      for (const cursor of this.#cursorOf(line, 0)) this.#enqueue(cursor);
   }
 
   #try(line: Line, demand: Demand, turnIn?: readonly string[]): 'placed' | 'missed' | 'elsewhere' {
@@ -255,6 +276,8 @@ class Placing {
     if (found.kind === 'elsewhere') line.pool = found.pool;
     else {
       this.#placed.set(demand, found);
+      const hold = this.#holders.get(task);
+      if (!hold || !isWhole(hold)) this.#input.precedence?.noteStart(task.group, found.agent);
       this.#input.nextInLine?.notePlaced(task.group);
       this.#input.jobShares.users?.charge(task.group);
       this.#replicas.set(serviceOf(task.group), this.#replicasOf(task.group) + 1);

@@ -95,6 +95,11 @@ export class PoolQueues {
     }
   }
 
+  hasOthersThan(role: RolePath, pool: string): boolean {
+    const roles = this.#queues.get(pool);
+    return (roles?.size ?? 0) > Number(roles?.has(role) === true);
+  }
+
   rolesIn(pool: string): readonly RolePath[] {
     return [...(this.#queues.get(pool)?.keys() ?? [])];
   }

@@ -27,7 +27,7 @@ interface QueueSources {
 const turnOf = ({ task }: Member, users: JobShares['users']): Turn => ({
   task,
   user: users?.of(task.group),
-  isEssential: false,
+  rank: task.group,
   isDrained: false,
   share: 0,
   pastShare: 0,

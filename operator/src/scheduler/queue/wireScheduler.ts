@@ -1,22 +1,19 @@
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
-import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
 import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import { quotaUseOf } from '../../placement/quotaUse.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { frameworkKey } from '../frameworks/needs.ts';
 import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
 import { StartTimes } from './startTimes.ts';
 import { WorkloadScheduler, type WorkloadSchedulerOptions } from './workloadScheduler.ts';
 
-interface Options
-  extends Omit<
-    WorkloadSchedulerOptions,
-    'starts' | 'shareTree' | 'frameworks' | 'offersIn' | 'jobUse'
-  > {
+interface Options extends Omit<WorkloadSchedulerOptions, 'starts' | 'shareTree' | 'jobUse'> {
   /** All workloads that preempt, including frameworks. */
   readonly takers: WorkloadSchedulerOptions['workloads'];
+  readonly books: () => ShareBooks;
   readonly metrics: Metrics;
 }
 
@@ -30,10 +27,13 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     ...options,
     starts,
     shareTree: (pool) => allocation.shareTree(pool),
-    frameworks: () =>
-      world.frameworks.list().flatMap((object) => options.takers.get(frameworkKey(object)) ?? []),
-    offersIn: (pool) =>
-      allocation.offers().filter(({ agent }) => poolOfAgentOrDefault(world.nodes, agent) === pool),
+    precedence: {
+      ...options,
+      roles: () => allocation.roles(),
+      offers: () => allocation.offers(),
+      frameworks: () =>
+        world.frameworks.list().flatMap((object) => options.takers.get(frameworkKey(object)) ?? []),
+    },
     jobUse: allocation.jobUse(),
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {

@@ -10,12 +10,14 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { Member } from '../../../../test/support/loopFakes.ts';
 import { NO_METRICS, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { booksOf } from '../../../../test/support/shareBooks.ts';
 import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
 import { type RoomSearch, Rooms } from '../../allocator/rooms.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { AllocationLoop } from '../../offers/allocationLoop.ts';
 import { Matcher } from '../../placement/matcher.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
+import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { createFrameworkReservations } from '../../reservations/frameworkReservations.ts';
 import { createLauncher } from '../../tasks/launcher.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
@@ -122,7 +124,16 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
     log: silentLog,
     starts,
     jobUse: { held: () => ({}), average: () => ({}) },
-    shareTree: () => ({ total: {}, nodesOf: () => [], ownedBy: () => ({}) }),
+    shareTree: () => ({ total: {}, nodesOf: () => [] }),
+    precedence: {
+      world: all.world,
+      clock,
+      takers: { get: (key) => workloads.get(key) },
+      roles: () => [],
+      books: () => booksOf(new TaskIndex(), [], []),
+      frameworks: () => [],
+      offers: () => [],
+    },
     ...more,
   });
 

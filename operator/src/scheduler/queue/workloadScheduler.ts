@@ -38,7 +38,6 @@ import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { type Backlogs, tasksBehind } from './backlogs.ts';
 import { BlockedWorkloads } from './blockedWorkloads.ts';
 import { gatherBacklogKey } from './gatherBacklogKey.ts';
-import { type BorrowingSources, gatherBorrowing } from './gatherBorrowing.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
 import { gatherOutgoing } from './gatherOutgoing.ts';
@@ -49,6 +48,7 @@ import { NextInLine } from './nextInLine.ts';
 import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
 import { PoolWaits } from './poolWaits.ts';
+import { exposedFrameworks, Precedence, type PrecedenceSources } from './precedence.ts';
 import { UserUse } from './userUse.ts';
 import { waitingFor } from './waitingFor.ts';
 import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
@@ -56,11 +56,7 @@ import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
 const OFFER_WAIT_MS = 2_000;
 
-export interface WorkloadSchedulerOptions
-  extends AdmissionOptions,
-    BorrowingSources,
-    JobShareSources,
-    LaunchOptions {
+export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSources, LaunchOptions {
   readonly loop: Pick<AllocationLoop, 'serve' | 'trigger' | 'state'>;
   readonly log: Logger;
   /** Called when a task has all its held room but cannot run on that agent. */
@@ -69,6 +65,7 @@ export interface WorkloadSchedulerOptions
   readonly onSync?: ((key: string) => void) | undefined;
   /** Returns the quota that is used and promised, or undefined if no job keeps rollback quota. */
   readonly kept?: () => QuotaUse | undefined;
+  readonly precedence?: PrecedenceSources;
   readonly guarantees?: () => GuaranteeInput | undefined;
 }
 
@@ -254,8 +251,13 @@ export class WorkloadScheduler implements OwnScheduler {
     return this.#linesToTry(cycle).some(({ group }) => !this.nextInLine.delays(group));
   }
 
+  ordersOffers(): boolean {
+    const { precedence } = this.#options;
+    return precedence !== undefined && exposedFrameworks(precedence).length > 0;
+  }
+
   place(round: Round): boolean {
-    const { world, clock, loop, guarantees, starts, onUnusable } = this.#options;
+    const { world, clock, loop, guarantees, starts, onUnusable, precedence } = this.#options;
     const { inFlight, capacity } = this.#launches;
     const { lines } = this.#queue;
     const { placed, unusable, isComplete } = placeTasks({
@@ -272,7 +274,7 @@ export class WorkloadScheduler implements OwnScheduler {
       nextInLine: this.nextInLine,
       blocked: this.blocked,
       jobShares: this.#jobShares(),
-      borrowing: gatherBorrowing(this.#options),
+      precedence: precedence && new Precedence(precedence, round.rooms),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
       guarantees,

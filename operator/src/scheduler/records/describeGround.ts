@@ -1,19 +1,37 @@
-import { arePeers } from '../../placement/preemption/rules.ts';
+import {
+  EVICTION_RULES,
+  type EvictionRule,
+  isReclaim,
+  nameRules,
+  rankOfWaiting,
+  ruleFor,
+} from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Preemption, Workloads } from '../workload.ts';
 
-/** Returns the ground of a preemption between equal priorities, which its rule does not name. */
-export function describeGround(
+/**
+ * Returns the rows of the table by which an open preemption evicts. Several rows share one value of
+ * the field `rule`, so the record names them in its message. Records of earlier releases name none.
+ */
+export const rulesOf = ({ message }: Pick<Preemption, 'message'>): readonly EvictionRule[] =>
+  Object.values(EVICTION_RULES).filter(({ title }) => message?.includes(`"${title}"`));
+
+/** Returns those rows of a preemption that may have decided about this victim. */
+export function rulesAgainst(
   workloads: Workloads,
-  { rule, preemptor }: Pick<Preemption, 'rule' | 'preemptor'>,
-  victims: readonly TaskView[],
-): string | undefined {
-  const taker = rule === 'PriorityWithinRole' ? workloads.get(preemptor) : undefined;
-  if (!taker || !victims.some((task) => arePeers(taker, workloads.get(task.jobKey ?? '') ?? task)))
-    return undefined;
-  const isRollingOut = (taker.rolloutSize?.() ?? 0) > 0;
-  return `a spare task gives way to ${isRollingOut ? 'a rollout' : 'an essential one'}`;
+  record: Pick<Preemption, 'message' | 'preemptor'>,
+  victim: TaskView,
+): readonly EvictionRule[] {
+  const [all, taker] = [rulesOf(record), workloads.get(record.preemptor)];
+  if (all.length < 2 || taker === undefined) return all;
+  const { role, tier, priority } = taker;
+  const byRank = ruleFor(rankOfWaiting({ role, tier, priority }, 1), victim);
+  const own = all.filter((rule) => (byRank ? rule === byRank : isReclaim(rule)));
+  return own.length > 0 ? own : all;
 }
 
-export const withGround = (message: string, ground: string | undefined): string =>
-  ground === undefined ? message : `${message}: ${ground}`;
+export const describeGround = (rules: readonly EvictionRule[]): string | undefined =>
+  rules[0] && (rules[1] ? nameRules(rules) : `${nameRules(rules)}: ${rules[0].sentence}`);
+
+export const withGround = (message: string, rules: readonly EvictionRule[]): string =>
+  rules.length === 0 ? message : `${message}; ${describeGround(rules)}`;

@@ -9,7 +9,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preempted, Preemption, Workload, Workloads } from '../workload.ts';
 import { podNameOf } from './decidePause.ts';
 import { finished, subjectOf } from './decideStep.ts';
-import { describeGround, withGround } from './describeGround.ts';
+import { rulesOf, withGround } from './describeGround.ts';
 
 /**
  * If a workload's status lists more records than this, the oldest finished records are dropped, so
@@ -127,7 +127,7 @@ export async function saveChanges(
     if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
     if (phase === 'Evicting') {
       const live = liveVictims(world, { victims });
-      const ground = describeGround(workloads, { rule, preemptor: key }, live);
+      const ground = rulesOf({ message });
       const isHere = live.every((task) => task.agent === agent);
       const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for ${subjectOf(key, instance)} (${rule})`;
       recorder.event(workload.object, 'Normal', 'PreemptionStarted', withGround(note, ground));

@@ -1,8 +1,8 @@
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
-import { arePeers } from '../../placement/preemption/rules.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import { arePeers } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preempted, Workloads } from '../workload.ts';

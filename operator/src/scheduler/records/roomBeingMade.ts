@@ -1,5 +1,7 @@
 import { parseTime } from '../../../../common/model/timestamps.ts';
+import { nameRules } from '../../sharing/rank.ts';
 import type { Preemption, TaskMove } from '../workload.ts';
+import { rulesOf } from './describeGround.ts';
 
 /** Phases in which victims are being stopped. */
 const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting']);
@@ -14,7 +16,7 @@ const USUAL_GRACE_MS = 60_000;
 export function roomBeingMade(
   preemptions: readonly Pick<
     Preemption,
-    'phase' | 'agent' | 'victims' | 'moves' | 'startedAt' | 'graceDeadline'
+    'phase' | 'agent' | 'victims' | 'moves' | 'startedAt' | 'graceDeadline' | 'message'
   >[],
 ): string | undefined {
   const leaving = preemptions.filter(({ phase }) => LEAVING.has(phase));
@@ -31,7 +33,9 @@ export function roomBeingMade(
     .toSorted()
     .at(-1);
   const until = deadline === undefined ? '' : `, with a grace period until ${deadline}`;
-  return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped to make room on ${agents}${until}`;
+  const rules = [...new Set(open.flatMap(rulesOf))];
+  const ground = rules.length === 0 ? '' : ` (${nameRules(rules)})`;
+  return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped to make room on ${agents}${until}${ground}`;
 }
 
 function tasksBeingMoved(moves: readonly TaskMove[]): string | undefined {

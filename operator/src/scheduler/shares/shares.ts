@@ -102,14 +102,21 @@ export class Shares {
    * Returns books that may be a few seconds old. All callers share the same object, so they
    * must not change it.
    */
-  now(): ShareBooks {
+  now(shortestMs: number = MAX_AGE.shortestMs): ShareBooks {
     const atMs = this.#options.clock.monotonicMs();
     const { input, result } = this.#decided ?? {};
     const costMs = MAX_AGE.perClassMs * (input?.demand.length ?? 0) * (result?.size ?? 0);
-    const maxAgeMs = Math.min(Math.max(costMs, MAX_AGE.shortestMs), MAX_AGE.longestMs);
+    const maxAgeMs = Math.min(Math.max(costMs, shortestMs), MAX_AGE.longestMs);
     if (this.#recent === undefined || atMs - this.#recent.atMs >= maxAgeMs)
       this.#recent = { book: this.read(this.refresh()), atMs };
     return this.#recent.book;
+  }
+
+  /** Returns new books with the tasks that run now. The entitlements are as new as their cost allows. */
+  latest(): ShareBooks {
+    const recent = this.now(0);
+    this.#index([...this.#outdated]);
+    return recent.withTasks(stayingAmong(runningIn(this.#options.index)));
   }
 
   /**
@@ -121,9 +128,7 @@ export class Shares {
    */
   read(snapshot: AllocatorSnapshot, imagined?: Imagined, roles = snapshot.roles): ShareBooks {
     const { index, workloads, world } = this.#options;
-    const running: RunningClass[] = [];
-    for (const { classes } of index.kinds())
-      for (const taskClass of classes.values()) running.push(taskClass);
+    const running = runningIn(index);
     const routes = this.#routes;
     const idle = routes
       ? [...agentsByPool(snapshot.agents)].flatMap(([pool, agents]) =>
@@ -144,8 +149,8 @@ export class Shares {
       ...idle,
       ...waiting,
     ];
-    const staying = running.map((taskClass) => ({ ...taskClass, count: taskClass.staying }));
-    const contents = { roles, running: [...staying, ...idle] };
+    const staying = stayingAmong(running);
+    const contents = { roles, running: staying, idle };
     if (routes === undefined) {
       const entitlements = this.#divideCluster(
         { agents: snapshot.agents, roles },
@@ -321,6 +326,12 @@ export class Shares {
     return Math.min(waiting, Math.max(0, all - taken));
   }
 }
+
+const runningIn = (index: TaskIndex): readonly RunningClass[] =>
+  index.kinds().flatMap(({ classes }) => [...classes.values()]);
+
+const stayingAmong = (running: readonly RunningClass[]) =>
+  running.map((taskClass) => ({ ...taskClass, count: taskClass.staying }));
 
 /** Returns a copy of the task classes in `running`, with `tasks` subtracted from their counts. */
 function without(

@@ -1,8 +1,10 @@
 - name: equalPriorityPreempts
   bug: a task preempts tasks of its own priority
-  file: placement/preemption/rules.ts
-  text: running.priority < waiting.priority
-  replacement: running.priority <= waiting.priority
+  file: sharing/rank.ts
+  text: if (compareRanks(waiting, running) > 0)
+  replacement: >-
+    if (waiting.role === running.role && compareRanks(waiting, running) === 0) return EVICTION_RULES.higherPriority;
+    if (compareRanks(waiting, running) > 0)
   scenario: untidy
 
 - name: gangsAreNeverVictims
@@ -145,9 +147,11 @@
 
 - name: reversedPriorities
   bug: a lower priority counts as the higher one
-  file: placement/preemption/rules.ts
-  text: running.priority < waiting.priority
-  replacement: running.priority > waiting.priority
+  file: sharing/rank.ts
+  text: if (compareRanks(waiting, running) > 0)
+  replacement: >-
+    [waiting, running] = [waiting, running].map((rank) => ({ ...rank, priority: -rank.priority }));
+    if (compareRanks(waiting, running) > 0)
   scenario: sharing
   caughtBy: loops
 - name: minRunCountsFromWait
@@ -160,16 +164,16 @@
 - name: spareStartsFirst
   bug: free room goes to an older spare task before a service at 0
   file: placement/jobOrder.ts
-  text: "Number(right.isEssential) - Number(left.isEssential) ||"
-  replacement: ""
+  text: compareRanks(right.rank, left.rank)
+  replacement: compareRanks(right.task.group, left.task.group)
   scenario: swarm
   caughtBy: essential
 
 - name: essentialTakesNoSpare
   bug: a service at 0 waits behind the spare tasks of its role
   file: placement/preemption/rights.ts
-  text: "return takesSpare ?"
-  replacement: "return false ?"
+  text: ruleFor(this.#rank, { role
+  replacement: ruleFor(this.#group, { role
   scenario: swarm
   caughtBy: essential
 
@@ -207,9 +211,9 @@
 
 - name: growthTakesEssential
   bug: a rollout to larger Pods evicts the only Pod of another service
-  file: placement/preemption/rights.ts
-  text: "if (isEssential(grade) || !arePeers(this.#group, running))"
-  replacement: "if (!arePeers(this.#group, running))"
+  file: sharing/rank.ts
+  text: arePeers(waiting, running) && !isEssential(running.grade)
+  replacement: arePeers(waiting, running)
   scenario: swarm
   caughtBy: victim
 

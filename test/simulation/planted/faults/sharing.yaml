@@ -8,8 +8,8 @@
 - name: reclaimsGuaranteed
   bug: a guarantee reclaims tasks that another role's guarantee covers
   file: sharing/taker.ts
-  text: 'this.#isBeyond(victim, ''guaranteed'') ? ''ReclaimGuarantee'' : undefined'
-  replacement: '''ReclaimGuarantee'''
+  text: rankOf(victim, this.#coverOf(victim))
+  replacement: "rankOf(victim, own === 'guaranteed' && this.#coverOf(victim) ? 'base' : this.#coverOf(victim))"
   scenario: sharing
 
 - name: sharesIgnoreWeights

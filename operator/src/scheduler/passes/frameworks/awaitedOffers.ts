@@ -21,11 +21,13 @@ import { taskTableOf } from '../../../capacity/taskTable.ts';
 import type { Offer } from '../../../offers/types.ts';
 import type { PreemptionPlan } from '../../../placement/preemption/decidePreemption.ts';
 import { Forecast } from '../../../placement/preemption/forecast.ts';
-import { ruleFor } from '../../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../../placement/roleOrder.ts';
 import { copiesIn } from '../../../placement/roomWhenEmpty.ts';
+import { ruleFor } from '../../../sharing/rank.ts';
+import { ruleOnceStarted } from '../../../sharing/taker.ts';
+import { classOf } from '../../../sharing/taskClasses.ts';
 import { runningOf } from '../../frameworks/gatherAssumed.ts';
-import { gatherBorrowing } from '../../queue/gatherBorrowing.ts';
+import { isExposed } from '../../queue/precedence.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 
@@ -37,7 +39,7 @@ import type { GatheredState } from '../gatherPreemption.ts';
  * 1. The framework is unlikely to use the offer (`FrameworkDemand.taskSizeFor`).
  * 2. The task could preempt what the offer would become.
  * 3. By guarantees and shares, its role would have a turn while the offer still had room for it.
- *    A reclaimed workload that would borrow again has no turn before an entitled task.
+ *    It has no turn before a task that could reclaim it at once (`Precedence`).
  */
 
 /** An offer, and the tasks that it would become. */
@@ -123,36 +125,29 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
     own === undefined
       ? []
       : all.filter((offer) => offer.framework === own && fits(group.resources, offer.resources));
-  const borrowing = gatherBorrowing({
-    workloads: tools.workloads,
-    shareTree: (pool) => tools.allocation.shareTree(pool),
-    shares: () => tools.shares.now(),
-  });
+  const books =
+    isExposed(tools.workloads, tools.allocation.snapshot().snapshot.roles, group) &&
+    forecast.shares;
   for (const { name, offered, expected } of pools.filter((pool) => pool.expected.length > 0)) {
     const tree = tools.allocation.shareTree(name);
     const order = new RoleOrder(withClients(tools, tree, group), group.resources);
     for (const [role, resources] of offered) order.credit(role, resources);
-    const offeredTo = new Map(offered);
-    const yieldsTo = ({ role }: Offer, resources: Resources) =>
-      role !== group.role &&
-      borrowing?.borrowsAgain(group, name) &&
-      borrowing.isEntitled({ role, resources }, name, offeredTo.get(role));
     // Within the group's role, the frameworks are compared instead.
     const holderOf = ({ role, framework }: Offer) =>
       role === group.role ? clientPath(framework) : role;
     const waiter = clientPath(own ?? JOBS_FRAMEWORK);
     for (const { offer, total } of expected) order.charge(holderOf(offer), total);
     for (const { offer, size, total } of expected.toReversed()) {
-      const [holder, tier] = [
-        holderOf(offer),
-        tools.demands.get(offer.framework)?.tier ?? 'production',
-      ];
+      const holder = holderOf(offer);
+      const tier = tools.demands.get(offer.framework)?.tier ?? 'production';
+      const launched = classOf({ ...offer, tier, priority: 0 }, { resources: size, jobUid: '' });
+      const yields =
+        books && ruleOnceStarted(books.in(name), launched, books.classOfWaiting(group));
       const displaced = displacedBy(tools, group, { offer, size, total });
       order.credit(holder, displaced);
-      const isFirst = order.compare(waiter, holder) < 0 && !yieldsTo(offer, size);
+      const isFirst = order.compare(waiter, holder) < 0 && !yields;
       order.charge(holder, displaced);
-      const mayTake =
-        isFirst || ruleFor(group, { role: offer.role, tier, priority: 0 }) !== undefined;
+      const mayTake = isFirst || ruleFor(group, launched) !== undefined;
       if (!mayTake || offer.framework === own) kept.push(offer);
       else if (possible().has(offer.agent)) {
         order.credit(holder, total);

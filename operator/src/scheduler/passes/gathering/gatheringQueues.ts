@@ -1,9 +1,9 @@
 import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../../../common/model/job.ts';
-import { entryOf, memoize } from '../../../../../common/model/memo.ts';
-import { isMoreEssential } from '../../../placement/gathering/rules.ts';
+import { memoize } from '../../../../../common/model/memo.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { poolSteps } from '../../../placement/poolSteps.ts';
 import type { UserShares } from '../../../placement/userShares.ts';
+import { compareRanks } from '../../../sharing/rank.ts';
 import type { Lineup } from '../../queue/nextInLine.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideSearchOrder.ts';
@@ -104,15 +104,12 @@ export class GatheringQueues {
 
 /** Orders by tier, then by the share of the role, then by priority, essential tasks, user and waiting time. */
 function byGatheringOrder({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
-  const lacked = new Map<TaskGroup, number>();
-  const lackedBy = (group: TaskGroup) =>
-    entryOf(lacked, group, () => forecast.essentials.lackedBy(group));
+  const rankOf = memoize((group: TaskGroup) => forecast.rankOf(group));
   return ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
     TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
     order.compareShares(left.group.role, right.group.role, pool) ||
     (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
-    Number(isMoreEssential(right.group, left.group, lackedBy)) -
-      Number(isMoreEssential(left.group, right.group, lackedBy)) ||
+    compareRanks(rankOf(right.group), rankOf(left.group)) ||
     users.compare(left.group, right.group) ||
     byUrgency(left, right);
 }

@@ -47,7 +47,7 @@ export async function applyMoves(
     return {
       task,
       askedLater: moves.flatMap((move) => (earnsEviction(state.budgets, move) ? move.task : [])),
-      plan: { ...delay, agent, victims, rule: undefined, quotaRole: undefined },
+      plan: { ...delay, agent, victims, rules: [], rule: undefined, quotaRole: undefined },
       move: {
         rule: 'Move',
         victims: [],

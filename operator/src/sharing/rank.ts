@@ -1,0 +1,169 @@
+/**
+ * Who goes first, and who can evict whom. The queue, offers, the search for victims, gathering and
+ * holds all ask this file. If one of them had an order of its own, it could start a task that the
+ * next pass evicts again. docs/concepts/who-can-evict-whom.md shows the table to users.
+ */
+
+import { GRADE, type Grade, isEssential } from '../../../common/model/grade.ts';
+import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
+import { memoize } from '../../../common/model/memo.ts';
+import type { Cover } from './decideEntitlements.ts';
+
+/** All that decides whether one task goes before another. A `TaskGroup` is the rank of a spare task. */
+export interface Rank extends Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'onlyReclaims'> {
+  /**
+   * The innermost bound of its role that covers the task, or undefined if the task is borrowed.
+   * `Taker` sets it on both sides, for the level at which their roles part.
+   */
+  readonly cover?: Cover | undefined;
+  readonly grade?: Grade | undefined;
+  /** Set for a waiting task that has a right beyond its rank, because of the task that it replaces. */
+  readonly succeeds?: 'smallerTask' | 'exemptTask' | undefined;
+}
+
+const COVER_RANK = { guaranteed: 3, base: 2, entitled: 1, borrowed: 0 } as const;
+
+/**
+ * Returns a positive number if `left` goes first, a negative one if `right` does, and otherwise 0.
+ * The tier counts first, and then the cover. Priority and grade count only within one role.
+ */
+export const compareRanks = (left: Rank, right: Rank): number =>
+  TIER_RANK[left.tier] - TIER_RANK[right.tier] ||
+  COVER_RANK[left.cover ?? 'borrowed'] - COVER_RANK[right.cover ?? 'borrowed'] ||
+  (left.role === right.role
+    ? left.priority - right.priority ||
+      Number(isEssential(left.grade)) - Number(isEssential(right.grade))
+    : 0);
+
+const asEssential = memoize((rank: Rank): Rank => ({ ...rank, grade: GRADE.essential }));
+
+/** Returns the rank of a group's next task, if its service lacks this many essential tasks. */
+export const rankOfWaiting = (group: Rank, lacked: number): Rank =>
+  lacked > 0 ? asEssential(group) : group;
+
+/** The names under which statuses record a preemption. If several apply, the record has the first. */
+export const PREEMPTION_RULES = [
+  'ReclaimFairShare',
+  'ReclaimGuarantee',
+  'PriorityWithinRole',
+  'TierAboveVictims',
+] as const;
+export type PreemptionRule = (typeof PREEMPTION_RULES)[number];
+
+/** One row of the table. */
+export interface EvictionRule {
+  readonly title: string;
+  readonly sentence: string;
+  readonly recordedAs: PreemptionRule;
+  /** True if the rule is used only when the others make no room. */
+  readonly isLastResort?: true;
+  readonly applies: (waiting: Rank, running: Rank) => boolean;
+}
+
+/** The first row that applies allows the eviction. Each but the last two needs a higher rank. */
+export const EVICTION_RULES = {
+  higherTier: {
+    title: 'higher tier',
+    sentence: 'production goes before the lower tiers',
+    recordedAs: 'TierAboveVictims',
+    applies: (waiting, running) => preemptsByTier(waiting) && running.tier !== 'production',
+  },
+  guarantee: {
+    title: 'guarantee',
+    sentence: 'a guarantee takes the room of tasks that no guarantee covers there',
+    recordedAs: 'ReclaimGuarantee',
+    applies: ({ cover }, running) => cover === 'guaranteed' && running.tier === 'preemptible',
+  },
+  fairShare: {
+    title: 'fair share',
+    sentence: 'a fair share takes the room of tasks that no share covers there',
+    recordedAs: 'ReclaimFairShare',
+    applies: ({ cover }, running) => !!cover && !running.cover && running.tier === 'preemptible',
+  },
+  baseShare: {
+    title: 'base share',
+    sentence:
+      'the free room is too scattered, so a role gives up what it has beyond its base share',
+    recordedAs: 'ReclaimFairShare',
+    isLastResort: true,
+    applies: ({ cover }, running) => cover === 'base' && running.tier === 'preemptible',
+  },
+  higherPriority: {
+    title: 'higher priority',
+    sentence: 'within a role, a higher priority goes first',
+    recordedAs: 'PriorityWithinRole',
+    applies: (waiting, running) =>
+      !waiting.onlyReclaims &&
+      waiting.role === running.role &&
+      waiting.tier === running.tier &&
+      waiting.priority > running.priority,
+  },
+  essentialTask: {
+    title: 'essential task',
+    sentence: 'a spare task gives way to an essential one',
+    recordedAs: 'PriorityWithinRole',
+    applies: arePeers,
+  },
+  largerReplacement: {
+    title: 'larger replacement',
+    sentence: 'a spare task gives way to a rollout',
+    recordedAs: 'PriorityWithinRole',
+    applies: (waiting, running) => arePeers(waiting, running) && !isEssential(running.grade),
+  },
+  protectedReplacement: {
+    title: 'protected replacement',
+    sentence: 'a spare task gives way so that a protected service survives a drain or a rollout',
+    recordedAs: 'ReclaimFairShare',
+    isLastResort: true,
+    applies: (_waiting, { tier, grade, cover }) =>
+      tier === 'preemptible' && !isEssential(grade) && cover !== 'guaranteed',
+  },
+} as const satisfies Record<string, EvictionRule>;
+
+const { largerReplacement, protectedReplacement, ...rulesByRank } = EVICTION_RULES;
+const BY_RANK: readonly EvictionRule[] = Object.values(rulesByRank);
+const BY_PREDECESSOR = { smallerTask: largerReplacement, exemptTask: protectedReplacement };
+
+/**
+ * Returns the row that lets a waiting task evict a running task of another job, if there is one.
+ * Guarantees: unless `waiting.succeeds` is set, the victim has a strictly lower rank (ADR 21).
+ * Does not: consider delays, budgets, bursts or exempt tasks; `Rights` adds these.
+ * Source: Aurora `PreemptionVictimFilter`, for tiers and priorities.
+ */
+export function ruleFor(waiting: Rank, running: Rank): EvictionRule | undefined {
+  if (waiting.tier === 'revocable') return undefined;
+  if (compareRanks(waiting, running) > 0)
+    for (const rule of BY_RANK) if (rule.applies(waiting, running)) return rule;
+  const exception = waiting.succeeds && BY_PREDECESSOR[waiting.succeeds];
+  return exception?.applies(waiting, running) ? exception : undefined;
+}
+
+/** Reclaim waits for `afterSeconds` and `minRunSeconds`. */
+export const isReclaim = (rule: EvictionRule | undefined): boolean =>
+  isForShare(rule) || rule?.recordedAs === 'ReclaimGuarantee';
+
+/** Such a rule takes no exempt task and no work in a burst, and has a rate limit. */
+export const isForShare = (rule: EvictionRule | undefined): boolean =>
+  rule?.recordedAs === 'ReclaimFairShare';
+
+/** True if a task of this rank may preempt all lower tiers, regardless of its role's share. */
+export const preemptsByTier = ({ tier, onlyReclaims }: Rank): boolean =>
+  tier === 'production' && onlyReclaims !== true;
+
+/** Whether a task gets room from other roles only by reclaim. */
+export const needsReclaim = (rank: Rank): boolean =>
+  rank.tier !== 'revocable' && !preemptsByTier(rank);
+
+/** Whether the grades decide about an eviction. Production is never evicted for an equal priority. */
+export function arePeers(waiting: Rank, running: Rank): boolean {
+  return (
+    waiting.tier === 'preemptible' &&
+    running.tier === waiting.tier &&
+    running.role === waiting.role &&
+    running.priority === waiting.priority
+  );
+}
+
+/** Names rows in a message, such as `eviction rule "fair share"`. */
+export const nameRules = (rules: readonly EvictionRule[]): string =>
+  `eviction rule ${rules.map(({ title }) => `"${title}"`).join(' or ')}`;

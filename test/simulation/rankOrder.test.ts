@@ -1,0 +1,90 @@
+/**
+ * No task takes room from which a waiting task could evict it at once. Work of all kinds waits on a
+ * full cluster, and then all room comes free together. The demand does not change afterwards, so
+ * any eviction hits a task that should not have started.
+ */
+
+import { expect, test } from '@jest/globals';
+import * as fc from '../support/fastCheck.ts';
+import { runOne } from './runOne.ts';
+import type { Action, Story } from './swarm/story.ts';
+
+const ROLES = ['a', 'b', 'c'];
+
+const workloads = fc.record({
+  role: fc.constantFrom(...ROLES),
+  instances: fc.integer({ min: 1, max: 4 }),
+  cpus: fc.constantFrom(0.5, 1, 2),
+  gpus: fc.constantFrom(0, 0, 1),
+  tier: fc.constantFrom(...(['preemptible', 'preemptible', 'production'] as const)),
+  priority: fc.nat(1),
+  kind: fc.constantFrom('service', 'batch', 'guest', 'framework'),
+  listsPool: fc.boolean(),
+});
+
+const settings = fc.record({
+  weights: fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 3, maxLength: 3 }),
+  hasPool: fc.boolean(),
+  /** Each role of the list also runs a production task on a node of its own. */
+  ahead: fc.subarray(ROLES, { maxLength: 1 }),
+  waiting: fc.array(workloads, { minLength: 3, maxLength: 4 }),
+});
+type Setting = typeof settings extends fc.Arbitrary<infer Value> ? Value : never;
+
+const role = (name: string, weight = 1): Action => ({
+  kind: 'create',
+  of: 'role',
+  name,
+  spec: { path: name, weight },
+});
+
+function storyOf({ weights, hasPool, ahead, waiting }: Setting): Story {
+  const pool: Action = { kind: 'create', of: 'pool', name: 'p', spec: { selector: { p: 'yes' } } };
+  const production = { kind: 'job', instances: 1, tier: 'production', priority: 9 } as const;
+  const jobs = waiting.map(
+    ({ kind, listsPool, gpus, priority, ...plan }, at): Action => ({
+      kind: 'job',
+      name: `job-${at}`,
+      ...plan,
+      ...(gpus > 0 && { gpus }),
+      ...(kind === 'framework' ? { framework: { answerMs: 100 } } : { priority }),
+      ...(kind !== 'service' && { isAdhoc: true, runSeconds: 600, isGuest: kind === 'guest' }),
+      ...(hasPool && listsPool && { pools: ['p'] }),
+    }),
+  );
+  return {
+    policy: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 },
+    actions: [
+      ...ROLES.map((name, at) => role(name, weights[at])),
+      role('filler'),
+      ...(hasPool ? [pool] : []),
+      ...ahead.map((): Action => ({ kind: 'node', name: 'own', cpus: 2 })),
+      { kind: 'wait', seconds: 3 },
+      ...ahead.map((name): Action => ({ ...production, name: 'ahead', role: name, cpus: 2 })),
+      { kind: 'node', name: 'shared', cpus: 4, gpus: 2, labels: { p: 'yes' } },
+      { kind: 'wait', seconds: 3 },
+      { ...production, name: 'filler', role: 'filler', cpus: 4, isAdhoc: true, runSeconds: 8 },
+      { kind: 'wait', seconds: 3 },
+      ...jobs,
+      { kind: 'wait', seconds: 14 },
+    ],
+  };
+}
+
+test('no task starts in room from which a waiting task evicts it', async () => {
+  let contested = 0;
+  const property = fc.asyncProperty(settings, async (setting) => {
+    const story = storyOf(setting);
+    const { history, violations } = await runOne({ story, seed: 1, keepsHistory: true });
+    expect(violations).toEqual([]);
+    expect(history.filter((line) => line.includes('is terminating (preempt)'))).toEqual([]);
+    const started = history.filter((line) => / is (placed|released|bound) .*shared/.test(line));
+    const wanted = setting.waiting.reduce((sum, { instances }) => sum + instances, 0);
+    if (started.length > 1 && started.length <= wanted) contested += 1;
+  });
+  await fc.assert(property, {
+    numRuns: Number(process.env['MEZZO_RUNS'] ?? 40),
+    endOnFailure: true,
+  });
+  expect(contested).toBeGreaterThan(20);
+}, 300_000);
