@@ -280,3 +280,10 @@ export function isKubeError(
 ): error is KubeApiError {
   return error instanceof KubeApiError && (codes.length === 0 || codes.includes(error.code));
 }
+
+/** Returns a handler for `catch` that passes on all errors but these. Without codes it ignores every API error. */
+export const ignoring =
+  (...codes: readonly KubeErrorCode[]) =>
+  (error: unknown): undefined => {
+    if (!isKubeError(error, ...codes)) throw error;
+  };

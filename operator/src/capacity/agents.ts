@@ -1,5 +1,6 @@
 import type { AgentFault } from '../../../common/model/agentMessages.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import {
   add,
@@ -169,26 +170,17 @@ export function nodeCapacity(node: Node): Resources {
 /** Allocatable capacity of a node, with Mezzo's resource names. */
 export function advertisedCapacity(node: Node): Resources {
   const allocatable = node.status?.allocatable;
-  if (allocatable === undefined) return NO_RESOURCES;
-  const known = capacities.get(allocatable) ?? readCapacity(allocatable);
-  capacities.set(allocatable, known);
-  return known;
+  return allocatable === undefined ? NO_RESOURCES : readCapacity(allocatable);
 }
 
-/** Cache of parsed capacities. Objects are immutable, so each is parsed once. */
-const capacities = new WeakMap<Allocatable, Resources>();
 type Allocatable = NonNullable<NonNullable<Node['status']>['allocatable']>;
 
-function readCapacity(allocatable: Allocatable): Resources {
+const readCapacity = memoize((allocatable: Allocatable): Resources => {
   const all = resourcesFromKube(allocatable);
-  const offered: { [name: string]: number } = {};
-  for (const name in all) {
-    if (!NOT_OFFERED.has(name) && !name.startsWith('attachable-volumes-')) {
-      offered[name] = amountOf(all, name);
-    }
-  }
-  return resources(offered);
-}
+  const isOffered = (name: string) =>
+    !NOT_OFFERED.has(name) && !name.startsWith('attachable-volumes-');
+  return resources(Object.fromEntries(Object.entries(all).filter(([name]) => isOffered(name))));
+});
 
 /**
  * Returns a node's attributes: its hardware features and labels, overridden by the attributes in

@@ -1,3 +1,4 @@
+import { memoize } from '../../../common/model/memo.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { MaintenanceWindowObject } from '../../../common/schema/mezzoKinds.ts';
 import type { World } from '../runtime/world.ts';
@@ -16,16 +17,12 @@ export function emptiedBy({ spec, status }: MaintenanceWindowObject): readonly s
  * Returns the agents that any maintenance window is draining. Every job reconcile calls this, so
  * the result is cached until a window changes.
  */
-export function emptiedAgents({
-  maintenanceWindows,
-}: Pick<World, 'maintenanceWindows'>): ReadonlySet<string> {
-  const windows = maintenanceWindows.list();
-  const agents = drainingAgentsCache.get(windows) ?? new Set(windows.flatMap(emptiedBy));
-  drainingAgentsCache.set(windows, agents);
-  return agents;
-}
+export const emptiedAgents = (world: Pick<World, 'maintenanceWindows'>): ReadonlySet<string> =>
+  emptiedByAny(world.maintenanceWindows.list());
 
-const drainingAgentsCache = new WeakMap<readonly MaintenanceWindowObject[], ReadonlySet<string>>();
+const emptiedByAny = memoize(
+  (windows: readonly MaintenanceWindowObject[]) => new Set(windows.flatMap(emptiedBy)),
+);
 
 /** The taints that kubectl, Cluster Autoscaler and Karpenter set before they evict Pods. */
 const DRAIN_TAINTS: ReadonlySet<string> = new Set([

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { memoize } from '../../../common/model/memo.ts';
 import type { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
 
 type Hardware = z.infer<typeof HardwareInventory>;
@@ -32,20 +33,16 @@ const VENDORS: { readonly [vendor: string]: string } = {
 const FLAGS_WITHOUT_LABEL: ReadonlySet<string> = new Set(['constant_tsc', 'pdpe1gb']);
 
 const NO_LABELS: Labels = {};
-/** Cache of labels. Hardware objects are immutable, so each is converted once. */
-const labelCache = new WeakMap<Hardware, Labels>();
 
 /**
  * Returns a node's hardware features as labels. The label names are the same as in
  * node-feature-discovery.
  * Source: https://kubernetes-sigs.github.io/node-feature-discovery/stable/usage/features.html
  */
-export function hardwareLabels(hardware: Hardware | undefined): Labels {
-  if (hardware === undefined) return NO_LABELS;
-  const labels = labelCache.get(hardware) ?? labelsOf(hardware);
-  labelCache.set(hardware, labels);
-  return labels;
-}
+export const hardwareLabels = (hardware: Hardware | undefined): Labels =>
+  hardware === undefined ? NO_LABELS : cachedLabelsOf(hardware);
+
+const cachedLabelsOf = memoize(labelsOf);
 
 function labelsOf(hardware: Hardware): Labels {
   const { cpu, memory, numaNodes = [], pciDevices = [], disks = [], kernel } = hardware;

@@ -1,6 +1,5 @@
 import { attached } from '../../../common/model/attached.ts';
-import type { AgentId } from '../../../common/model/ids.ts';
-import { agentId } from '../../../common/model/ids.ts';
+import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { add, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';

@@ -1,4 +1,5 @@
 import type { AgentId } from '../../../common/model/ids.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseCount } from '../../../common/schema/quantity.ts';
 import type { World } from '../runtime/world.ts';
@@ -35,12 +36,10 @@ export class PodSlots {
   }
 
   left(agent: AgentId): number {
-    const known = this.#left.get(agent);
-    if (known !== undefined) return known;
-    const here = ledgerOf(this.#world.pods.byIndex('node', agent), this.#assumedOn(agent));
-    const left = slotsLeft(this.#world, agent, here);
-    this.#left.set(agent, left);
-    return left;
+    return entryOf(this.#left, agent, () => {
+      const here = ledgerOf(this.#world.pods.byIndex('node', agent), this.#assumedOn(agent));
+      return slotsLeft(this.#world, agent, here);
+    });
   }
 
   take(agent: AgentId): void {

@@ -47,27 +47,22 @@ export function roleNotFound(path: string): ConditionValue {
 }
 
 /**
- * Cache of role tables, keyed by their input lists. This works because an object cache returns the
- * same list instance until its contents change.
- */
-const tableCache = new WeakMap<readonly RoleObject[], WeakMap<readonly QuotaObject[], RoleTable>>();
-
-/**
  * Builds the role table. If two objects have the same path, the older object applies, and ties are
  * broken by name.
  */
-export function roleTableOf(
+export const roleTableOf = (
   roles: readonly RoleObject[],
   quotas: readonly QuotaObject[],
-): RoleTable {
-  const byQuotas = tableCache.get(roles) ?? new WeakMap<readonly QuotaObject[], RoleTable>();
-  const known = byQuotas.get(quotas);
-  if (known !== undefined) return known;
-  const table = withNewStatuses(roles, quotas) ?? joinByPath(roles, quotas);
-  latest = { roles, quotas, table };
-  tableCache.set(roles, byQuotas.set(quotas, table));
-  return table;
-}
+): RoleTable => tablesOf(roles)(quotas);
+
+/** An object cache returns the same list until its contents change, so the lists are the keys. */
+const tablesOf = memoize((roles: readonly RoleObject[]) =>
+  memoize((quotas: readonly QuotaObject[]) => {
+    const table = withNewStatuses(roles, quotas) ?? joinByPath(roles, quotas);
+    latest = { roles, quotas, table };
+    return table;
+  }),
+);
 
 let latest:
   | {

@@ -15,8 +15,7 @@ import type {
   AllocatorSnapshot,
 } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
-import type { TaskView } from '../tasks/taskView.ts';
-import { isLeaving } from '../tasks/taskView.ts';
+import { isLeaving, type TaskView } from '../tasks/taskView.ts';
 import { heldPodsOf } from './heldPods.ts';
 import { displacesOffers, type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
 import { isLaunchCached, type Ledger, liveTaskOf } from './ledger.ts';

@@ -1,6 +1,6 @@
 import type { GuestOwner, OwnerReading } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { controllerOf, guestOwnerOf, owningPodOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { World } from '../runtime/world.ts';
@@ -72,10 +72,7 @@ async function readController(api: ReadingSources['api'], pod: Pod) {
   const ref = readableOwnerOf(pod);
   if (ref === undefined) return undefined;
   const key = { namespace: pod.metadata.namespace ?? '', name: guestOwnerOf(pod).name };
-  return await api.get(ref, key).catch((error: unknown) => {
-    if (!isKubeError(error, 'notFound')) throw error;
-    return undefined;
-  });
+  return await api.get(ref, key).catch(ignoring('notFound'));
 }
 
 /** Adds the labels of the TrainJob that controls an owner, if there is one that may be read. */
@@ -86,10 +83,9 @@ async function withTrainJobLabels(
   const { kind, name = '' } = controllerOf(object) ?? {};
   if (kind !== TRAIN_JOBS.kind) return object;
   const { namespace = '', labels } = object.metadata;
-  const job = await api.get(TRAIN_JOBS, { namespace, name }).catch((error: unknown) => {
-    if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
-    return undefined;
-  });
+  const job = await api
+    .get(TRAIN_JOBS, { namespace, name })
+    .catch(ignoring('notFound', 'forbidden'));
   return {
     ...object,
     metadata: { ...object.metadata, labels: { ...labels, ...job?.metadata.labels } },

@@ -2,13 +2,12 @@ import { auditTaskTable } from '../capacity/auditTaskTable.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import { withGuest } from '../guests/guestBook.ts';
 import type { AllocationLoop } from '../offers/allocationLoop.ts';
-import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
+import { LedgerAudit, type LedgerAuditOptions } from '../offers/ledgerAudit.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 
-interface Options
-  extends Pick<Parameters<typeof createLedgerAudit>[0], 'kube' | 'clock' | 'log' | 'metrics'> {
+interface Options extends Pick<LedgerAuditOptions, 'kube' | 'clock' | 'log' | 'metrics'> {
   readonly world: World;
   readonly config: OperatorConfig;
   readonly relistPods: () => Promise<unknown>;
@@ -17,7 +16,7 @@ interface Options
 export function wireAudit(options: Options, loop: AllocationLoop): LedgerAudit {
   const { world, kube, clock, log, metrics } = options;
   const sliceMs = options.config.workSliceMs ?? Number.POSITIVE_INFINITY;
-  return createLedgerAudit({
+  return new LedgerAudit({
     kube,
     clock,
     log,

@@ -5,12 +5,7 @@ import { type Pool, poolOf } from '../../../common/model/pools.ts';
 import { fits, isEmpty, sumOf } from '../../../common/model/resources.ts';
 import { compareOffers } from '../allocator/describePlan.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
-import type {
-  AgentFacts,
-  AllocatorAgent,
-  AllocatorSnapshot,
-  PlannedOffer,
-} from '../allocator/types.ts';
+import type { AgentFacts, AllocatorSnapshot, PlannedOffer } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import { atOnce } from '../runtime/inSlices.ts';
@@ -244,9 +239,7 @@ export class AllocationCycle {
    */
   #snapshotOf(facts: readonly (AgentFacts | undefined)[]): AllocatorSnapshot {
     return {
-      agents: facts.flatMap((agentFacts): readonly AllocatorAgent[] =>
-        agentFacts?.agent === undefined ? [] : [agentFacts.agent],
-      ),
+      agents: facts.flatMap((agentFacts) => agentFacts?.agent ?? []),
       roles: [],
       frameworks: [],
       allocations: facts.flatMap((agentFacts) => agentFacts?.allocations ?? []),

@@ -154,21 +154,18 @@ export class ConnectedFrameworks {
   forAllocator(id: FrameworkId, isBackedOff: boolean): AllocatorFramework | undefined {
     const found = this.#connected.get(id);
     if (found === undefined) return undefined;
-    const { registration, suppressed } = found;
-    const seesDevices = registration.capabilities.gpu;
-    const tolerations = seesDevices ? [...found.tolerations, ANY_DEVICE] : found.tolerations;
+    const { capabilities, minAllocatableByRole, constraints } = found.registration;
+    const tolerations = capabilities.gpu ? [...found.tolerations, ANY_DEVICE] : found.tolerations;
     return {
       id,
       roles: rolesOf(found),
-      suppressedRoles: [...suppressed],
+      suppressedRoles: [...found.suppressed],
       active: !isBackedOff,
-      capabilities: registration.capabilities,
+      capabilities,
       tiers: TIERS_OF_FRAMEWORKS[found.tier],
-      ...(registration.minAllocatableByRole === undefined
-        ? {}
-        : { minAllocatableByRole: registration.minAllocatableByRole }),
-      ...(tolerations.length === 0 ? {} : { tolerations }),
-      ...(registration.constraints === undefined ? {} : { constraints: registration.constraints }),
+      ...(minAllocatableByRole && { minAllocatableByRole }),
+      ...(tolerations.length > 0 && { tolerations }),
+      ...(constraints && { constraints }),
     };
   }
 

@@ -1,4 +1,5 @@
 import { type FrameworkId, frameworkId } from '../../../common/model/ids.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import type { AllocatorFramework, ClusterTotals, RoleSpec } from '../allocator/types.ts';
 import { PastUse } from '../capacity/pastUse.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
@@ -40,7 +41,9 @@ export class CycleParts {
   readonly divided: DividedAgents;
   scheduler: OwnScheduler | undefined;
   readonly #snapshots: SnapshotCache;
-  readonly #roles = new WeakMap<readonly RoleSpec[], readonly RoleSpec[]>();
+  readonly #roles = memoize((specs: readonly RoleSpec[]) =>
+    withTopLevelSharing(specs, this.options.sharing),
+  );
   /** Frameworks that get no offers until their back-off ends. */
   readonly #backedOff = new Set<FrameworkId>();
 
@@ -108,11 +111,8 @@ export class CycleParts {
 
   /** The policies of all roles. The list stays the same object until a Role, a Quota or past use changes. */
   roles(): readonly RoleSpec[] {
-    const { world, sharing } = this.options;
-    const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
-    const roles = this.#roles.get(specs) ?? withTopLevelSharing(specs, sharing);
-    this.#roles.set(specs, roles);
-    return this.pastUse.addTo(roles);
+    const { roles, quotas } = this.options.world;
+    return this.pastUse.addTo(this.#roles(roleTableOf(roles.list(), quotas.list()).specs));
   }
 
   totals(): ClusterTotals {

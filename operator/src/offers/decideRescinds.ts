@@ -18,19 +18,8 @@ import {
   onClosedAgents,
 } from './rescindRules.ts';
 
-/** Why an offer is rescinded, in the order in which the rules are checked. */
-export const RESCIND_REASONS = [
-  'AgentClosed',
-  'PoolChanged',
-  'UnavailabilityChanged',
-  'RevocableChanged',
-  'AgentOverdrawn',
-  'ReservationsChanged',
-  'LimitExceeded',
-  'GuaranteeRaised',
-  'WeightsChanged',
-] as const;
-export type RescindReason = (typeof RESCIND_REASONS)[number];
+/** Why an offer is rescinded. */
+export type RescindReason = keyof typeof RESCIND_RULES;
 
 export interface RescindInput {
   readonly snapshot: AllocatorSnapshot;
@@ -57,33 +46,35 @@ type Rule = (
 ) => readonly OutstandingOffer[];
 
 /**
- * The rules for rescinding offers after a change. Mesos rescinds every offer that the change may
- * affect. Mezzo rescinds only offers that could do harm, newest first, so that frameworks do not
- * lose offers needlessly.
+ * The rules for rescinding offers after a change, in the order in which they are checked. Mesos
+ * rescinds every offer that the change may affect. Mezzo rescinds only offers that could do harm,
+ * newest first, so that frameworks do not lose offers needlessly.
  * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`,
  * `Master::updateSlave`, `Master::updateUnavailability`.
  */
 const RESCIND_RULES = {
-  AgentClosed: { mesos: onClosedAgents, mezzo: onClosedAgents },
-  PoolChanged: { mesos: withChangedPool, mezzo: withChangedPool },
-  UnavailabilityChanged: { mesos: withChangedUnavailability, mezzo: withChangedUnavailability },
-  RevocableChanged: { mesos: withChangedEstimate, mezzo: none },
+  AgentClosed: onClosedAgents,
+  PoolChanged: withChangedPool,
+  UnavailabilityChanged: withChangedUnavailability,
+  RevocableChanged: (input, offers) =>
+    input.mode === 'mesos' ? withChangedEstimate(input, offers) : [],
   // In `mezzo` mode, this also rescinds exactly the offers that the revocable estimate no longer
   // covers.
-  AgentOverdrawn: { mesos: exceedingAgents, mezzo: exceedingAgents },
-  ReservationsChanged: { mesos: exceedingReservations, mezzo: exceedingReservations },
-  LimitExceeded: { mesos: exceedingLimits, mezzo: exceedingLimits },
-  GuaranteeRaised: { mesos: blockingRaisedGuarantees, mezzo: blockingRaisedGuarantees },
-  WeightsChanged: { mesos: allAfterWeightChange, mezzo: ofRolesWithLessWeight },
-} as const satisfies Record<RescindReason, Record<AllocateOptions['mode'], Rule>>;
+  AgentOverdrawn: exceedingAgents,
+  ReservationsChanged: exceedingReservations,
+  LimitExceeded: exceedingLimits,
+  GuaranteeRaised: blockingRaisedGuarantees,
+  WeightsChanged: (input, offers) =>
+    (input.mode === 'mesos' ? allAfterWeightChange : ofRolesWithLessWeight)(input, offers),
+} as const satisfies Record<string, Rule>;
 
 /** The offers to rescind, each once, with the first reason that applies. */
 export function decideRescinds(input: RescindInput): readonly Rescind[] {
   const rescinds: Rescind[] = [];
   let left = newestFirst(input.offers);
-  for (const reason of RESCIND_REASONS) {
+  for (const reason of Object.keys(RESCIND_RULES) as RescindReason[]) {
     if (left.length === 0) break;
-    const gone = new Set(RESCIND_RULES[reason][input.mode](input, left));
+    const gone = new Set(RESCIND_RULES[reason](input, left));
     for (const offer of gone) rescinds.push({ offer, reason });
     if (gone.size > 0) left = left.filter((offer) => !gone.has(offer));
   }
@@ -117,10 +108,6 @@ export function newestFirst(offers: readonly OutstandingOffer[]): readonly Outst
   return offers.toSorted(
     (left, right) => right.issuedAtMs - left.issuedAtMs || (left.id < right.id ? 1 : -1),
   );
-}
-
-function none(): readonly OutstandingOffer[] {
-  return [];
 }
 
 /** An offer names its agent's pool, and was cut to the quotas of that pool. */

@@ -53,11 +53,7 @@ export class FrameworkCalls implements Scheduling {
     if (unsuppressed === undefined) return;
     this.#parts.updater.clearRefusals(registration.id, unsuppressed);
     this.#parts.options.demand?.onRevive(registration.id, unsuppressed);
-    const dropped = this.outstanding(registration.id).filter(
-      (offer) => !registration.roles.includes(offer.role),
-    );
-    this.#loop.rescind(dropped.map((offer) => offer.id));
-    this.#loop.trigger();
+    this.#rescindIn(registration.id, (role) => !registration.roles.includes(role));
   }
 
   tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
@@ -66,16 +62,12 @@ export class FrameworkCalls implements Scheduling {
   }
 
   setTier(framework: FrameworkId, tier: FrameworkTier): void {
-    if (!this.#parts.connected.setTier(framework, tier)) return;
-    this.#loop.rescind(this.outstanding(framework).map((offer) => offer.id));
-    this.#loop.trigger();
+    if (this.#parts.connected.setTier(framework, tier)) this.#rescindIn(framework, () => true);
   }
 
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
     this.#parts.connected.closeRoles(framework, roles);
-    const dropped = this.outstanding(framework).filter((offer) => roles.includes(offer.role));
-    this.#loop.rescind(dropped.map((offer) => offer.id));
-    this.#loop.trigger();
+    this.#rescindIn(framework, (role) => roles.includes(role));
   }
 
   unregister(framework: FrameworkId): void {
@@ -170,6 +162,12 @@ export class FrameworkCalls implements Scheduling {
 
   reservations(): ReadonlyMap<string, ReservationObject> {
     return this.#parts.options.frameworkReservations.current();
+  }
+
+  #rescindIn(framework: FrameworkId, isAffected: (role: RolePath) => boolean): void {
+    const offers = this.outstanding(framework).filter(({ role }) => isAffected(role));
+    this.#loop.rescind(offers.map(({ id }) => id));
+    this.#loop.trigger();
   }
 
   /** Rescinds the named offers whose room or quota a sidecar or a hold has taken since the last cycle. */

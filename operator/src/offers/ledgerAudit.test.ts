@@ -11,7 +11,7 @@ import { ended, OperatorWorld, taskPod } from '../../../test/support/operatorWor
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { REVOCABLE_CPU } from '../tasks/taskView.ts';
 import { driftOfAgents, driftOfAmounts } from './decideLedgerDrift.ts';
-import { createLedgerAudit, type LedgerAudit } from './ledgerAudit.ts';
+import { LedgerAudit } from './ledgerAudit.ts';
 
 const foreign = (name: string, spec: Partial<Pod['spec']>): Pod => ({
   metadata: { name, namespace: 'kube-system' },
@@ -154,7 +154,7 @@ describe('the ledger audit', () => {
     cached = () => all.world.pods.list();
     drifts = 0;
     relists = 0;
-    audit = createLedgerAudit({
+    audit = new LedgerAudit({
       kube: all.kube,
       clock,
       log: silentLog,

@@ -41,14 +41,6 @@ export interface FoundDrifts {
   readonly lastAtMs?: number;
 }
 
-export interface LedgerAudit {
-  start(): void;
-  stop(): void;
-  /** Runs one audit; resolves with the differences found. */
-  run(): Promise<readonly Drift[]>;
-  found(): FoundDrifts;
-}
-
 const EVERY_MS = 60_000;
 /** Limits the audit to about this many Pods per second, so large clusters are listed less often. */
 const PODS_PER_SECOND = 100;
@@ -63,11 +55,7 @@ const LOGGED = 20;
  * Periodically compares the ledger with the Pods. Any difference is a bug, and is counted, logged
  * and repaired.
  */
-export function createLedgerAudit(options: LedgerAuditOptions): LedgerAudit {
-  return new Audit(options);
-}
-
-class Audit implements LedgerAudit {
+export class LedgerAudit {
   readonly #options: LedgerAuditOptions;
   #stopping = new AbortController();
   #timer: CancelTimer = () => undefined;
@@ -97,6 +85,7 @@ class Audit implements LedgerAudit {
     this.#timer();
   }
 
+  /** Runs one audit; resolves with the differences found. */
   async run(): Promise<readonly Drift[]> {
     const { pods, followPods, ledgerOf, allocator } = this.#options;
     const missed = (await allocator()).map((message) => ({ kind: 'ledger' as const, message }));

@@ -23,6 +23,7 @@ import type {
   RunOptions,
   TurnOptions,
 } from '../allocator/types.ts';
+import { NO_FACTS } from '../capacity/clusterTotals.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
@@ -171,7 +172,7 @@ export class LedgerUpdater {
 
   *updateAgents(changed: ReadonlySet<AgentId>, changes: LedgerChanges): Generator<void, void> {
     for (const agent of new Set([...changed, ...this.#stale])) {
-      const facts = this.#options.agentCache.recordWithLaunches(agent)?.facts ?? NOTHING;
+      const facts = this.#options.agentCache.recordWithLaunches(agent)?.facts ?? NO_FACTS;
       const before = this.#allocator.factsOf(agent);
       if (!changes.agents.has(agent)) changes.agents.set(agent, before);
       if (facts !== before || this.#stale.has(agent)) this.#allocator.setAgent(agent, facts);
@@ -206,7 +207,7 @@ export class LedgerUpdater {
 
   /** Enters the result of a turn in the ledger. The next update replaces it with the agent's record. */
   amend(agent: AgentId, change: (before: readonly Allocation[]) => readonly Allocation[]): void {
-    const facts = this.#allocator.factsOf(agent) ?? NOTHING;
+    const facts = this.#allocator.factsOf(agent) ?? NO_FACTS;
     this.#allocator.setAgent(agent, { ...facts, allocations: change(facts.allocations) });
     this.#stale.add(agent);
   }
@@ -274,5 +275,4 @@ export class LedgerUpdater {
   }
 }
 
-const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
 const NO_RESERVATIONS: ReadonlyMap<string, readonly AgentReservation[]> = new Map();

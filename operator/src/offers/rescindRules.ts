@@ -1,6 +1,8 @@
+import { entryOf, memoize } from '../../../common/model/memo.ts';
 import {
   add,
   amountOf,
+  capTo,
   fits,
   isEmpty,
   min,
@@ -13,6 +15,8 @@ import { tolerates } from '../../../common/model/taints.ts';
 import { excessGuarantees, freeBackingOf, keptOnTainted } from '../allocator/backing.ts';
 import type { OverLimit } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import { specsByPath } from '../allocator/quotaCheck.ts';
+import { RoleSums } from '../allocator/roleSums.ts';
 import type {
   Allocation,
   AllocatorAgent,
@@ -21,6 +25,7 @@ import type {
   RoleSpec,
 } from '../allocator/types.ts';
 import { unmetGuarantees } from '../allocator/unmetGuarantees.ts';
+import { isTaken } from '../capacity/agentRoom.ts';
 import { roomFor } from '../capacity/roomFor.ts';
 
 /**
@@ -97,7 +102,7 @@ export function exceedingReservations(
   for (const agent of snapshot.agents) {
     const here = offersOf.get(agent.id);
     if (here === undefined) continue;
-    for (const offer of here) if (!isCovered(offer, agent.reservations)) gone.add(offer);
+    for (const offer of here) if (!isCovered(offer, agent)) gone.add(offer);
     if (agent.reservations.length === 0) continue;
     const { unreserved: used, inReservations } = tasksByAgent(snapshot).get(agent.id) ?? NO_TASKS;
     for (const offer of here) if (isUsedUp(offer, agent, inReservations)) gone.add(offer);
@@ -106,26 +111,15 @@ export function exceedingReservations(
       agent.total,
       sumOf(agent.reservations.map((reservation) => reservation.resources)),
     );
-    let over = subtract(sumOf([used, ...left.map(unreservedPart)]), open);
-    for (const offer of left) {
-      if (isEmpty(over)) break;
-      const unreserved = unreservedPart(offer);
-      if (!touches(unreserved, over)) continue;
-      gone.add(offer);
-      over = subtract(over, unreserved);
-    }
+    const over = subtract(sumOf([used, ...left.map(unreservedPart)]), open);
+    for (const offer of firstToFree(over, left)) gone.add(offer);
   }
   return [...gone];
 }
 
-function isCovered(
-  offer: OutstandingOffer,
-  reservations: readonly { readonly reservationId: string; readonly resources: Resources }[],
-): boolean {
+function isCovered(offer: OutstandingOffer, { reservations }: AllocatorAgent): boolean {
   return (offer.reservedBy ?? []).every((part) => {
-    const now = reservations.find(
-      (reservation) => reservation.reservationId === part.reservationId,
-    );
+    const now = reservations.find(({ reservationId }) => reservationId === part.reservationId);
     return now !== undefined && fits(part.resources, now.resources);
   });
 }
@@ -152,9 +146,10 @@ export function exceedingLimits(
 ): readonly OutstandingOffer[] {
   if (snapshot.roles.every((role) => Object.keys(role.limits).length === 0)) return [];
   const consumed = consumedWith(snapshot, offers);
-  const over = snapshot.roles
-    .filter((role) => Object.keys(role.limits).length > 0)
-    .map(({ path, limits }) => ({ path, over: excess(consumed.get(path) ?? {}, limits) }));
+  const over = snapshot.roles.map(({ path, limits }) => {
+    const used = consumed.get(path) ?? {};
+    return { path, over: subtract(used, capTo(used, limits)) };
+  });
   return offersToMeetLimits(over, offers);
 }
 
@@ -168,20 +163,26 @@ export function offersToMeetLimits(
   poolOfOffer?: (offer: OutstandingOffer) => string,
 ): readonly OutstandingOffer[] {
   const gone = new Set<OutstandingOffer>();
-  for (const { path, pool, over: excessOfRole } of limited) {
+  for (const { path, pool, over } of limited) {
+    if (isEmpty(over)) continue;
     const counts = (offer: OutstandingOffer): boolean =>
       isWithin(offer.role, path) && (pool === undefined || pool === poolOfOffer?.(offer));
-    let over: Resources = excessOfRole;
-    for (const offer of gone) if (counts(offer)) over = subtract(over, unreservedPart(offer));
-    for (const offer of offers) {
-      if (isEmpty(over)) break;
-      const counted = unreservedPart(offer);
-      if (gone.has(offer) || !counts(offer) || !touches(counted, over)) continue;
-      gone.add(offer);
-      over = subtract(over, counted);
-    }
+    const freed = sumOf([...gone].filter(counts).map(unreservedPart));
+    const left = offers.filter((offer) => counts(offer) && !gone.has(offer));
+    for (const offer of firstToFree(subtract(over, freed), left)) gone.add(offer);
   }
   return [...gone];
+}
+
+/** Yields offers in their order, until their unreserved parts free `amounts`. Skips those that do not help. */
+function* firstToFree(amounts: Resources, offers: readonly OutstandingOffer[]) {
+  let over = amounts;
+  for (const offer of offers) {
+    if (isEmpty(over)) return;
+    if (!touches(unreservedPart(offer), over)) continue;
+    yield offer;
+    over = subtract(over, unreservedPart(offer));
+  }
 }
 
 /**
@@ -194,7 +195,7 @@ export function blockingGuarantees(
 ): readonly OutstandingOffer[] {
   const consumed = consumedWith(snapshot, offers);
   const unmet = unmetGuarantees(snapshot.roles, consumed);
-  const specs = new Map<string, RoleSpec>(snapshot.roles.map((role) => [role.path, role]));
+  const specs = specsByPath(snapshot.roles);
   const gone: OutstandingOffer[] = [];
   /** Rescinds offers in one group of agents until `kept` is free. Returns what is free then. */
   const release = (backing: Backing, kept: Resources): Resources => {
@@ -240,7 +241,10 @@ function freeUnreserved(
   snapshot: AllocatorSnapshot,
   offers: readonly OutstandingOffer[],
 ): Resources {
-  const taken = Map.groupBy([...nonOfferAllocations(snapshot), ...offers], (entry) => entry.agent);
+  const taken = Map.groupBy(
+    [...snapshot.allocations.filter(isTaken), ...offers],
+    (entry) => entry.agent,
+  );
   return sumOf(
     snapshot.agents.map((agent) =>
       subtract(
@@ -263,32 +267,14 @@ function consumedWith(
   snapshot: AllocatorSnapshot,
   offers: readonly OutstandingOffer[],
 ): ReadonlyMap<string, Resources> {
-  const own = new Map<string, { [name: string]: number }>();
-  const charge = (role: string, amounts: Resources, less: Resources, more: Resources): void => {
-    let sum = own.get(role);
-    if (sum === undefined) own.set(role, (sum = {}));
-    for (const name in amounts) {
-      const amount = amountOf(amounts, name) - amountOf(less, name) - amountOf(more, name);
-      if (amount > 0) sum[name] = (sum[name] ?? 0) + amount;
-    }
-  };
-  for (const agent of snapshot.agents)
-    for (const reservation of agent.reservations)
-      charge(reservation.role, reservation.resources, {}, {});
-  for (const allocation of snapshot.allocations)
-    if (allocation.kind !== 'offer')
-      charge(allocation.role, allocation.resources, allocation.reserved ?? {}, {});
-  for (const offer of offers) charge(offer.role, offer.resources, offer.reserved, offer.fromHold);
-  const consumed = new Map<string, Resources>();
-  for (const [role, amounts] of own)
-    for (const path of pathAndAncestors(role))
-      consumed.set(path, add(consumed.get(path) ?? {}, amounts));
-  return consumed;
+  const sums = new RoleSums();
+  for (const { reservations } of snapshot.agents)
+    for (const { role, resources } of reservations) sums.add(role, resources);
+  for (const taken of snapshot.allocations.filter(isTaken))
+    sums.add(taken.role, unreservedPart(taken));
+  for (const offer of offers) sums.add(offer.role, beyondHold(offer));
+  return sums.withSubRoles();
 }
-
-/** Returns all allocations except offers: tasks, and capacity held for a preemptor. */
-const nonOfferAllocations = (snapshot: AllocatorSnapshot): readonly Allocation[] =>
-  snapshot.allocations.filter((allocation) => allocation.kind !== 'offer');
 
 /** True if tasks plus offers exceed the total for any offered resource. */
 function exceeds(
@@ -306,22 +292,13 @@ function exceeds(
   return false;
 }
 
-const groups = new WeakMap<
-  readonly OutstandingOffer[],
-  ReadonlyMap<string, readonly OutstandingOffer[]>
->();
-
 /**
  * Groups offers by agent. The result is cached, because a rule that finds nothing passes the same
  * list to the next rule.
  */
-function offersByAgent(
-  offers: readonly OutstandingOffer[],
-): ReadonlyMap<string, readonly OutstandingOffer[]> {
-  const known = groups.get(offers) ?? Map.groupBy(offers, (offer): string => offer.agent);
-  groups.set(offers, known);
-  return known;
-}
+const offersByAgent = memoize((offers: readonly OutstandingOffer[]) =>
+  Map.groupBy(offers, ({ agent }) => agent),
+);
 
 interface TaskSums {
   readonly resources: { [name: string]: number };
@@ -336,18 +313,12 @@ const noTasks = (): TaskSums => ({
   inReservations: [],
 });
 const NO_TASKS = noTasks();
-const sumsOf = new WeakMap<AllocatorSnapshot, ReadonlyMap<string, TaskSums>>();
 
-/**
- * Sums the resources of tasks on each agent, and of the holds that displace offers.
- */
-function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> {
-  const known = sumsOf.get(snapshot);
-  if (known !== undefined) return known;
+/** Sums the resources of tasks on each agent, and of the holds that displace offers. */
+const tasksByAgent = memoize((snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> => {
   const sums = new Map<string, TaskSums>();
   const count = (allocation: Allocation): void => {
-    let sum = sums.get(allocation.agent);
-    if (sum === undefined) sums.set(allocation.agent, (sum = noTasks()));
+    const sum = entryOf(sums, allocation.agent, noTasks);
     if (!isEmpty(allocation.reserved ?? {})) sum.inReservations.push(allocation);
     for (const name in allocation.resources) {
       const amount = amountOf(allocation.resources, name);
@@ -364,31 +335,17 @@ function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums
     const room = agent && roomFor(agent, hold.role, sums.get(agent.id)?.inReservations ?? []);
     count({ ...hold, reserved: min(hold.resources, room?.reserved ?? {}) });
   }
-  sumsOf.set(snapshot, sums);
   return sums;
-}
+});
 
-function unreservedPart(allocation: {
-  readonly resources: Resources;
-  readonly reserved?: Resources;
-}): Resources {
-  return subtract(allocation.resources, min(allocation.reserved ?? {}, allocation.resources));
-}
+const unreservedPart = ({ resources, reserved = {} }: Allocation | OutstandingOffer): Resources =>
+  subtract(resources, reserved);
 
 /**
  * Returns the part of an offer that does not come from a hold, because holds are already counted.
  */
 export const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
   subtract(unreservedPart(allocation), allocation.fromHold ?? {});
-
-function excess(consumed: Resources, limits: Resources): Resources {
-  const over: { [name: string]: number } = {};
-  for (const name in limits) {
-    const surplus = amountOf(consumed, name) - amountOf(limits, name);
-    if (surplus > 0) over[name] = surplus;
-  }
-  return over;
-}
 
 const touches = (amounts: Resources, over: Resources): boolean =>
   Object.keys(over).some((name) => amountOf(amounts, name) > 0 && amountOf(over, name) > 0);

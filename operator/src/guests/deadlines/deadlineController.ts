@@ -3,6 +3,7 @@ import { NAMESPACE_ADMIT, OWN_DEADLINE } from '../../../../common/model/guest.ts
 import { keyOf } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import {
+  ignoring,
   isKubeError,
   type KubeApi,
   type KubeObject,
@@ -87,10 +88,7 @@ export class DeadlineController implements Controller {
     if (name === undefined) return await this.#search(namespace);
     const found = await kube
       .get<OwnerObject>(BATCH_JOBS, { namespace, name })
-      .catch((error: unknown) => {
-        if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
-        return undefined;
-      });
+      .catch(ignoring('notFound', 'forbidden'));
     const decidedMs = clock.nowMs();
     const job = found && (await this.#write(found));
     if (job === undefined || !hasCredit(job)) {

@@ -1,7 +1,12 @@
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import {
+  ignoring,
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+} from '../../../../common/ports/kubeApi.ts';
 import { PODS, PRIORITY_CLASSES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
@@ -81,17 +86,10 @@ export class PlaceholderWriter {
     };
     if (!this.#pods.has(pod.metadata.name)) await this.#create(pod);
     if (!isWanted()) return;
-    try {
-      await kube.patch(
-        PODS,
-        keyOf(pod),
-        'merge',
-        { status: { conditions: [condition] } },
-        { subresource: 'status' },
-      );
-    } catch (error) {
-      if (!isKubeError(error, 'notFound')) throw error;
-    }
+    const status = { conditions: [condition] };
+    await kube
+      .patch(PODS, keyOf(pod), 'merge', { status }, { subresource: 'status' })
+      .catch(ignoring('notFound'));
   }
 
   async withdraw(pod: Pod): Promise<void> {
@@ -115,13 +113,7 @@ export class PlaceholderWriter {
     const ownerReferences = [
       { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', name, uid },
     ];
-    try {
-      await this.#options.kube.create(PODS, {
-        ...pod,
-        metadata: { ...pod.metadata, ownerReferences },
-      });
-    } catch (error) {
-      if (!isKubeError(error, 'alreadyExists')) throw error;
-    }
+    const metadata = { ...pod.metadata, ownerReferences };
+    await this.#options.kube.create(PODS, { ...pod, metadata }).catch(ignoring('alreadyExists'));
   }
 }

@@ -1,7 +1,7 @@
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 
@@ -44,9 +44,7 @@ export class Renewals {
       this.#dueMs.set(pod.metadata.name, nowMs + RENEW_MS);
       await kube
         .patch(PODS, keyOf(pod), 'merge', { status }, { subresource: 'status' })
-        .catch((error: unknown) => {
-          if (!isKubeError(error)) throw error;
-        });
+        .catch(ignoring());
     };
     await Promise.all(due.slice(0, MAX_PER_SECOND).map(write));
   }

@@ -17,7 +17,7 @@ import { keyOf } from '../../../../common/model/keys.ts';
 import { amountOf, sumOf } from '../../../../common/model/resources.ts';
 import { isStandIn } from '../../../../common/model/standIn.ts';
 import { type Clock, sleep } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -405,7 +405,7 @@ const isCounted = (pod: Pod | undefined): boolean =>
 
 async function withdraw(kube: KubeApi, pod: Pod): Promise<void> {
   const { uid = '' } = pod.metadata;
-  await kube.delete(PODS, keyOf(pod), { uid, gracePeriodSeconds: 0 }).catch((error: unknown) => {
-    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
-  });
+  await kube
+    .delete(PODS, keyOf(pod), { uid, gracePeriodSeconds: 0 })
+    .catch(ignoring('notFound', 'conflict'));
 }
