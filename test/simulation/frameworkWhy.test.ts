@@ -96,7 +96,9 @@ test('names the borrowers, the unset tier and the limit', async () => {
   expect(summaries()[0]).toMatch(/role batch borrows .*--reclaim.*has no spec.tier/);
   setTier('preemptible');
   await pass(5);
-  expect(summaries()[0]).toMatch(/role batch borrows .* is FairShare$/);
+  expect(summaries()[0]).toMatch(
+    /role batch borrows .* is FairShare \(eviction rule "fair share"\)$/,
+  );
   world.quota('spark', { limits: { cpus: '0' } });
   await pass(5);
   expect(summaries()[0]).toMatch(/^role spark is at its limit: .* one task needs 1/);

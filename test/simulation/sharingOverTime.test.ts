@@ -178,7 +178,9 @@ describe('reclaim', () => {
     await trial.play([...nodes(1), ...ROLES, job('a', 8)]);
     await trial.play([job('b', 1)], 50);
     const summary = statusOf(trial, 'b').pending?.summary;
-    expect(summary).toMatch(/role a borrows .* tasks that have run 300 s$/);
+    expect(summary).toMatch(
+      /role a borrows .* tasks that have run 300 s \(eviction rule "fair share"\)$/,
+    );
     expect(summary).not.toContain('would not help');
   });
 });

@@ -145,7 +145,7 @@ function testsFor(book: ShareBook, taskClass: TaskClass, later: Resources) {
   const fitsPoolGuarantee = (path: string, heldInPool: Resources): boolean =>
     scope !== undefined && fits(guaranteesOf(scope.written, path), heldInPool);
   return {
-    isBelow(path: string, bound: Bound): boolean {
+    isBelow: (path: string, bound: Bound): boolean => {
       const named = Object.keys(resources).filter((name) => name in bound);
       const isLeft = (name: string) => amountOf(book.heldBy(path), name) < amountOf(bound, name);
       return named.length > 0 && named.every(isLeft);
