@@ -130,7 +130,9 @@ function explainShape(
       : summary,
     ...notesOn(queue, sources.nowMs),
   ]
-    .concat(fits ? [] : [ofRollout(), pinNote(pod)].flat())
+    .concat(
+      fits ? [] : [queue.turn?.failure ?? queue.turn?.why ?? [], ofRollout(), pinNote(pod)].flat(),
+    )
     .join('; ')
     .slice(0, MAX_SUMMARY);
   return { reason: PENDING, message, fits, heldBack, isLasting };

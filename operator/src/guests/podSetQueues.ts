@@ -31,13 +31,14 @@ import type { MissedAgents } from './missedAgents.ts';
 import { OwnerUsers } from './ownerUsers.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
+import type { RolloutEntry } from './rolloutTurns.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
 import { decideStuckGang, type StuckPlan } from './stuck/decideStuckGang.ts';
 import {
   applySuccession,
   gatherOwner,
-  gatherRolloutSize,
+  gatherRolloutState,
   type SuccessionOptions,
 } from './successions.ts';
 
@@ -62,6 +63,7 @@ export interface PodSetQueue
   readonly members: Members;
   readonly gang: GuestGangPlan | undefined;
   readonly stuck: StuckPlan;
+  readonly turn?: RolloutEntry | undefined;
 }
 
 /** How long the place of a Pod that was deleted while it waited is kept for a new Pod. */
@@ -156,10 +158,12 @@ export class PodSetQueues {
     });
     const queue = { ...demand, key, members, stuck, tickets, rollout: succession.rollout };
     const view = this.#viewOf(queue);
-    workloads.setRolloutSize(key, view, (service) => gatherRolloutSize(world, service, owner));
+    const turn = workloads.setRollout(key, view, (service) =>
+      gatherRolloutState(this.#options, service, owner),
+    );
     workloads.set(key, view && { ...view, labels, blockedTask: blockedIn(demand, claims) });
     scheduler.sync(key);
-    return queue;
+    return { ...queue, turn };
   }
 
   /** Returns when the first of these Pods began to wait. They may be in any PodSet. */

@@ -18,8 +18,10 @@ import type { OwnerObject } from '../tasks/ownerKinds.ts';
 import { type JobLimits, jobLimitsOf } from './deadlines/decideLastEnd.ts';
 import type { GuestDemand } from './decideDemand.ts';
 import { decideGuestMobility } from './decideGuestMobility.ts';
+import type { RolloutState } from './decideRolloutState.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import { savePodSet } from './podSetObjects.ts';
+import { RolloutTurns } from './rolloutTurns.ts';
 import { releasedPod } from './rules/needs.ts';
 
 /** A PodSet as its last reconcile saw it. */
@@ -36,7 +38,7 @@ export interface PodSetView
 }
 
 interface Options {
-  readonly world: Pick<World, 'podSets'>;
+  readonly world: Pick<World, 'podSets' | 'pods'>;
   readonly kube: KubeApi;
   readonly clock: Clock;
 }
@@ -64,11 +66,10 @@ export class PodSetWorkloads implements WorkloadSource {
   readonly kinds = [POD_SETS.kind];
   /** The keys of the PodSets whose reason for waiting may have changed. */
   readonly changes = new Channel();
+  readonly #rollouts: RolloutTurns;
   readonly #options: Options;
   readonly #views = new Map<string, PodSetView>();
   readonly #workloads = new WeakMap<PodSetObject, Workload>();
-  /** The sizes above 0, by the key of the owner. */
-  readonly #rolloutSizes = new Map<string, number>();
   readonly #withoutRetries = new Set<string>();
   /** The limits of the Jobs that have some, by uid. */
   readonly #jobLimits = new BoundedMap<string | undefined, JobLimits>(MAX_JOBS);
@@ -76,6 +77,7 @@ export class PodSetWorkloads implements WorkloadSource {
 
   constructor(options: Options) {
     this.#options = options;
+    this.#rollouts = new RolloutTurns(options);
   }
 
   set(key: string, view: PodSetView | undefined): void {
@@ -118,22 +120,20 @@ export class PodSetWorkloads implements WorkloadSource {
   }
 
   /**
-   * Sets the size for all PodSets of this one's owner, unless `sizeOf` does not know it. Call it before
+   * Sets the state for all PodSets of this one's owner, unless `stateOf` does not know it. Call it before
    * `set`, because only the former view names the owner of a PodSet that has lost its last Pod.
    */
-  setRolloutSize(
+  setRollout(
     key: string,
     view: PodSetView | undefined,
-    sizeOf: (service: ReturnType<typeof serviceOf>) => number | undefined,
-  ): void {
+    stateOf: (service: ReturnType<typeof serviceOf>) => RolloutState | undefined,
+  ) {
     const { object } = view ?? this.#views.get(key) ?? {};
-    if (object === undefined) return;
+    if (object === undefined) return undefined;
     const service = serviceOf(object);
-    const size = sizeOf(service);
-    if (size === undefined || size === (this.#rolloutSizes.get(service.key) ?? 0)) return;
-    if (size === 0) this.#rolloutSizes.delete(service.key);
-    else this.#rolloutSizes.set(service.key, size);
-    this.version += 1;
+    const state = stateOf(service) ?? this.#rollouts.stateOf(service.key);
+    if (state && this.#rollouts.update(service.key, state)) this.version += 1;
+    return this.#rollouts.stateOf(service.key);
   }
 
   /** Returns the stored object of a PodSet, or the one that would be stored. */
@@ -184,7 +184,9 @@ export class PodSetWorkloads implements WorkloadSource {
       tier,
       priority,
       gang: view?.gang,
-      rolloutSize: () => this.#rolloutSizes.get(service.key) ?? 0,
+      rolloutSize: () => this.#rollouts.stateOf(service.key)?.size ?? 0,
+      stalledReplicas: () => this.#rollouts.stateOf(service.key)?.stalledReplicas,
+      awaitsTurn: () => this.#rollouts.whyNoTurn(service.key) !== undefined,
       hasNoRetries: this.#withoutRetries.has(key),
       isBlocked: view?.isBlocked,
       blockedTask: view?.blockedTask,

@@ -1,15 +1,17 @@
 import type { GuestOwner } from '../../../common/model/guest.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
-import type { World } from '../runtime/world.ts';
+import { hasFairShare } from '../allocator/sharingAt.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
+import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
+import { decideRolloutState, type RolloutState } from './decideRolloutState.ts';
 import {
   blockedVacancy,
-  decideRolloutSize,
   decideSuccession,
   hasGap,
   hasRevisions,
@@ -18,11 +20,12 @@ import {
   type SuccessionFacts,
   type SuccessionPlan,
 } from './decideSuccession.ts';
+import { podSetKeysOf } from './guestBook.ts';
 import { type Members, membersAmong } from './rules/members.ts';
 import { awaitsOwner } from './rules/readings.ts';
 
-export interface SuccessionOptions {
-  readonly world: World;
+export interface SuccessionOptions extends Pick<ClusterSources, 'world' | 'snapshot'> {
+  readonly clock: Clock;
   readonly kube: KubeApi;
   readonly successors: Pick<
     SuccessorHolds,
@@ -103,15 +106,24 @@ function readOwnerPods({ world, successors }: SuccessionOptions, key: string) {
   return { owner, ofOwner, vacancies };
 }
 
-/** Returns the rollout size of a PodSet's owner, or undefined if the owner must be read for that. */
-export function gatherRolloutSize(
-  { pods }: World,
-  { namespace, owner }: { readonly namespace: string; readonly owner: GuestOwner },
+/** Returns the state of the rollout of a PodSet's owner, or undefined if the owner must be read for that. */
+export function gatherRolloutState(
+  { world, clock, snapshot }: SuccessionOptions,
+  { key, owner }: { readonly key: string; readonly owner: GuestOwner },
   object: SuccessionFacts['owner'],
-): number | undefined {
+): RolloutState | undefined {
   const { isService, succession } = ownerKindOf(owner);
-  if (!isService) return 0;
-  const replicas = pods.byIndex('guestOwner', ownerKeyOf(namespace, owner)).filter(isReplica);
-  const size = decideRolloutSize(membersAmong(replicas), object);
-  return size > 0 && succession.ref && object === undefined ? undefined : size;
+  if (!isService) return { size: 0 };
+  const replicas = world.pods.byIndex('guestOwner', key).filter(isReplica);
+  const sets = [...new Set(replicas.flatMap(podSetKeysOf))];
+  const statuses = sets.flatMap((set) => world.podSets.get(parseJobKey(set))?.status ?? []);
+  const state = decideRolloutState({
+    ofOwner: membersAmong(replicas),
+    owner: object,
+    records: statuses.flatMap(({ preemptions = [] }) => preemptions),
+    preempted: statuses.flatMap(({ preempted = [] }) => preempted),
+    hasFairShare: () => hasFairShare(snapshot().snapshot.roles),
+    nowMs: clock.nowMs(),
+  });
+  return state.size > 0 && succession.ref && object === undefined ? undefined : state;
 }

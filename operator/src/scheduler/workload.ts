@@ -48,6 +48,8 @@ export interface Workload<Task extends Demand = Demand> {
   readonly minAvailable?: number | undefined;
   /** Returns how many live Pods the workload's service needs for its rollout, or 0 outside of one. */
   readonly rolloutSize?: (() => number) | undefined;
+  readonly stalledReplicas?: () => OwnerTerms['stalledReplicas'];
+  readonly awaitsTurn?: OwnerTerms['awaitsTurn'];
   /** True if its author allows no second try. Its tasks are evicted after other spare tasks. */
   readonly hasNoRetries?: boolean | undefined;
   readonly gang?: TaskGroup['gang'];
@@ -137,11 +139,15 @@ export const roleOfInstance = ({ role, framework }: Workload, instance: number):
 export const ownerTermsOf = ({
   minAvailable,
   rolloutSize,
+  stalledReplicas,
+  awaitsTurn,
   hasNoRetries,
   gang,
 }: Workload): OwnerTerms => ({
   minAvailable,
   rolloutSize: rolloutSize?.(),
+  stalledReplicas: stalledReplicas?.(),
+  awaitsTurn,
   hasNoRetries,
   ...(gang && { gang }),
 });
@@ -181,8 +187,8 @@ export interface Workloads {
   /** Returns the workloads that have a burst. Every pass calls this method, so it must be cheap. */
   bursting(): readonly Workload[];
   /**
-   * A counter that changes whenever the tier, priority, gang, rules, `minAvailable`, `rolloutSize` or
-   * `hasNoRetries` of any workload may have changed.
+   * A counter that changes whenever the tier, priority, rules or `OwnerTerms` of any workload may have
+   * changed.
    */
   readonly version: number;
 }

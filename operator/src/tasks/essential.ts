@@ -27,7 +27,7 @@ export interface Quorum {
 }
 
 /** What the owner of a task would lose with it. */
-export interface Stake {
+export interface Stake extends Pick<OwnerTerms, 'stalledReplicas'> {
   /** The grade that the task has however many others run. */
   readonly grade: Grade;
   /** Completes "Pod NAME …" for a Pod that is essential by itself. */
@@ -41,6 +41,13 @@ export interface Stake {
 export interface OwnerTerms extends Pick<TaskGroup, 'gang'> {
   readonly minAvailable?: number | undefined;
   readonly rolloutSize?: number | undefined;
+  /**
+   * Set while a rollout is stalled: the number of replicas. Nothing then makes an extra Pod essential:
+   * not the rollout, not a budget that needs all replicas, and no annotation of a Pod that is not ready.
+   */
+  readonly stalledReplicas?: number | undefined;
+  /** Returns true while the extra Pod of the rollout may not exceed its role's share. */
+  readonly awaitsTurn?: (() => boolean) | undefined;
   readonly hasNoRetries?: boolean | undefined;
 }
 
@@ -71,20 +78,26 @@ const essentialGradeOf = ({
 }: Pick<TaskGroup, 'jobKey' | 'isTierNamed'>): Grade =>
   isPodSetKey(jobKey) && !isTierNamed ? GRADE.exempt : GRADE.essential;
 
-function countsOf({ minAvailable = 0, rolloutSize = 0, gang }: OwnerTerms = {}) {
+function countsOf({ minAvailable = 0, rolloutSize = 0, stalledReplicas, gang }: OwnerTerms = {}) {
   const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
-  return { minimum, wanted: Math.max(minimum, minAvailable + 1, rolloutSize) };
+  const forRollout = stalledReplicas === undefined ? rolloutSize : 0;
+  return { minimum, wanted: Math.max(minimum, minAvailable + 1, forRollout) };
 }
 
-export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerms = {}): Stake {
+export function stakeOf(task: TaskView, terms: OwnerTerms = {}): Stake {
+  const { pod, jobKey = '', jobUid } = task;
+  const { stalledReplicas } = terms;
   const essential = essentialGradeOf({ jobKey, isTierNamed: pod.guest?.isTierNamed });
-  const why = pod.guest && BY_ITSELF.find(([, applies]) => applies(pod))?.[0];
+  const isGivenUp = stalledReplicas !== undefined && task.readySinceMs === undefined;
+  const why =
+    pod.guest && !isGivenUp ? BY_ITSELF.find(([, applies]) => applies(pod))?.[0] : undefined;
   const key = serviceOf({ jobKey, jobUid, service: serviceOfGuest(pod) });
   const { minimum, wanted } = countsOf(terms);
   const purpose = wanted > minimum ? 'serve, roll out or be drained' : 'serve';
   return {
     grade: why ? essential : GRADE[terms.hasNoRetries ? 'withoutRetries' : 'spare'],
     why,
+    stalledReplicas,
     isRollingOut: (terms.rolloutSize ?? 0) > 0,
     service:
       key === undefined
@@ -96,7 +109,7 @@ export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerm
             grade: essential,
             why: `is needed for its service to ${purpose}`,
           },
-    budget: pod.budget && budgetQuorum(pod.metadata.namespace ?? '', pod.budget),
+    budget: pod.budget && budgetQuorum(pod.metadata.namespace ?? '', pod.budget, stalledReplicas),
   };
 }
 
@@ -107,12 +120,19 @@ export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerm
 export function quorumsOfWaiting(
   group: TaskGroup,
   key: string,
-  { budget, service, terms }: Partial<Stake> & { readonly terms?: OwnerTerms | undefined },
+  {
+    budget,
+    service,
+    stalledReplicas,
+    terms,
+  }: Partial<Stake> & { readonly terms?: OwnerTerms | undefined },
 ): readonly Pick<Quorum, 'key' | 'minimum' | 'wanted' | 'grade'>[] {
   const counts = service ?? countsOf(terms);
   const minimum = Math.max(counts.minimum, group.gang?.minCount ?? 0);
   const wanted = group.isOutdated ? minimum : Math.max(minimum, counts.wanted);
-  const own = group.budget && budgetQuorum(parseJobKey(group.jobKey).namespace, group.budget);
+  const own =
+    group.budget &&
+    budgetQuorum(parseJobKey(group.jobKey).namespace, group.budget, stalledReplicas);
   return [
     ...[own ?? budget ?? []].flat(),
     { key, minimum, wanted, grade: essentialGradeOf(group) },
@@ -127,10 +147,11 @@ export const serviceOfGuest = (pod: Pod): string | undefined =>
 const budgetQuorum = (
   namespace: string,
   { name, desiredHealthy: minimum }: NonNullable<Pod['budget']>,
+  stalledReplicas: number | undefined,
 ): Quorum => ({
   key: `PodDisruptionBudget ${namespace}/${name}`,
   minimum,
-  wanted: minimum + 1,
+  wanted: minimum === stalledReplicas ? minimum : minimum + 1,
   grade: GRADE.exempt,
   why: `is needed for PodDisruptionBudget ${namespace}/${name} to allow one disruption`,
 });

@@ -24,6 +24,7 @@ export interface OwnerObject extends KubeObject {
     readonly ordinals?: { readonly start?: number };
     readonly podManagementPolicy?: string;
     readonly paused?: boolean;
+    readonly progressDeadlineSeconds?: number;
     readonly strategy?: { readonly rollingUpdate?: { readonly maxUnavailable?: number | string } };
     readonly parallelism?: number;
     readonly completions?: number;

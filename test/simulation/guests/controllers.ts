@@ -76,6 +76,8 @@ export class Deployment extends RollingOwner {
     maxSurge: 0,
     maxUnavailable: 1,
   };
+  /** It is only published. */
+  progressDeadlineSeconds: number | undefined;
   /** The oldest comes first. */
   readonly #sets: ReplicaSet[] = [];
   /** The replicas for which the ReplicaSets were last sized. */
@@ -108,7 +110,7 @@ export class Deployment extends RollingOwner {
   }
 
   protected sync(): void {
-    const { hash, template, replicas, strategy } = this;
+    const { hash, template, replicas, strategy, progressDeadlineSeconds } = this;
     const latest = Math.max(0, ...this.#sets.map(({ revision }) => revision));
     const current = this.#sets.find((set) => set.hash === hash) ?? {
       hash,
@@ -132,7 +134,7 @@ export class Deployment extends RollingOwner {
       this.api.patch(REPLICA_SETS, keyOf(replicaSet), 'merge', revisionOf(current));
     this.publish(DEPLOYMENTS, this.name, {
       ...revisionOf(current),
-      spec: { replicas, strategy: { rollingUpdate: strategy } },
+      spec: { replicas, progressDeadlineSeconds, strategy: { rollingUpdate: strategy } },
       status: { availableReplicas: this.running.length },
     });
     if (this.#sizedFor !== replicas) this.#scaleInProportion();

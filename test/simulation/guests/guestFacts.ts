@@ -209,6 +209,7 @@ export interface DeploymentObject extends KubeObject {
   readonly spec: {
     readonly replicas: number;
     readonly paused?: boolean;
+    readonly progressDeadlineSeconds?: number;
     readonly strategy: { readonly rollingUpdate?: { readonly maxUnavailable: number | string } };
   };
 }

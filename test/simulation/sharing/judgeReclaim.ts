@@ -252,8 +252,16 @@ function doBorrowedSuffice(decision: Decision): boolean {
   return victims !== undefined;
 }
 
-/** The one extra Pod of a rollout has the right of a drained Pod, unless it is larger than the others. */
+/** The one extra Pod of a rollout has the right of a drained Pod, unless it is larger than the others, or its role has no turn. */
 const lacksSurge = ({ scene, job }: Plans): boolean =>
   job.isUnnamed === true &&
   activeTasks(scene, job).length + 1 === job.needed &&
+  !scene.jobs.some(
+    (other) =>
+      other.name !== job.name &&
+      other.role === job.role &&
+      other.tier === 'preemptible' &&
+      other.isUnnamed &&
+      other.rollout?.blocksOthers,
+  ) &&
   activeTasks(scene, job).some(({ amounts }) => copiesIn(amounts, job.amounts) > 0);

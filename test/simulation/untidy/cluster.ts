@@ -30,6 +30,7 @@ import {
   rolloutSizeOf,
 } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
+import { type RolloutFacts, readRollout } from '../guests/rolloutFacts.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
 import {
@@ -83,8 +84,8 @@ export interface Job extends Shape {
   readonly instances: number;
   /** The tasks that a service needs to serve, to be drained and to roll out. Other work needs 0. */
   readonly needed?: number;
-  /** True for guests of several revisions. */
-  readonly isRollingOut?: boolean;
+  /** Set for guests of several revisions. */
+  readonly rollout?: RolloutFacts | undefined;
   /** True for guests whose tier nobody has named. */
   readonly isUnnamed?: boolean;
   /** Keys of the taints that the job tolerates. */
@@ -239,18 +240,20 @@ export function readCluster(api: FakeApiServer): Cluster {
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
       .map((job) => readJob(job, roles))
       .concat(
-        guestJobs(api).map((job) => ({
-          ...readJob(job, roles),
-          isGuest: true,
-          isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
-          needed: Math.max(
-            isOfService(job.spec.podTemplate as unknown as Pod) ? neededBy(job) : 0,
-            rolloutSizeOf(api, job.pods),
-          ),
-          isRollingOut: rolloutSizeOf(api, job.pods) > 0,
-          sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
-          rolloutNodes: rolloutNodesOf(api, job.metadata.name),
-        })),
+        guestJobs(api)
+          .map((job) => ({ job, rollout: readRollout(api, job.pods) }))
+          .map(({ job, rollout }) => ({
+            ...readJob(job, roles),
+            isGuest: true,
+            isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
+            needed: Math.max(
+              isOfService(job.spec.podTemplate as unknown as Pod) ? neededBy(job) : 0,
+              rollout?.stalledReplicas === undefined ? rolloutSizeOf(api, job.pods) : 0,
+            ),
+            rollout,
+            sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
+            rolloutNodes: rolloutNodesOf(api, job.metadata.name),
+          })),
       ),
     quotas: all<QuotaObject>(QUOTAS).map(({ spec }) => readQuota(spec.role, spec)),
     reservations,

@@ -13,19 +13,28 @@ const jobOf = ({ jobs }: Cluster, { task }: LivePod) => jobs.find(({ name }) => 
 function gradeBeside(
   { budgets }: Cluster,
   job: Job | undefined,
-  { labels, isIrreplaceable }: Pick<LivePod, 'labels' | 'isIrreplaceable'>,
+  {
+    labels,
+    isIrreplaceable,
+    state,
+  }: Pick<LivePod, 'labels' | 'isIrreplaceable'> & Partial<Pick<LivePod, 'state'>>,
   others: readonly LivePod[],
 ): number {
   const count = (selector: Labels) => others.filter((pod) => matches(selector, pod.labels)).length;
+  // Nothing makes the extra Pod of a stalled rollout essential.
+  const stalled = job?.rollout?.stalledReplicas;
+  const isGivenUp = stalled !== undefined && state === 'starting';
   if (
     budgets.some(
       (budget) =>
-        budget.desired && matches(budget.labels, labels) && count(budget.labels) <= budget.desired,
+        budget.desired &&
+        matches(budget.labels, labels) &&
+        count(budget.labels) + Number(budget.desired === stalled) <= budget.desired,
     )
   )
     return EXEMPT;
   const own = others.filter(({ task }) => task?.job === job?.name).length;
-  if (!isIrreplaceable && own >= (job?.needed ?? 0)) return SPARE;
+  if ((!isIrreplaceable || isGivenUp) && own >= (job?.needed ?? 0)) return SPARE;
   return job?.isUnnamed ? EXEMPT : ESSENTIAL;
 }
 
@@ -75,7 +84,7 @@ export const growsInto = (
   victims: readonly LivePod[],
 ): boolean =>
   job.mayPreempt &&
-  (job.update !== undefined || job.isRollingOut === true) &&
+  (job.update !== undefined || job.rollout !== undefined) &&
   [
     ...(job.update ? [job.update.held] : []),
     ...cluster.pods.flatMap(({ task, amounts }) => (task?.job === job.name ? [amounts] : [])),

@@ -20,6 +20,8 @@ export class Essentials {
   /** The removed members and the number of placed ones, by the key of their quorum. */
   readonly #removed = new Map<string, Members>();
   readonly #placed = new Map<string, number>();
+  /** The role of each service whose extra Pod is placed. */
+  readonly #surging = new Map<string | undefined, string>();
 
   constructor(quorums: Quorums) {
     this.#quorums = quorums;
@@ -53,8 +55,10 @@ export class Essentials {
   /** Places a task of the group, or takes it out again. Returns its grade. */
   place(group: TaskGroup, by: 1 | -1): Grade {
     const grade = this.gradeOfWaiting(group, { isPlaced: by === -1 });
+    if (by === 1 && this.#lacksExtraPod(group)) this.#surging.set(group.service, group.role);
     for (const { key } of this.#quorumsFor(group))
       this.#placed.set(key, (this.#placed.get(key) ?? 0) + by);
+    if (by === -1 && this.#lacksExtraPod(group)) this.#surging.delete(group.service);
     return grade;
   }
 
@@ -87,14 +91,30 @@ export class Essentials {
     });
   }
 
-  /** True if a rollout of exempt guests lacks only its one extra Pod, and that is no larger than a live one. */
+  /** True if a rollout has the turn in its role, and its extra Pod is no larger than a live one. */
   lacksSurge(group: TaskGroup): boolean {
-    const { key = '', minimum = 0, wanted = 0, grade } = this.#quorumsFor(group).at(-1) ?? {};
-    if (grade !== GRADE.exempt || wanted <= minimum || this.#liveIn(key) !== wanted - 1)
-      return false;
-    return [...this.#quorums.membersOf(key).tasks].some(({ resources }) =>
+    // `awaitsTurn` knows the extra Pods that have started, and not those for which room is held.
+    const isAnotherPlaced = [...this.#surging.values()].includes(group.role);
+    if (!this.#lacksExtraPod(group) || this.#awaitsTurn(group) || isAnotherPlaced) return false;
+    return [...this.#quorums.membersOf(group.service ?? '').tasks].some(({ resources }) =>
       fits(group.resources, resources),
     );
+  }
+
+  /** The room of a stalled rollout goes back to the role that lent it, and not to the next rollout. */
+  awaitsReturnOf(task: TaskView, group: TaskGroup): boolean {
+    const isStalled = this.#quorums.stakeOf(task).stalledReplicas !== undefined;
+    return isStalled && task.role === group.role && this.#awaitsTurn(group);
+  }
+
+  #awaitsTurn({ jobKey }: TaskGroup): boolean {
+    return this.#quorums.termsOf?.(jobKey)?.awaitsTurn?.() === true;
+  }
+
+  /** True if a rollout of exempt guests lacks only its one extra Pod. */
+  #lacksExtraPod(group: TaskGroup): boolean {
+    const { key = '', minimum = 0, wanted = 0, grade } = this.#quorumsFor(group).at(-1) ?? {};
+    return grade === GRADE.exempt && wanted > minimum && this.#liveIn(key) === wanted - 1;
   }
 
   /** Returns how many waiting tasks of the group are essential. */

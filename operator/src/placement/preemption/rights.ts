@@ -310,6 +310,7 @@ export class Rights {
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
     if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
     if (task.key === this.#group.parent) return undefined;
+    if (forecast.essentials.awaitsReturnOf(task, this.#group)) return undefined;
     if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
     const { grade } = forecast.essentials.judge(task);
     if (this.#growth && forecast.essentials.yieldsToGrowth(task)) {

@@ -371,6 +371,7 @@ const isAlike = (left: Standing, right: Standing): boolean =>
   equalJson(left.rules, right.rules) &&
   left.minAvailable === right.minAvailable &&
   left.rolloutSize === right.rolloutSize &&
+  left.stalledReplicas === right.stalledReplicas &&
   left.hasNoRetries === right.hasNoRetries;
 
 function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {

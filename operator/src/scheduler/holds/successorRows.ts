@@ -26,7 +26,7 @@ export const MAX_PREEMPTING_VACANT_MS = 40_000;
  */
 export const MAX_STOPPING_MS = 60_000;
 
-/** How long a rollout keeps a vacancy at most: a Deployment's default `progressDeadlineSeconds`. */
+/** How long a rollout keeps a vacancy or a turn at most: the default `progressDeadlineSeconds`. */
 export const MAX_ROLLOUT_MS = 600_000;
 
 export const demandsByInstance = memoize(

@@ -201,6 +201,14 @@
   scenario: sharing
   caughtBy: reclaim
 
+- name: rolloutsTakeNoTurns
+  bug: all rollouts of a role exceed its share at the same time
+  file: placement/preemption/essentials.ts
+  text: " || this.#awaitsTurn(group) || isAnotherPlaced"
+  replacement: ""
+  scenario: sharing
+  caughtBy: reclaim
+
 - name: largerSurgeIgnoresShares
   bug: a rollout to larger Pods takes the fair share of another role
   file: placement/preemption/essentials.ts
