@@ -6,6 +6,7 @@ export const ORACLES = {
   quota: 'never above the limit of a role',
   successor: 'no update stops an instance whose successor gets no room',
   victim: 'no task is evicted without need',
+  order: 'workloads that are unblocked together start by priority',
   foreign: 'Pods that are neither tasks nor guests are never touched',
   finished: 'a finished instance never runs again',
   unfinished: 'nothing counts as finished that was stopped half-way',

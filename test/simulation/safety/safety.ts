@@ -14,6 +14,7 @@ import { gangs } from './gangs.ts';
 import { instances } from './instances.ts';
 import { limits } from './limits.ts';
 import { moves } from './moves.ts';
+import { order } from './order.ts';
 import { pools } from './pools.ts';
 import { successors } from './successors.ts';
 import { victims } from './victims.ts';
@@ -27,6 +28,7 @@ const CHECKS = {
   gangs,
   pools,
   moves,
+  order,
 } as const satisfies { readonly [Name in Oracle]?: (books: Books) => Check };
 
 export interface Safety {

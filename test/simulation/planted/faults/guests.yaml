@@ -91,3 +91,11 @@
   replacement: === true
   scenario: faults
   caughtBy: release
+
+- name: blockedGuestsLoseTheirPlace
+  bug: guests that a raised limit unblocks start in any order
+  file: scheduler/queue/blockedWorkloads.ts
+  text: const { jobKey } = task.group;
+  replacement: const { jobKey } = task.group; if (jobKey) return;
+  scenario: faults
+  caughtBy: order
