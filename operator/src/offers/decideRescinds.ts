@@ -18,8 +18,19 @@ import {
   onClosedAgents,
 } from './rescindRules.ts';
 
-/** Why an offer is rescinded. */
-export type RescindReason = keyof typeof RESCIND_RULES;
+/** Why an offer is rescinded, in the order in which the rules are checked. */
+const RESCIND_REASONS = [
+  'AgentClosed',
+  'PoolChanged',
+  'UnavailabilityChanged',
+  'RevocableChanged',
+  'AgentOverdrawn',
+  'ReservationsChanged',
+  'LimitExceeded',
+  'GuaranteeRaised',
+  'WeightsChanged',
+] as const;
+export type RescindReason = (typeof RESCIND_REASONS)[number];
 
 export interface RescindInput {
   readonly snapshot: AllocatorSnapshot;
@@ -46,9 +57,9 @@ type Rule = (
 ) => readonly OutstandingOffer[];
 
 /**
- * The rules for rescinding offers after a change, in the order in which they are checked. Mesos
- * rescinds every offer that the change may affect. Mezzo rescinds only offers that could do harm,
- * newest first, so that frameworks do not lose offers needlessly.
+ * The rules for rescinding offers after a change. Mesos rescinds every offer that the change may
+ * affect. Mezzo rescinds only offers that could do harm, newest first, so that frameworks do not
+ * lose offers needlessly.
  * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`,
  * `Master::updateSlave`, `Master::updateUnavailability`.
  */
@@ -66,13 +77,13 @@ const RESCIND_RULES = {
   GuaranteeRaised: blockingRaisedGuarantees,
   WeightsChanged: (input, offers) =>
     (input.mode === 'mesos' ? allAfterWeightChange : ofRolesWithLessWeight)(input, offers),
-} as const satisfies Record<string, Rule>;
+} as const satisfies Record<RescindReason, Rule>;
 
 /** The offers to rescind, each once, with the first reason that applies. */
 export function decideRescinds(input: RescindInput): readonly Rescind[] {
   const rescinds: Rescind[] = [];
   let left = newestFirst(input.offers);
-  for (const reason of Object.keys(RESCIND_RULES) as RescindReason[]) {
+  for (const reason of RESCIND_REASONS) {
     if (left.length === 0) break;
     const gone = new Set(RESCIND_RULES[reason](input, left));
     for (const offer of gone) rescinds.push({ offer, reason });
