@@ -1,6 +1,7 @@
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
+import { describeGaps } from './gaps/describeGaps.ts';
 import { ORACLES } from './oracles.ts';
 import { huntFaults } from './planted/huntFaults.ts';
 import { type RunRequest, runOne } from './runOne.ts';
@@ -161,18 +162,23 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
   print(
     `${hours.toFixed(1)} simulated hours and ${tally.events} events in ${seconds.toFixed(1)} s: ${Math.round((hours * 3600) / seconds)} times real time`,
   );
+  if (options.coverageFolder !== undefined) describeGaps(options.coverageFolder).forEach(print);
   reportCoverage(tally);
 }
 
 /** Runs the queued seeds in a child process. */
 const drain = (queue: Run[], options: CliOptions, tally: Tally): Promise<void> =>
-  withWorker(options.fault, async (runSeed) => {
-    const { checkDeterminism } = options;
-    for (let run = queue.shift(); run !== undefined; run = queue.shift()) {
-      const result = await runSeed({ ...run, checkDeterminism });
-      report(result, run, options, tally);
-    }
-  });
+  withWorker(
+    options.fault,
+    async (runSeed) => {
+      const { checkDeterminism } = options;
+      for (let run = queue.shift(); run !== undefined; run = queue.shift()) {
+        const result = await runSeed({ ...run, checkDeterminism });
+        report(result, run, options, tally);
+      }
+    },
+    options.coverageFolder,
+  );
 
 /** Parses the options. Returns undefined if help was requested or the arguments are invalid. */
 function readOptions(): CliOptions | undefined {
@@ -190,6 +196,7 @@ function readOptions(): CliOptions | undefined {
 async function main(): Promise<void> {
   const options = readOptions();
   if (options === undefined) return;
+  if (options.gapsFolder !== undefined) return describeGaps(options.gapsFolder).forEach(print);
   const tally: Tally = {
     passed: 0,
     failed: 0,

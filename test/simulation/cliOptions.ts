@@ -23,6 +23,10 @@ export interface CliOptions {
   /** Whether it plays their stored stories before any seed. */
   readonly playsStored: boolean;
   readonly workers: number;
+  /** The folder to which a run of many seeds adds its coverage. */
+  readonly coverageFolder: string | undefined;
+  /** A folder whose coverage is printed in place of a run. */
+  readonly gapsFolder: string | undefined;
 }
 
 export const USAGE = `npm run sim -- [--seeds N] [--from S]   run the seeds S … S+N-1 (default: 1000 from 0)
@@ -32,6 +36,7 @@ npm run sim -- --story FILE [--shrink]  the same for a stored story
 npm run sim -- --planted [NAME…]        see each fault of planted/faults/ caught by its stored story, or else
                                         within 200 seeds; with --from or --scenario, only by seeds
 npm run sim -- --planted --shrink       also store a story for each fault that needed a seed
+npm run sim -- --gaps FOLDER            print the branches of the core that no run in the folder has reached
   --scenario NAME                       swarm: each feature is on by chance, so that every pair meets;
                                         faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
@@ -45,8 +50,26 @@ npm run sim -- --planted --shrink       also store a story for each fault that n
                                         databases: faults, with a protected StatefulSet;
                                         all: each seed in each of them
   --check-determinism                   run each seed twice and compare the histories
+  --coverage FOLDER                     add the coverage of these seeds to the folder, and print its gaps
   --workers K                           processes at once (default 2)
   --plant NAME                          run with a planted fault, in its scenario by default`;
+
+const OPTIONS = {
+  scenario: { type: 'string' },
+  seeds: { type: 'string' },
+  from: { type: 'string' },
+  seed: { type: 'string' },
+  story: { type: 'string' },
+  shrink: { type: 'boolean', default: false },
+  workers: { type: 'string', default: '2' },
+  coverage: { type: 'string' },
+  gaps: { type: 'string' },
+  plant: { type: 'string' },
+  planted: { type: 'boolean', default: false },
+  verbose: { type: 'boolean', default: false },
+  'check-determinism': { type: 'boolean', default: false },
+  help: { type: 'boolean', default: false },
+} as const;
 
 function whole(name: string, text: string, least: number): number {
   const value = Number(text);
@@ -64,25 +87,22 @@ function scenariosNamed(choice: string): ScenarioName[] {
   return scenarios;
 }
 
+/** A replay runs in this process, and a planted fault moves the code that follows it. */
+function coverageFolderOf(
+  values: Record<string, string | boolean | undefined>,
+): string | undefined {
+  const other = ['seed', 'story', 'plant', 'planted'].find((name) => values[name]);
+  if (values['coverage'] && other)
+    throw new Error(`--coverage cannot be combined with --${other}: use --seeds and --from`);
+  return values['coverage']?.toString();
+}
+
 /** Parses the command line. Throws an error with a user-facing message if it is invalid. */
 export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,
-    options: {
-      scenario: { type: 'string' },
-      seeds: { type: 'string' },
-      from: { type: 'string' },
-      seed: { type: 'string' },
-      story: { type: 'string' },
-      shrink: { type: 'boolean', default: false },
-      workers: { type: 'string', default: '2' },
-      plant: { type: 'string' },
-      planted: { type: 'boolean', default: false },
-      verbose: { type: 'boolean', default: false },
-      'check-determinism': { type: 'boolean', default: false },
-      help: { type: 'boolean', default: false },
-    },
+    options: OPTIONS,
   });
   if (values.help) return 'help';
   if (!values.planted && positionals.length > 0)
@@ -120,5 +140,7 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     planted: values.planted ? planted : undefined,
     playsStored: (values.from ?? values.scenario) === undefined,
     workers: Math.min(whole('workers', values.workers, 1), seeds.length),
+    coverageFolder: coverageFolderOf(values),
+    gapsFolder: values.gaps,
   };
 }

@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import type { RunRequest } from './runOne.ts';
 import type { RunResult } from './runResult.ts';
@@ -11,14 +12,18 @@ export type RunSeed = (request: RunRequest) => Promise<RunResult>;
 /**
  * Lets `use` run seeds in a child process, one at a time, and ends the process afterwards.
  * `fault` names a row of `planted/faults/`, which the process puts into the operator.
+ * With `coverageFolder`, the process stores there which branches it has not reached.
  */
 export async function withWorker<T>(
   fault: string | undefined,
   use: (run: RunSeed) => Promise<T>,
+  coverageFolder?: string,
 ): Promise<T> {
-  const worker = new WorkerProcess(fault);
+  const worker = new WorkerProcess(fault, coverageFolder);
   try {
-    return await use((request) => worker.run(request));
+    const result = await use((request) => worker.run(request));
+    if (coverageFolder !== undefined) await worker.finish();
+    return result;
   } finally {
     worker.stop();
   }
@@ -29,8 +34,8 @@ class WorkerProcess {
   #failure: string | undefined;
   #current: PromiseWithResolvers<RunResult> | undefined;
 
-  constructor(fault: string | undefined) {
-    const args = fault === undefined ? [] : [fault];
+  constructor(fault = '', coverageFolder = '') {
+    const args = [fault, coverageFolder];
     this.#child = fork(join(import.meta.dirname, 'worker.ts'), args, { execArgv: WORKER_FLAGS });
     this.#child.on('message', (result: RunResult) => this.#current?.resolve(result));
     this.#child.on('error', ({ message }) => this.#fail(message));
@@ -47,6 +52,13 @@ class WorkerProcess {
         `the process that ran seed ${request.seed} of ${request.scenario} ended (${this.#failure})`,
       );
     });
+  }
+
+  /** Lets the process store its coverage and exit. */
+  async finish(): Promise<void> {
+    this.#child.disconnect();
+    const [code] = await once(this.#child, 'exit');
+    if (code !== 0) throw new Error(`a process did not store its coverage (${this.#failure})`);
   }
 
   stop(): void {
