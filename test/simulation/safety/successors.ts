@@ -65,7 +65,7 @@ export function successors(books: Books): Check {
         const awaited = awaitedPods(facts, gap);
         if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs))
           close(gap, 'a Pod is stuck');
-        const dueMs = Math.max(lastEndMs(awaited), nextTryMs(facts, gap));
+        const dueMs = Math.max(lastEndMs(awaited), nextTryMs(facts, gap), readableMs(facts, gap));
         if (!facts.hasHad(patienceMs(facts, gap), dueMs) || !gaps.has(gap)) continue;
         const excuse = isClosed(facts, gap) ? 'judged' : findExcuse(books, gap);
         close(gap, excuse);
@@ -126,6 +126,15 @@ function nextTryMs({ failedCreations }: Facts, { old, stoppedMs }: Gap): number 
   );
   const [firstMs = 0, lastMs = 0] = [tries[0]?.atMs, tries.at(-1)?.atMs];
   return lastMs + (lastMs - firstMs);
+}
+
+/** The operator starts nothing for a job whose spec it cannot read. Returns since when it can again. */
+function readableMs({ edits }: Facts, { job }: Gap): number {
+  const own = edits.filter(({ object }) => object.metadata.uid === job);
+  const at = own.findLastIndex(
+    ({ object }) => typeof ((object as JobObject).spec.instances ?? 1) !== 'number',
+  );
+  return at < 0 ? 0 : (own[at + 1]?.atMs ?? Infinity);
 }
 
 const lastEndMs = (pods: readonly PodRecord[]): number =>
