@@ -14,6 +14,8 @@ import { GangController } from '../training/story/gangController.ts';
 import { type Change, cordon } from '../untidy/changes.ts';
 import { compact, describeChange } from '../untidy/narrate.ts';
 import { withReceiver } from '../untidy/noticeLog.ts';
+import { ask } from './ask.ts';
+import { breakNextTemplate } from './breakNextTemplate.ts';
 import { FAULT_EVENTS } from './faultEvents.ts';
 import { Run } from './run.ts';
 import type { Event } from './story.ts';
@@ -40,6 +42,12 @@ export const EVENTS: Table = {
     stickPod(api, servingPod(facts, app)?.pod, 'CrashLoopBackOff'),
   evict: ({ stage: { facts } }, { app }) => evict(facts, servingPod(facts, app)),
   break: ({ stage }, { app }) => breakNextPod(stage.api, app),
+  brokenRollout: (run, { name }) => {
+    breakNextTemplate(run.stage.facts, name);
+    act(run, { kind: 'restart', name });
+  },
+  ask,
+  shortage: reportShortage,
   lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),
   window: (run, { name, mode, nodes: agents, seconds: durationSeconds, deadlineSeconds }) => {
     const start = new Date(run.stage.clock.nowMs()).toISOString();
@@ -133,6 +141,16 @@ function breakNextPod({ admissions }: FakeApiServer, app: string): void {
     return { ...object, metadata: { ...metadata, annotations } };
   };
   admissions.add(mark);
+}
+
+function reportShortage({ stage }: Run, { resource }: Event & { kind: 'shortage' }): void {
+  const need =
+    resource === 'cpu'
+      ? { kind: resource, wantedMillis: 500 }
+      : { kind: resource, availableBytes: 0 };
+  const borrowers = stage.facts.live.filter(({ tier }) => tier === 'revocable');
+  for (const node of new Set(borrowers.map((borrower) => borrower.node)))
+    if (stage.operator?.isLeader()) stage.operator.onLending({ node, isLimiting: true, need });
 }
 
 function evictAll(run: Run, node: string): void {

@@ -16,7 +16,7 @@ const CHOICES = { kind: ACTIONS, of: KINDS, moment: MOMENTS, until: MOMENTS };
 type FieldOf<Union> = Union extends unknown ? keyof Union : never;
 // biome-ignore format: a list
 const SETTINGS: Record<keyof StoredStory, 0> = {
-  name: 0, seed: 0, policy: 0, moves: 0, hasLevels: 0, hasReceivers: 0, lagMs: 0, failureRate: 0,
+  name: 0, seed: 0, policy: 0, moves: 0, hasLevels: 0, hasReceivers: 0, hasPlaceholders: 0, lagMs: 0, failureRate: 0,
   roughness: 0, hasStandby: 0, hasSkew: 0, delaysStatuses: 0, keepsNominations: 0, strays: 0, namesTier: 0, reference: 0, actions: 0,
 };
 // biome-ignore format: a list
@@ -27,7 +27,7 @@ const FIELDS: Record<FieldOf<Action>, 0> = {
   minAvailable: 0, onePer: 0, defect: 0, awaySeconds: 0, how: 0, hits: 0, seconds: 0, quietSeconds: 0, reboots: 0, image: 0, controller: 0,
   namespace: 0, replicas: 0, podSpec: 0, what: 0, plan: 0, tasks: 0, framework: 0, app: 0, millis: 0, mode: 0, nodes: 0,
   deadlineSeconds: 0, closes: 0, moment: 0, afterMs: 0, event: 0, until: 0, jobs: 0, refusals: 0, killAfterMs: 0,
-  staysWhole: 0, owner: 0,
+  staysWhole: 0, owner: 0, resource: 0,
 };
 
 function checkFields(object: object, known: object, place: string): void {

@@ -1,5 +1,5 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PRIORITY_CLASSES } from '../../../common/schema/kubeKinds.ts';
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { allowErrors } from '../../support/failures/judgedLog.ts';
 import type { LogEntry } from '../../support/failures/judgeLogEntry.ts';
@@ -21,6 +21,7 @@ const FAILURES_MS = 20_000;
 const WRITE_FAULTS: readonly WriteFault[] = ['refused', 'lost', 'unanswered', 'unanswered'];
 /** Renewals cost time, and only a story with kills needs a short lease. */
 const LONG_LEASE = { ...leaseOf(600_000), retryPeriodMs: 100_000 };
+const PLACEHOLDERS = { priorityClass: 'placeholder', image: 'pause', maxPods: 10 };
 
 export const configFor = ({
   reclaim,
@@ -88,6 +89,7 @@ export function stageFor(story: Story, options: StoryOptions, editedMs: () => nu
       ...(story.delaysStatuses && { fewChangingJobs: -100 }),
       frameworks: { defaultNamespace: NAMESPACE },
       move: story.moves,
+      ...(story.hasPlaceholders && { placeholders: PLACEHOLDERS }),
       gangsOf: actions.some(({ kind }) => kind === 'gang') ? OWNER_KINDS : [],
       topologyLevels: story.hasLevels ? [RACK] : [],
     },
@@ -98,6 +100,8 @@ export function stageFor(story: Story, options: StoryOptions, editedMs: () => nu
     stage.api.create(NAMESPACES, {
       metadata: { name: NAMESPACE, labels: { 'mezzo.dev/tier': 'preemptible' } },
     });
+  if (story.hasPlaceholders)
+    stage.api.create(PRIORITY_CLASSES, { metadata: { name: PLACEHOLDERS.priorityClass } });
   stage.api.clearsNominations = !story.keepsNominations;
   for (const { ref } of Object.values(GANG_KINDS)) stage.api.register({ ref });
   if (stage.guests !== undefined)

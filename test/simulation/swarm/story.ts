@@ -3,6 +3,7 @@ import type { Policy } from '../sharing/scene.ts';
 import type { GangPlan } from '../training/story/gangPlan.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
 import type { Night } from '../untidy/night.ts';
+import type { Question } from './ask.ts';
 import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
 
@@ -22,8 +23,14 @@ export type Event =
   | { readonly kind: 'crash' | 'finish' | 'break'; readonly app: string }
   /** A running Pod of the app enters a crash loop, and never leaves it. */
   | { readonly kind: 'stick'; readonly app: string }
+  /** A service is restarted, and no Pod of its new template becomes ready. */
+  | { readonly kind: 'brokenRollout'; readonly name: string }
   /** An autoscaler evicts a running Pod of the app. */
   | { readonly kind: 'evict'; readonly app: string }
+  /** Somebody asks what would happen to this job, and why frameworks get no offers. */
+  | ({ readonly kind: 'ask' } & Question)
+  /** The actuator of each node with a borrower reports that the owners lack this resource. */
+  | { readonly kind: 'shortage'; readonly resource: 'cpu' | 'memory' }
   /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */
   | { readonly kind: 'lend'; readonly millis?: number }
   | {
@@ -76,6 +83,8 @@ export interface Story {
   readonly hasLevels?: boolean;
   /** If true, each top-level Role is notified of preemptions. */
   readonly hasReceivers?: boolean;
+  /** If true, waiting tasks get placeholders. No autoscaler answers them. */
+  readonly hasPlaceholders?: boolean;
   /** The longest delay of a watch's event. */
   readonly lagMs?: number;
   /** The share of the operator's writes that fail shortly after each event. */

@@ -3,7 +3,7 @@ import { Cases } from '../safety/cases.ts';
 import { countPairs } from './coverage.ts';
 import { REST, wait } from './draw/author.ts';
 import { drawStory } from './draw/drawStory.ts';
-import { PRESETS, referenceFor } from './draw/features.ts';
+import { LATE_FEATURES, PRESETS, referenceFor } from './draw/features.ts';
 import { shrink } from './shrink.ts';
 import { type Action, formatStory, parseStory, type Story } from './story.ts';
 
@@ -30,9 +30,24 @@ test.each(
     'less lent CPU': /millis: 1000[^]*millis: 0/,
     'a tier limit': /tierLimits: \[/,
     'watch lag': /^lagMs/m,
+    'a service with perAgent': /name: agents,(?!.*isAdhoc).*perAgent: true/,
+    'a batch job with perAgent': /isAdhoc: true.*perAgent: true/,
+    'a job in the default role': /kind: job.*role: '\*'/,
+    'more than seven equal jobs': /name: sweep17/,
+    'a wait of more than an hour': /kind: wait, seconds: 3900/,
+    'a rollout that never becomes ready': /kind: brokenRollout/,
   }),
 )('the swarm draws %s', (_what, pattern) => {
   expect(TEXTS.some((text) => pattern.test(text))).toBe(true);
+});
+
+test('additions leave the rest of a story as it was', () => {
+  const off = Object.fromEntries(Object.keys(LATE_FEATURES).map((name) => [name, 0]));
+  const [plain, asking] = [off, { ...off, questions: 1 }].map(
+    (chances) => drawStory({ ...PRESETS.swarm, ...chances }, '1').actions,
+  );
+  expect(asking).not.toEqual(plain);
+  expect(asking?.filter(({ kind }) => kind !== 'ask')).toEqual(plain);
 });
 
 test('an exact reference runs only if it knows all features that are on', () => {

@@ -1,13 +1,15 @@
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { Action, Story } from '../story.ts';
 import { Author, REST, wait } from './author.ts';
+import { drawAdditions } from './drawAdditions.ts';
 import { drawDuel } from './drawDuel.ts';
 import { drawFrameworks } from './drawFrameworks.ts';
 import { drawHalfLives } from './drawHalfLives.ts';
 import { drawNight } from './drawNight.ts';
+import { drawStandoff } from './drawStandoff.ts';
 import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventTable.ts';
 import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
-import { type Preset, referenceFor, WITH_WIDE_WORK } from './features.ts';
+import { LATE_FEATURES, type Preset, referenceFor, WITH_WIDE_WORK } from './features.ts';
 import { drawOpening } from './openings.ts';
 import { drawPolicy, LONG_RUN_SECONDS } from './platform.ts';
 import { drawCron } from './work.ts';
@@ -21,8 +23,18 @@ import { drawCron } from './work.ts';
  * 3. Endings ask the questions that need a cluster at rest.
  * 4. Some jobs become frameworks. That has its own random numbers, so the rest of the story stays.
  * 5. Some levels get a half-life, likewise.
+ * 6. Additions bring further kinds of work, broken rollouts and long waits, likewise.
  */
-export function drawStory({ halfLives = 0, ...preset }: Preset, seed: string): Story {
+export function drawStory(preset: Preset, seed: string): Story {
+  const part = (isLate: boolean): Preset =>
+    Object.fromEntries(Object.entries(preset).filter(([name]) => name in LATE_FEATURES === isLate));
+  const author = new Author(createSeededRng(`${seed}/additions`), part(true));
+  return author.has('standoff')
+    ? drawStandoff(author)
+    : drawAdditions(author, drawWithHalfLives(part(false), seed));
+}
+
+function drawWithHalfLives({ halfLives = 0, ...preset }: Preset, seed: string): Story {
   const author = new Author(createSeededRng(`${seed}/half-lives`), { halfLives });
   return drawHalfLives(author, drawWithFixedWeights(preset, seed));
 }

@@ -1,5 +1,15 @@
 import type { Story } from '../story.ts';
 
+/** These are drawn last and with their own random numbers, so the rest of a story stays. */
+// biome-ignore format: one row per subject
+export const LATE_FEATURES = {
+  // A standoff replaces the whole story
+  standoff: 0.07,
+  // Additions. Only a small story gets its long wait, and only one with borrowers its shortage.
+  defaultRole: 0.12, perAgent: 0.12, crowd: 0.06, brokenRollouts: 0.12, longWait: 0.12,
+  questions: 0.2, shortages: 0, placeholders: 0.1,
+};
+
 /** The chance with which each feature is on in a story of the scenario `swarm`. */
 // biome-ignore format: one row per subject
 const SWARM = {
@@ -25,6 +35,7 @@ const SWARM = {
   // Openings and endings
   gathering: 0.05, splitGuarantee: 0.02, secondDay: 0.2, wideWork: 0.06,
   duel: 0, night: 0, pipeline: 0, freshLeader: 0.1, plenty: 0.3,
+  ...LATE_FEATURES,
 };
 
 export type Feature = keyof typeof SWARM;

@@ -17,6 +17,7 @@ import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
 import { judgeBurstsAtRest } from './judgeBursts.ts';
 import { delayedUntilMs, judgeDue } from './judgeDue.ts';
 import { judgeEssentialDue, judgeSharesDue, watchEssential } from './judgeEssential.ts';
+import { judgeHeldShares } from './judgeHeldShares.ts';
 import {
   hasRolledOut,
   judgeDrains,
@@ -24,6 +25,7 @@ import {
   judgeServices,
   needsReplacement,
 } from './judgeServices.ts';
+import { watchThirdEvictions } from './judgeThirdEvictions.ts';
 import { neverStarts, openWindows, type Rest, readRest, workloads } from './restScene.ts';
 import { watchMotion } from './watchMotion.ts';
 
@@ -106,6 +108,7 @@ const QUESTIONS = [
   ['waiting work', 'due', judgeDue],
   ['essential tasks', 'essential', judgeEssentialDue],
   ['fair shares', 'essential', judgeSharesDue],
+  ['shares of waiting roles', 'shares', judgeHeldShares],
   ['services at rest', 'due', judgeServices],
   ['drains', 'due', judgeDrains],
   ['plenty of room', 'due', judgePlenty],
@@ -160,6 +163,7 @@ export function judgeRest(run: Run): Judge {
   const { facts } = stage;
   const chronicle = new Chronicle(run);
   watchEssential(run, () => readRest(run, chronicle));
+  watchThirdEvictions(run, () => readRest(run, chronicle));
   let last: ReturnType<typeof review> | undefined;
   return {
     onTick: watchMotion(run, () => readRest(run, chronicle)),

@@ -81,6 +81,13 @@ function runsWrongImage(facts: Facts, job: ServiceJobObject): boolean {
 
 function hasWrongResult(facts: Facts, job: AdhocJobObject): boolean {
   const [all, { instances = 1, maxRetries = 0, gang }] = [podsOf(facts, job), job.spec];
+  // A job with `perAgent` has an instance for each node, and also fails if it finds no room.
+  if (job.spec.perAgent)
+    return (
+      job.status?.result === undefined &&
+      countFinished(all) === all.length &&
+      facts.nodeNames.every((name) => all.some(({ node }) => node === name))
+    );
   if (job.status?.result === undefined)
     return countFinished(all) >= instances && all.length === instances;
   return (

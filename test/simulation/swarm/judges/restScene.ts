@@ -36,6 +36,7 @@ import {
 } from '../../sharing/scene.ts';
 import type { Job, LivePod } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
+import { withPerAgentJob } from './perAgent.ts';
 
 interface Chronicle {
   awaitedParents(job: string): readonly string[];
@@ -118,7 +119,9 @@ function readJob(facts: Facts, job: Job, chronicle: Chronicle): Partial<SharedJo
   const mayFail =
     history.some(isHarmed) || spec?.maxRunSeconds !== undefined || job.name.startsWith('cron');
   const failed = status?.result ? Infinity : [...decodeIndexRanges(status?.failed ?? '')].length;
-  const left = Math.max(0, job.instances - finished - (mayFail ? failed : 0));
+  // `withPerAgentJob` counts the nodes of a job with `perAgent` that has not failed.
+  const wanted = spec?.perAgent ? facts.nodeNames.length : job.instances;
+  const left = Math.max(0, wanted - finished - (mayFail ? failed : 0));
   return {
     instances: chronicle.awaitedParents(job.name).length > 0 ? 0 : left,
     finished,
@@ -141,6 +144,8 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
       weight: spec.weight ?? 1,
       policy: { ...DEFAULT_POLICY, ...spec.sharing } as Policy,
     });
+  if (!roles.has('*') && cluster.jobs.some(({ role }) => role === '*'))
+    roles.set('*', { weight: 1, policy: DEFAULT_POLICY });
   const jobs = cluster.jobs.map((job) => ({
     ...PLAIN_JOB,
     ...job,
@@ -159,8 +164,15 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
       readQuota(spec.role, status?.inEffect ?? {}),
     ),
   };
-  return { run, facts, scene };
+  const withNodes = (before: Scene, job: SharedJob): Scene =>
+    isPerAgent(run, job)
+      ? withPerAgentJob(facts, before, job, objectOf(facts, job)?.metadata.uid)
+      : before;
+  return { run, facts, scene: scene.jobs.reduce(withNodes, scene) };
 }
+
+const isPerAgent = ({ plans }: Run, { name }: Job): boolean =>
+  'perAgent' in (plans.get(name)?.spec ?? {});
 
 /** Returns the guarantees for the cluster and for pools. */
 export const guaranteesIn = ({ quotas }: Scene) =>

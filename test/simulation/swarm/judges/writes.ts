@@ -19,6 +19,7 @@ import { Facts, isOpen, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import {
   hasFinished,
+  instanceOf,
   isActive,
   isOperator,
   isServing,
@@ -32,6 +33,7 @@ import { leavesRoom } from './leftovers.ts';
 /** A leader creates a scheduled run within this time. */
 const CRON_MS = 20_000;
 const ROLLBACK_MS = 50_000;
+const MAX_WRITES_AT_ONCE = 100;
 
 const failureOf =
   ({ findings }: Run) =>
@@ -55,7 +57,14 @@ const judgeFinished: JudgeOf = (run) => {
     if (ref.plural !== ADHOC_JOBS.plural || status?.result !== 'Succeeded') return;
     if ((previous as AdhocJobObject | undefined)?.status?.result) return;
     facts.cases.note('results');
-    for (let instance = 0; instance < (spec.instances ?? 1); instance += 1)
+    // A job with `perAgent` has an instance for each node, and skips the nodes that have closed.
+    const instances = spec.perAgent
+      ? facts
+          .podsOf(metadata.uid ?? '')
+          .filter(({ node, createdMs }) => facts.isOpen(node, createdMs))
+          .map(instanceOf)
+      : Array(spec.instances ?? 1).keys();
+    for (const instance of instances)
       if (!finished.has(`${metadata.uid}/${instance}`))
         fail('unfinished', 'a job succeeds although an instance was stopped half-way', object);
   });
@@ -207,5 +216,28 @@ const judgeRollback: JudgeOf = (run) => {
   };
 };
 
+/** No object is rewritten without end. Writes take no simulated time, so such a loop would stop the clock. */
+const judgeRewrites: JudgeOf = (run) => {
+  const [{ stage }, fail] = [run, failureOf(run)];
+  let instant = { atMs: 0, writes: new Map<string | undefined, number>() };
+  stage.api.onCommit(({ change: { object }, by }) => {
+    if (!isOperator(by)) return;
+    if (instant.atMs !== stage.facts.nowMs)
+      instant = { atMs: stage.facts.nowMs, writes: new Map() };
+    const count = (instant.writes.get(object.metadata.uid) ?? 0) + 1;
+    instant.writes.set(object.metadata.uid, count);
+    if (count !== MAX_WRITES_AT_ONCE) return;
+    fail('convergence', 'an object is rewritten without end', object);
+    stage.killOperator();
+  });
+  return {};
+};
+
 /** The judges of single writes. */
-export const WRITE_JUDGES = [judgeFinished, judgeOtherStops, judgeCron, judgeRollback];
+export const WRITE_JUDGES = [
+  judgeRewrites,
+  judgeFinished,
+  judgeOtherStops,
+  judgeCron,
+  judgeRollback,
+];

@@ -1,0 +1,140 @@
+import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { hasMetDefect } from '../../kubelet.ts';
+import { copiesIn } from '../../safety/facts/amounts.ts';
+import { countFinished } from '../../safety/facts/demand.ts';
+import type { Facts } from '../../safety/facts/facts.ts';
+import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import { coversInForce } from '../../sharing/standings.ts';
+import { isOpen, sum } from '../../untidy/cluster.ts';
+import type { Run } from '../run.ts';
+import { pronounce } from './judge.ts';
+import { historyOf, type Rest, workloads } from './restScene.ts';
+
+// Under FairShare, no instance is evicted a third time while workloads and entitlements are
+// unchanged. A victim may start elsewhere and be in the way once more. A third eviction means that
+// it keeps taking room which waiting work can take back.
+
+const MAX_EVICTIONS = 2;
+
+interface Eviction {
+  readonly atMs: number;
+  /** What the entitlements were computed from: see `describeDemand`. */
+  readonly demand: string;
+  /** Set for the first eviction that the rollout of this Deployment causes. */
+  readonly turnOf: string | undefined;
+}
+
+/**
+ * Describes the inputs of the entitlements that change without an event. A backlog counts only as far
+ * as it fits in the empty cluster, so the end of one of its many tasks changes nothing.
+ */
+function describeDemand({ run, facts, scene }: Rest): string {
+  const open = scene.agents.filter(({ isCordoned }) => !isCordoned);
+  const jobs = scene.jobs.map((job) => {
+    const { name, amounts, instances, isAdhoc, isGuest } = job;
+    if (!isAdhoc) return name;
+    // An evicted guest has no replacement yet, so its owner's size is not read from the Pods.
+    const left = isGuest
+      ? (run.plans.get(name)?.instances ?? 0) - countFinished(historyOf(facts, job))
+      : instances;
+    const places = sum(open, ({ allocatable }) => copiesIn(allocatable, amounts));
+    return `${name} ${Math.min(left, places)}`;
+  });
+  return [...open.map(({ name }) => name), ...jobs].toSorted().join();
+}
+
+/**
+ * Returns the Pods that have been the same instance as the victim. Guests and the tasks of frameworks
+ * have no numbers, so each replaces the vacant instance that has had the fewest evictions.
+ */
+function livesOf(
+  pods: readonly PodRecord[],
+  victim: PodRecord,
+  isEvicted: (pod: PodRecord) => boolean,
+) {
+  if (victim.kind === 'task' && instanceOf(victim) !== undefined)
+    return pods.filter((pod) => instanceOf(pod) === instanceOf(victim));
+  const instances: PodRecord[][] = [];
+  for (const pod of pods) {
+    const [vacant] = instances
+      .filter((lives) =>
+        lives.every(
+          ({ stopped, endedMs = Infinity }) => (stopped?.atMs ?? endedMs) <= pod.createdMs,
+        ),
+      )
+      .toSorted((left, right) => left.filter(isEvicted).length - right.filter(isEvicted).length);
+    if (vacant) vacant.push(pod);
+    else instances.push([pod]);
+  }
+  return instances.find((lives) => lives.includes(victim)) ?? [];
+}
+
+/** Returns the workload whose open preemption names the Pod. */
+const takerOf = (facts: Facts, { pod }: PodRecord) =>
+  workloads(facts).find(({ status }) =>
+    (status?.preemptions ?? [])
+      .filter(isOpen)
+      .some(({ victims }) => victims.some(({ uid }) => uid === pod.metadata.uid)),
+  );
+
+/** A guest is also evicted for a rollout, a move or a gang's time-out. Only the record tells these apart. */
+const isPreempted = (facts: Facts, record: PodRecord): boolean =>
+  stopIntent(record) === 'preempt' &&
+  (record.kind === 'task' || takerOf(facts, record) !== undefined);
+
+/** The rollouts of a role take turns, so one edit of several Deployments takes effect one by one. Each has one turn. */
+function beginsTurn(
+  rest: Rest,
+  victim: PodRecord,
+  earlier: Iterable<Eviction>,
+): string | undefined {
+  const taker = takerOf(rest.facts, victim);
+  const { name, rollout } =
+    rest.scene.jobs.find((job) => taker && job.name === recordedJobOf(taker)) ?? {};
+  const hasHadTurn = [...earlier].some(
+    ({ atMs, turnOf }) => turnOf === name && atMs >= rest.run.editedMs,
+  );
+  return rollout && !hasHadTurn ? name : undefined;
+}
+
+export function watchThirdEvictions(run: Run, read: () => Rest): void {
+  const { api, facts } = run.stage;
+  const evictions = new Map<string | undefined, Eviction>();
+  const sinceEvent = ({ pod }: PodRecord): readonly Eviction[] => {
+    const eviction = evictions.get(pod.metadata.uid);
+    return eviction && eviction.atMs >= run.editedMs ? [eviction] : [];
+  };
+  api.onCommit(({ change: { object } }) => {
+    const victim = facts.recordOf(object);
+    if (!victim || evictions.has(object.metadata.uid) || !isPreempted(facts, victim)) return;
+    const rest = read();
+    evictions.set(object.metadata.uid, {
+      atMs: facts.nowMs,
+      demand: describeDemand(rest),
+      turnOf: beginsTurn(rest, victim, evictions.values()),
+    });
+    if (!coversInForce(rest.scene, victim.role ?? '').includes('entitled')) return;
+    const pods = facts
+      .podsOf(victim.owner ?? '')
+      .filter(({ pod }) => jobNameOf(pod) === jobNameOf(victim.pod));
+    const latest = livesOf(pods, victim, (pod) => sinceEvent(pod).length > 0)
+      .flatMap(sinceEvent)
+      .slice(-MAX_EVICTIONS - 1);
+    const excuses = {
+      'the demand or the capacity has changed':
+        new Set(latest.map(({ demand }) => demand)).size > 1,
+      'another rollout has its one turn': latest.some(({ turnOf }) => turnOf),
+      'a task has failed on a broken node': facts.pods.some(
+        ({ pod, endedMs = 0 }) => hasMetDefect(pod) && endedMs >= (latest[0]?.atMs ?? 0),
+      ),
+      'past use changes the shares': [...rest.scene.roles.values()].some(
+        ({ policy }) => policy.halfLifeSeconds,
+      ),
+    };
+    pronounce(run, 'evictions of an instance', 'loops', {
+      subject: `${object.metadata.name}, at ${latest.map(({ atMs }) => Math.round(atMs / 1000)).join(', ')} s`,
+      fault: latest.length > MAX_EVICTIONS && 'an instance is evicted a third time',
+      excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+    });
+  });
+}

@@ -1,0 +1,43 @@
+import type { Facts } from '../../safety/facts/facts.ts';
+import { hasFinished } from '../../safety/facts/podRecord.ts';
+import type { Scene, SharedJob } from '../../sharing/scene.ts';
+import type { Agent } from '../../untidy/cluster.ts';
+import { nodeFaults } from '../../untidy/reference.ts';
+
+// Source: docs/guide/placement.md, "Run one instance per agent", and docs/guide/batch.md.
+
+/**
+ * Presents a job with `perAgent` as an ordinary one. It has an instance for each of its Pods, and one
+ * for each open node that it matches and where it still has work. A label marks these nodes.
+ */
+export function withPerAgentJob(facts: Facts, scene: Scene, job: SharedJob, uid = ''): Scene {
+  const pods = facts.podsOf(uid);
+  const createdMs = facts.edits.find(({ object }) => object.metadata.uid === uid)?.atMs ?? 0;
+  const present = pods.filter((pod) => pod.endedMs === undefined && !facts.isLost(pod));
+  const hasPod = ({ name }: Agent): boolean => present.some(({ node }) => node === name);
+  // A batch job chooses its nodes when it starts, and runs once on each.
+  const hasWork = ({ name }: Agent): boolean =>
+    !job.isAdhoc ||
+    (job.instances > 0 &&
+      !facts.edits.some(({ object, atMs }) => object.metadata.name === name && atMs >= createdMs) &&
+      !pods.some((pod) => pod.node === name && hasFinished(pod)));
+  const lacking = scene.agents.filter(
+    (agent) => !hasPod(agent) && hasWork(agent) && nodeFaults(job, agent).length === 0,
+  );
+  const mark = { [`has-work/${job.name}`]: 'true' };
+  const ordinary: SharedJob = {
+    ...job,
+    instances: present.length + lacking.length,
+    nodeSelector: { ...job.nodeSelector, ...mark },
+    maxPerValue: [{ attribute: 'hostname', limit: 1 }],
+  };
+  return {
+    ...scene,
+    jobs: scene.jobs.map((other) => (other === job ? ordinary : other)),
+    agents: scene.agents.map((agent) =>
+      hasPod(agent) || lacking.includes(agent)
+        ? { ...agent, labels: { ...agent.labels, ...mark } }
+        : agent,
+    ),
+  };
+}

@@ -1,0 +1,162 @@
+import { burstOf, passesBursts } from '../../sharing/bursts.ts';
+import { hasRoom } from '../../sharing/room.ts';
+import {
+  activeTasks,
+  branch,
+  leafOf,
+  nextCount,
+  ownerOf,
+  quorum,
+  type Scene,
+  type SharedJob,
+} from '../../sharing/scene.ts';
+import { staysWithin, type View } from '../../sharing/standings.ts';
+import { isWithin, type LivePod } from '../../untidy/cluster.ts';
+import { hasExempt } from '../../untidy/essential.ts';
+import { refusingBudgets } from '../../untidy/reference.ts';
+import { canStart, type Demand } from './demands.ts';
+import { isPinned, withoutMissed } from './judgeDue.ts';
+import { outdatedTasks } from './judgeServices.ts';
+import { type Rest, recordOf } from './restScene.ts';
+
+// All that may keep a role below its fair share. Each protection is as narrow as its rule.
+// Source: docs/reference/scheduling-rules.md.
+
+/** The extra Pod of a rollout is spare if it is not ready after this time. */
+const MAX_UNREADY_MS = 600_000;
+/** Its eviction is due after the delay of the policy, and a pass. */
+const RECLAIM_MS = 60_000;
+
+export interface Protection {
+  /** The excuse under which its cases are counted. */
+  readonly name: string;
+  /** Whether it forbids a fair share to take these victims together. */
+  readonly forbids?: (victims: readonly LivePod[]) => boolean;
+  /** Whether it keeps the demand from the room that is free in this scene. */
+  readonly withholds?: (after: Scene) => boolean;
+}
+
+/** Says why the demand reclaims nothing, whoever has its room. */
+export function reasonNotToReclaim(rest: Rest, demand: Demand): string | undefined {
+  const { job, tasks } = demand;
+  const reasons = {
+    'its role may not preempt': !job.mayPreempt,
+    'its job pauses after abandoned attempts': job.isPaused,
+    'a released Pod is pinned': isPinned(rest, demand),
+    'another gang gathers':
+      tasks.length > 1 &&
+      rest.scene.jobs.some(
+        ({ name, gang, status }) => name !== job.name && gang && status.gathering,
+      ),
+  };
+  return Object.entries(reasons).find(([, applies]) => applies)?.[0];
+}
+
+/**
+ * Whether the job's branch may have been ahead of the owner of a burst, when that burst began.
+ * A branch that had never run a task was not.
+ */
+function wasAhead({ facts }: Rest, { role }: SharedJob, owner: SharedJob): boolean {
+  const [path = role] = branch(role, owner.role);
+  const ageMs = facts.api.clock.nowMs() - Date.parse(burstOf(owner)?.since ?? '');
+  return facts.pods.some(
+    ({ role: payer, placed }) =>
+      payer && placed && placed.atMs <= facts.nowMs - ageMs && isWithin(leafOf(payer), path),
+  );
+}
+
+/** The status only says that there is a burst, which `judgeBursts.ts` checks. */
+const hasBurstAgainst = (rest: Rest, owner: SharedJob, job: SharedJob): boolean =>
+  Date.parse(burstOf(owner)?.until ?? '') > rest.scene.nowMs && wasAhead(rest, job, owner);
+
+function burstProtection(rest: Rest, job: SharedJob): Protection {
+  const { scene } = rest;
+  const owners = scene.jobs.filter(
+    (owner) => hasBurstAgainst(rest, owner, job) && !passesBursts(scene, job),
+  );
+  return {
+    name: 'a burst, against a role that was ahead',
+    forbids: (victims) =>
+      owners.some((owner) => {
+        const tasks = activeTasks(scene, owner);
+        const left = tasks.filter((pod) => !victims.includes(pod));
+        return left.length < Math.min(tasks.length, quorum(owner));
+      }),
+  };
+}
+
+/** Gathered room is kept from entitled work only for work that has as good a right. */
+function gatheredRoom(rest: Rest, view: View, demand: Demand): Protection {
+  const { role } = demand.job;
+  const isKept = view.scene.jobs.some(
+    (job) =>
+      job.status.gathering &&
+      job.name !== demand.name &&
+      (job.role === role ||
+        job.tier === 'production' ||
+        hasBurstAgainst(rest, job, demand.job) ||
+        staysWithin(view, 'entitled', { job, count: nextCount(view.scene, job) }, role)),
+  );
+  return {
+    name: 'room is gathered for work with as good a right',
+    withholds: (after) => isKept && !canStart(rest, demand, after),
+  };
+}
+
+/** Returns each way to choose, in every role, one Pod of a rollout that still has time to become ready. */
+function choicesOfExtraPods(rest: Rest): readonly (readonly LivePod[])[] {
+  const { facts, scene } = rest;
+  const extra = scene.pods.filter((pod) => {
+    const owner = ownerOf(scene, pod);
+    const startMs = recordOf(facts, pod).placed?.atMs ?? 0;
+    if (!owner?.isUnnamed || pod.state !== 'starting') return false;
+    const old = outdatedTasks(rest, owner);
+    return (
+      old.length > 0 && !old.includes(pod) && facts.nowMs - startMs < MAX_UNREADY_MS + RECLAIM_MS
+    );
+  });
+  return [...Map.groupBy(extra, ({ task }) => task?.role).values()].reduce<LivePod[][]>(
+    (choices, pods) => choices.flatMap((chosen) => pods.map((pod) => [...chosen, pod])),
+    [[]],
+  );
+}
+
+/** Returns the scene in which a service of guests needs one Pod or one gang, also in a rollout. */
+const withMinimums = (scene: Scene): Scene => ({
+  ...scene,
+  jobs: scene.jobs.map((job) => ({ ...job, needed: Math.min(job.needed ?? 0, quorum(job)) })),
+});
+
+/** Returns the protections that hold against the demand, once for each choice that the operator has. */
+export function protectionsAgainst(
+  rest: Rest,
+  view: View,
+  demand: Demand,
+): readonly (readonly Protection[])[] {
+  const { scene } = view;
+  const minimums = { ...withMinimums(scene), budgets: [] };
+  const onlyBudgets = { ...scene, jobs: [] };
+  const { agents } = withoutMissed(rest, demand);
+  return choicesOfExtraPods(rest).map((extra) => [
+    {
+      name: 'one extra Pod of a rollout, for at most 600 s',
+      forbids: (victims) => victims.some((pod) => extra.includes(pod)),
+    },
+    burstProtection(rest, demand.job),
+    gatheredRoom(rest, view, demand),
+    {
+      name: 'kube-scheduler passes over its only room',
+      withholds: (after) =>
+        agents.some((agent) => agent.isCordoned) && !hasRoom({ ...after, agents }, demand.job),
+    },
+    {
+      name: 'a disruption budget',
+      forbids: (victims) =>
+        refusingBudgets(scene, victims).length > 0 || hasExempt(onlyBudgets, victims),
+    },
+    {
+      name: 'an essential guest without a named tier',
+      forbids: (victims) => hasExempt(minimums, victims),
+    },
+  ]);
+}
