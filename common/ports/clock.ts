@@ -39,6 +39,13 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
+/** Returns the result of `work`, or undefined if it takes longer than `waitMs`. The work goes on. */
+export function within<T>(clock: Clock, waitMs: number, work: Promise<T>): Promise<T | undefined> {
+  const late = Promise.withResolvers<undefined>();
+  const cancel = clock.setTimer(waitMs, () => late.resolve(undefined));
+  return Promise.race([work, late.promise]).finally(cancel);
+}
+
 /**
  * Calls `act` every `intervalMs`. Returns a function that stops it, which `act` itself may call.
  */

@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Container, Pod } from '../../../common/schema/kubeObjects.ts';
 import { addedRequests } from '../../../common/schema/podRequests.ts';
-import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import { DryRunCache } from './dryRunCache.ts';
 import type { DryRun } from './dryRunPod.ts';
 import type { LaunchFailure } from './launchFailure.ts';
 
@@ -15,89 +15,61 @@ export interface AdmissionEffect {
   readonly rules: Pick<PodRules, 'nodeSelector' | 'affinity' | 'tolerations'>;
 }
 
-interface Entry {
-  readonly effect: AdmissionEffect;
-  readonly freshUntilMs: number;
-}
+type Answer =
+  | { readonly kind: 'admitted'; readonly effect: AdmissionEffect }
+  | Exclude<DryRun, { kind: 'admitted' }>;
 
-const MAX_SHAPES = 2_000;
 /** After this time without a created Pod of a shape, the next launch makes a dry run again. */
 const FRESH_MS = 60_000;
 /** Time until a dry run that got no answer is repeated. */
 const UNANSWERED_MS = 5_000;
-/** An older effect is still used while no dry run is answered. */
-const KEPT_MS = 60 * 60_000;
+/** A launch waits for the API server, and for the deletion of an earlier task with the same id. */
+const PASSING = new Set<LaunchFailure['reason']>(['Unavailable', 'AlreadyExists']);
 
 /**
  * Remembers what admission does to the Pods of external frameworks. Pods of
  * one shape share a dry run, and each created Pod renews the result.
  */
 export class AdmissionEffects {
-  readonly #clock: Clock;
-  readonly #known: ExpiringCache<Entry>;
-  readonly #running = new Map<string, Promise<unknown>>();
+  readonly #cache: DryRunCache<Answer>;
 
   constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#known = new ExpiringCache(clock, MAX_SHAPES);
+    this.#cache = new DryRunCache(clock, freshMsOf);
   }
 
-  /**
-   * Returns the effect on a Pod, or why its dry run was refused. A refusal is not cached, because
-   * it may concern only this Pod. If nothing is known, the Pod counts as written.
-   */
+  /** Returns the effect on a Pod, or why it is refused. If nothing is known, it counts as written. */
   async of(
     pod: Pod,
     dryRun: () => Promise<DryRun>,
   ): Promise<Result<AdmissionEffect, LaunchFailure>> {
-    const shape = shapeOf(pod);
-    while (this.#running.has(shape)) await this.#running.get(shape);
-    const known = this.#known.get(shape);
-    if (known !== undefined && known.freshUntilMs > this.#clock.monotonicMs())
-      return ok(known.effect);
-    const running = this.#try(pod, dryRun, known?.effect ?? effectOf(pod, pod));
-    this.#running.set(shape, running);
-    try {
-      return await running;
-    } finally {
-      this.#running.delete(shape);
-    }
+    const key = { shape: shapeOf(pod) };
+    const answer = await this.#cache.of(key, async () => {
+      const tried = await dryRun();
+      return tried.kind === 'admitted' ? admitted(pod, tried.pod) : tried;
+    });
+    if (answer.kind === 'failed' && !PASSING.has(answer.failure.reason))
+      return refuse(answer.failure);
+    const known = answer.kind === 'admitted' ? answer : this.#cache.lastAdmitted(key);
+    return ok((known ?? admitted(pod, pod)).effect);
   }
 
   /** Records the effect on a Pod that was created. */
   learn(written: Pod, created: Pod): void {
-    this.#remember(written, effectOf(written, created), FRESH_MS);
-  }
-
-  async #try(
-    pod: Pod,
-    dryRun: () => Promise<DryRun>,
-    last: AdmissionEffect,
-  ): Promise<Result<AdmissionEffect, LaunchFailure>> {
-    const answer = await dryRun();
-    if (answer.kind === 'admitted')
-      return ok(this.#remember(pod, effectOf(pod, answer.pod), FRESH_MS));
-    if (answer.kind === 'unsupported') return ok(this.#remember(pod, last, FRESH_MS));
-    const { failure } = answer;
-    if (failure.reason === 'Unavailable') return ok(this.#remember(pod, last, UNANSWERED_MS));
-    // The launch waits for the Pod of an earlier task with the same id to be deleted.
-    return failure.reason === 'AlreadyExists' ? ok(last) : refuse(failure);
-  }
-
-  #remember(pod: Pod, effect: AdmissionEffect, freshMs: number): AdmissionEffect {
-    const freshUntilMs = this.#clock.monotonicMs() + freshMs;
-    this.#known.set(shapeOf(pod), { effect, freshUntilMs }, KEPT_MS);
-    return effect;
+    this.#cache.set({ shape: shapeOf(written) }, admitted(written, created));
   }
 }
 
-function effectOf(written: Pod, { spec }: Pod): AdmissionEffect {
+/** A refusal is not cached, because it may concern only one Pod. */
+function freshMsOf(answer: Answer): number {
+  if (answer.kind !== 'failed') return FRESH_MS;
+  return answer.failure.reason === 'Unavailable' ? UNANSWERED_MS : 0;
+}
+
+function admitted(written: Pod, { spec }: Pod): Extract<Answer, { kind: 'admitted' }> {
   const { nodeSelector, affinity, tolerations } = spec;
-  return {
-    added: addedRequests(written.spec, spec),
-    overhead: spec.overhead,
-    rules: { nodeSelector, affinity, tolerations },
-  };
+  const added = addedRequests(written.spec, spec);
+  const rules = { nodeSelector, affinity, tolerations };
+  return { kind: 'admitted', effect: { added, overhead: spec.overhead, rules } };
 }
 
 /**

@@ -1,16 +1,16 @@
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeApi, type KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
 
 /** A webhook with side effects fails every dry run, but may admit the real Pod. */
-export const NO_DRY_RUN = /does not support dry run/;
+const NO_DRY_RUN = /does not support dry run/;
 
 export type DryRun =
   /** The Pod with namespace defaults, runtime overhead and webhook changes applied. */
   | { readonly kind: 'admitted'; readonly pod: Pod }
   /** Creating the Pod now would fail in the same way. */
-  | { readonly kind: 'failed'; readonly failure: LaunchFailure }
+  | { readonly kind: 'failed'; readonly failure: LaunchFailure; readonly code: KubeErrorCode }
   /** Only a real create can show whether the Pod is admitted. */
   | { readonly kind: 'unsupported' };
 
@@ -31,6 +31,6 @@ export async function dryRunPod(
     const { code, message } = error;
     if (NO_DRY_RUN.test(message)) return { kind: 'unsupported' };
     const reason = code === 'alreadyExists' ? 'AlreadyExists' : 'Unavailable';
-    return { kind: 'failed', failure: refusalOfCreate(error) ?? { reason, message } };
+    return { kind: 'failed', failure: refusalOfCreate(error) ?? { reason, message }, code };
   }
 }

@@ -1,7 +1,7 @@
 import { AGENT_GATE } from '../../../common/model/labels.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { dryRunPod } from './dryRunPod.ts';
 
 /**
  * True if a Pod was rejected only because it sets `nodeName`. A policy may forbid `nodeName`, or a
@@ -12,11 +12,5 @@ export async function isNodeRefused(kube: Pick<KubeApi, 'create'>, pod: Pod): Pr
   const { nodeName, ...spec } = pod.spec;
   if (nodeName === undefined) return false;
   const unnamed = { ...pod, spec: { ...spec, schedulingGates: [{ name: AGENT_GATE }] } };
-  try {
-    await kube.create(PODS, unnamed, { dryRun: true });
-    return true;
-  } catch (error) {
-    if (isKubeError(error)) return false;
-    throw error;
-  }
+  return (await dryRunPod(kube, unnamed)).kind === 'admitted';
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../common/ports/clock.ts';
+import { type Clock, within } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
@@ -57,9 +57,7 @@ export class ProbeResults {
     const cached = this.#reads.get(namespace);
     const read = cached ?? this.#read(namespace);
     if (cached === undefined) this.#reads.set(namespace, read, CACHED_MS);
-    const late = Promise.withResolvers<Results>();
-    const cancel = this.#clock.setTimer(MAX_WAIT_MS, () => late.resolve(NONE));
-    return { results: await Promise.race([read, late.promise]).finally(cancel) };
+    return { results: (await within(this.#clock, MAX_WAIT_MS, read)) ?? NONE };
   }
 
   async #read(namespace: string): Promise<Results> {

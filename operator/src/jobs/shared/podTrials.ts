@@ -2,14 +2,15 @@ import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PriorityClasses } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { type Clock, within } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
-import { NO_DRY_RUN } from '../../tasks/dryRunPod.ts';
+import { DryRunCache, type DryRunKey } from '../../tasks/dryRunCache.ts';
+import { type DryRun, dryRunPod } from '../../tasks/dryRunPod.ts';
+import { POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { lacksRunnerImage, type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
 
@@ -61,8 +62,6 @@ const REFUSED_MS = 15_000;
 const UNDECIDED_MS = 30_000;
 /** Delays between dry runs while a webhook or a service account is missing: under 60 in an hour. */
 const UNAVAILABLE = { firstMs: 1_000, longestMs: 68_000 };
-/** How long an admitted Pod is reused for dry runs that get no answer. */
-const LAST_ADMITTED_MS = 24 * 60 * 60_000;
 /** How long a job waits for a dry run if an earlier one was admitted. */
 const MAX_RENEWAL_WAIT_MS = 1_000;
 
@@ -93,122 +92,87 @@ interface PodTrialsOptions {
 export class PodTrials {
   /** Whether admission assigns users. Dry runs and launches must agree on it. */
   readonly clusterPicksUser: boolean;
-  readonly #kube: KubeApi;
-  readonly #clock: Clock;
-  readonly #known: ExpiringCache<Trial>;
-  readonly #lastAdmitted: ExpiringCache<Pod>;
+  readonly #options: PodTrialsOptions;
+  readonly #cache: DryRunCache<Trial>;
   /** The number of consecutive `PodUnavailable` answers. */
   readonly #failures: ExpiringCache<number>;
-  readonly #running = new Map<string, Promise<Trial>>();
-  readonly #priorityClasses: PriorityClasses | undefined;
-  readonly #runner: RunnerSource | undefined;
 
-  constructor({
-    kube,
-    clock,
-    priorityClasses,
-    runner,
-    clusterPicksUser = false,
-  }: PodTrialsOptions) {
+  constructor(options: PodTrialsOptions) {
+    const { clock, clusterPicksUser = false } = options;
     this.clusterPicksUser = clusterPicksUser;
-    this.#runner = runner;
-    this.#priorityClasses = priorityClasses;
-    this.#lastAdmitted = new ExpiringCache(clock, MAX_TRIALS);
+    this.#options = options;
+    this.#cache = new DryRunCache(clock, (trial) => freshMsOf(trial, clock.nowMs()));
     this.#failures = new ExpiringCache(clock, MAX_TRIALS);
-    this.#kube = kube;
-    this.#clock = clock;
-    this.#known = new ExpiringCache(clock, MAX_TRIALS);
   }
 
   /**
    * Returns the dry-run result for a template. `build` must return a Pod of the template that has
-   * no node and an unused name. Jobs with the same template share only an admitted result, because
-   * a policy may refuse a Pod for the name of its job.
+   * no node and an unused name.
    */
   async of(namespace: string, template: string, build: () => Pod, job = ''): Promise<Trial> {
-    const shared = `${namespace}/${template}`;
-    const own = `${shared}/${job}`;
-    const known = this.#known.get(own) ?? this.#known.get(shared);
+    const key = { shape: `${namespace}/${template}`, owner: job };
+    const known = this.#cache.fresh(key);
     if (known !== undefined) return known;
-    const running =
-      this.#running.get(own) ??
-      this.#renew(build(), { shared, own }).finally(() => this.#running.delete(own));
-    this.#running.set(own, running);
-    const lastAdmitted = this.#lastAdmitted.get(shared);
+    const running = this.#cache.of(key, () => this.#try(build(), key));
+    const lastAdmitted = this.#cache.lastAdmitted(key)?.pod;
     if (lastAdmitted === undefined) return await running;
-    const late = Promise.withResolvers<Trial>();
-    const cancel = this.#clock.setTimer(MAX_RENEWAL_WAIT_MS, () =>
-      late.resolve({ kind: 'undecided', isSizeUnknown: false, lastAdmitted }),
-    );
-    return await Promise.race([running, late.promise]).finally(cancel);
+    const trial = await within(this.#options.clock, MAX_RENEWAL_WAIT_MS, running);
+    return trial ?? { kind: 'undecided', isSizeUnknown: false, lastAdmitted };
   }
 
-  async #renew(pod: Pod, { shared, own }: Record<'shared' | 'own', string>): Promise<Trial> {
-    const answer = await this.#try(
-      withPriorityClass(withRunnerImage(pod, this.#runner), this.#priorityClasses),
-    );
-    if (answer.kind === 'admitted') this.#lastAdmitted.set(shared, answer.pod, LAST_ADMITTED_MS);
-    const lastAdmitted = answer.kind === 'undecided' ? this.#lastAdmitted.get(shared) : undefined;
-    const trial = lastAdmitted === undefined ? answer : { ...answer, lastAdmitted };
-    if (trial.kind !== 'undecided' || trial.fault?.reason !== 'PodUnavailable') {
-      this.#failures.delete(own);
-      this.#known.set(trial.kind === 'admitted' ? shared : own, trial, TTL_MS[trial.kind]);
-      return trial;
-    }
-    const failures = (this.#failures.get(own) ?? 0) + 1;
-    const waitMs = backOffMs(UNAVAILABLE, failures);
-    const delayed = {
-      ...trial,
-      fault: { ...trial.fault, retryAtMs: this.#clock.nowMs() + waitMs },
-    };
-    this.#failures.set(own, failures, ADMITTED_MS);
-    this.#known.set(own, delayed, waitMs);
-    return delayed;
-  }
-
-  async #try(pod: Pod): Promise<Trial> {
-    if (lacksRunnerImage(pod)) return this.#refused('RunnerNotConfigured', NO_RUNNER);
-    const tier = pod.metadata.labels?.[LABEL.tier] === 'revocable' ? 'revocable' : undefined;
-    try {
-      const made = await this.#kube.create(PODS, pod, { dryRun: true });
-      if (made.spec.schedulingGroup !== undefined) return this.#refused('PodInvalid', NO_GROUPS);
-      const { qosClass = BEST_EFFORT } = made.status ?? {};
-      return tier === 'revocable' && qosClass !== BEST_EFFORT
-        ? this.#refused('PodNotBestEffort', NOT_BEST_EFFORT)
-        : { kind: 'admitted', pod: made };
-    } catch (error) {
-      if (!isKubeError(error)) throw error;
-      const isRefusal = isKubeError(error, 'forbidden', 'invalid', 'badRequest');
-      if (!isRefusal) return this.#undecided(error);
-      const reason = error.code === 'forbidden' ? 'PodForbidden' : 'PodInvalid';
-      return this.#refused(reason, podRefusal(error.message, tier));
-    }
-  }
-
-  #undecided({ code, message }: KubeApiError): Trial {
-    const isSizeUnknown = code === 'undecided';
-    const isCertain =
-      code === 'quotaExceeded'
-        ? exceedsQuotaAlone(message)
-        : isSizeUnknown && !NO_DRY_RUN.test(message);
-    if (!isCertain) return { kind: 'undecided', isSizeUnknown };
-    const reason = isSizeUnknown ? 'PodUnavailable' : 'PodQuotaExceeded';
-    const retryAtMs = this.#clock.nowMs() + UNDECIDED_MS;
-    const fault: JobFault = { reason, message: podRefusal(message), retryAtMs };
-    return { kind: 'undecided', isSizeUnknown, fault };
-  }
-
-  #refused(reason: Reason, message: string): Trial {
-    const retryAtMs = this.#clock.nowMs() + REFUSED_MS;
-    return { kind: 'refused', fault: { reason, message, retryAtMs } };
+  async #try(written: Pod, key: DryRunKey): Promise<Trial> {
+    const { kube, clock, runner, priorityClasses } = this.#options;
+    const pod = withPriorityClass(withRunnerImage(written, runner), priorityClasses);
+    if (lacksRunnerImage(pod)) return refused('RunnerNotConfigured', NO_RUNNER, clock.nowMs());
+    const answer = await dryRunPod(kube, pod);
+    const series = `${key.shape}/${key.owner}`;
+    const isUnavailable = answer.kind === 'failed' && answer.code === 'undecided';
+    const failures = isUnavailable ? (this.#failures.get(series) ?? 0) + 1 : 0;
+    if (isUnavailable) this.#failures.set(series, failures, ADMITTED_MS);
+    else this.#failures.delete(series);
+    const trial = decideTrial(pod, answer, { failures, nowMs: clock.nowMs() });
+    const lastAdmitted = this.#cache.lastAdmitted(key)?.pod;
+    return trial.kind === 'undecided' && lastAdmitted ? { ...trial, lastAdmitted } : trial;
   }
 }
 
-const TTL_MS = {
-  admitted: ADMITTED_MS,
-  refused: REFUSED_MS,
-  undecided: UNDECIDED_MS,
-} as const satisfies Record<Trial['kind'], number>;
+/** Says what the answer to a dry run of `pod` means for the job. */
+function decideTrial(
+  pod: Pod,
+  answer: DryRun,
+  { failures, nowMs }: { readonly failures: number; readonly nowMs: number },
+): Trial {
+  if (answer.kind === 'unsupported') return { kind: 'undecided', isSizeUnknown: true };
+  const tier = pod.metadata.labels?.[LABEL.tier] === 'revocable' ? 'revocable' : undefined;
+  if (answer.kind === 'admitted') {
+    const { spec, status: { qosClass = BEST_EFFORT } = {} } = answer.pod;
+    if (spec.schedulingGroup !== undefined) return refused('PodInvalid', NO_GROUPS, nowMs);
+    const competes = tier === 'revocable' && qosClass !== BEST_EFFORT;
+    return competes ? refused('PodNotBestEffort', NOT_BEST_EFFORT, nowMs) : answer;
+  }
+  const { code, failure } = answer;
+  if (code === 'forbidden' || code === 'invalid' || code === 'badRequest')
+    return refused(POD_FAULTS[failure.reason], podRefusal(failure.message, tier), nowMs);
+  const isSizeUnknown = code === 'undecided';
+  const isCertain = code === 'quotaExceeded' ? exceedsQuotaAlone(failure.message) : isSizeUnknown;
+  if (!isCertain) return { kind: 'undecided', isSizeUnknown };
+  const fault = {
+    reason: POD_FAULTS[failure.reason],
+    message: podRefusal(failure.message),
+    retryAtMs: nowMs + (isSizeUnknown ? backOffMs(UNAVAILABLE, failures) : UNDECIDED_MS),
+  };
+  return { kind: 'undecided', isSizeUnknown, fault };
+}
+
+const refused = (reason: Reason, message: string, nowMs: number): Trial => ({
+  kind: 'refused',
+  fault: { reason, message, retryAtMs: nowMs + REFUSED_MS },
+});
+
+function freshMsOf(trial: Trial, nowMs: number): number {
+  if (trial.kind === 'admitted') return ADMITTED_MS;
+  return trial.fault?.retryAtMs === undefined ? UNDECIDED_MS : trial.fault.retryAtMs - nowMs;
+}
 
 /**
  * Source: Kubernetes `apiserver/pkg/admission/plugin/resourcequota/controller.go`, CheckRequest.

@@ -25,6 +25,7 @@
 
 import type { Reason } from '../../../../common/model/reason.ts';
 import { equal } from '../../../../common/model/resources.ts';
+import { within } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -127,14 +128,9 @@ export class PlaceholderController implements Controller {
       .sort((left, right) => (left.metadata.name < right.metadata.name ? 1 : -1));
     const last = own.find((pod) => equal(podRequests(pod), podRequests(task))) ?? own[0];
     if (last === undefined) return;
-    const late = Promise.withResolvers<void>();
-    const cancel = this.#options.clock.setTimer(HAND_OVER_MS, late.resolve);
+    const { clock, log } = this.#options;
     // A failed deletion is ignored here, because the next pass repeats it.
-    await Promise.race([
-      this.#writer.withdraw(last).catch(logIfBug(this.#options.log)),
-      late.promise,
-    ]);
-    cancel();
+    await within(clock, HAND_OVER_MS, this.#writer.withdraw(last).catch(logIfBug(log)));
   }
 
   /** Records that a task was launched, and returns the key of its workload or framework. */
