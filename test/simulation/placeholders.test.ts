@@ -269,6 +269,25 @@ test('tells the job when its placeholders cannot be created, and tries again', a
   expect(events).toContain(`-l ${label}=${asking(world)[0]?.metadata.labels?.[label]}`);
 });
 
+test('asks for Pods whose webhook is slow', async () => {
+  const world = await start([]);
+  world.network.webhook = { calls: /^patch pods slow/, delayMs: 4_000, fails: false };
+  world.run(Deployment, 'web/slow', 2);
+  await expectAsking(world, 2, 10);
+});
+
+test('asks for no Pods whose webhook hangs until it is mended, and for others meanwhile', async () => {
+  const world = await start([]);
+  world.network.webhook = { calls: /^patch pods hung/, delayMs: 10_000, fails: true };
+  for (let at = 0; at < 20; at++) world.run(Deployment, `batch/hung${at}`, 1);
+  await world.pass(1);
+  world.run(Deployment, 'web/shop', 2);
+  await expectAsking(world, 2);
+  await expectAsking(world, 2, 20);
+  world.network.webhook = undefined;
+  await expectAsking(world, 22, 22);
+});
+
 test('jobs share a ResourceQuota, also while one of them starts', async () => {
   const world = await start([]);
   world.make(RESOURCE_QUOTAS, 'few', {}, { status: { hard: { pods: '2' } } });

@@ -48,8 +48,6 @@ export interface NodeDemand {
 /** An *applicant* is a workload or a framework that asks for nodes for its waiting tasks. */
 export interface Applicant {
   readonly demands: readonly NodeDemand[];
-  /** The number of further Pods that the API server would admit for the applicant. */
-  readonly admitted: number;
   /**
    * What one Pod needs from each entry of the namespace's ResourceQuotas. All applicants in a
    * namespace draw on the same ResourceQuotas.
@@ -95,7 +93,7 @@ export function decideNodeDemand(
     );
     const demands = truncate(
       applicant.demands.filter(({ group }) => canUseNewNode(group)),
-      Math.min(applicant.admitted, maxPods, ...allowed),
+      Math.min(maxPods, ...allowed),
     ).flatMap((demand) => {
       const parts = withinLimits(demand, charged, { ...facts, minimum: applicant.minimum });
       charged = parts.reduce((sum, part) => withDemand(sum, part, facts), charged);

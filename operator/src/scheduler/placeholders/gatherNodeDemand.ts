@@ -16,7 +16,7 @@ import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
-import type { AdmittedCounts } from './admittedCounts.ts';
+import type { AdmittedWorkloads } from './admittedWorkloads.ts';
 import type { AskingOrder } from './askingOrder.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
 import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
@@ -29,7 +29,7 @@ export interface DemandSources {
   readonly holds: Pick<Holds, 'requests'>;
   readonly preemption: Pick<PreemptionAnswers, 'obstacles' | 'poolWaits'>;
   readonly demands: FrameworkWorkloads['demands'];
-  readonly admitted: AdmittedCounts;
+  readonly admitted: AdmittedWorkloads;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
   readonly askingOrder: Pick<AskingOrder, 'rankOf'>;
   readonly perAgentRoom: PerAgentRoom;
@@ -44,7 +44,7 @@ export function gatherNodeDemand(
   waiting: readonly PendingTask[],
   maxPods: number,
 ): readonly NodeDemand[] {
-  const { world, clock, allocation, holds } = sources;
+  const { world, clock, allocation, holds, admitted } = sources;
   const held = new Map(
     holds
       .requests()
@@ -59,7 +59,7 @@ export function gatherNodeDemand(
   const applicants = [
     ...workloadApplicants(
       sources,
-      waiting.filter((task) => !hasRoom(task)),
+      waiting.filter((task) => !hasRoom(task) && admitted.isAdmitted(task.group.jobKey) !== false),
     ),
     ...updateApplicants(sources),
     ...frameworkApplicants(sources, held),
@@ -133,7 +133,6 @@ function workloadApplicants(
             sinceMs: own[0]?.sinceMs,
           }),
         ),
-        admitted: admitted.of(key) ?? tasks.length,
         charges: admitted.chargesOf(key),
         minimum: Math.max(1, (gang?.minCount ?? 1) - live),
       };
@@ -153,7 +152,6 @@ const updateApplicants = ({ scheduler, world }: DemandSources): readonly Applica
       count: 1,
       hasLiveTasks: true,
     })),
-    admitted: successors.length,
     charges: [],
     minimum: 1,
   }));
@@ -175,4 +173,4 @@ const frameworkApplicants = (
       .filter(({ count }) => count > 0),
   )
     .filter((demands) => demands.length > 0)
-    .map((demands) => ({ demands, admitted: Number.POSITIVE_INFINITY, charges: [], minimum: 1 }));
+    .map((demands) => ({ demands, charges: [], minimum: 1 }));

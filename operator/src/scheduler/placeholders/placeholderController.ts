@@ -13,7 +13,7 @@
  *    `perAgent` jobs would keep off a new node.
  * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods,
  *    creates the missing Pods, and marks the new Pods as unschedulable.
- * 5. `AdmittedCounts` checks with dry runs that the API server would admit the real Pods. A
+ * 5. `AdmittedWorkloads` checks with dry runs that the API server would admit the real Pods. A
  *    workload gets no placeholder until it has been checked once.
  *
  * Between passes, each launch deletes one placeholder of its workload (`handOver`).
@@ -41,7 +41,7 @@ import { UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { frameworkKey } from '../frameworks/needs.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
-import { AdmittedCounts } from './admittedCounts.ts';
+import { AdmittedWorkloads } from './admittedWorkloads.ts';
 import { ASKING_MINUTES, AskingOrder } from './askingOrder.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
 import { PerAgentRoom } from './perAgentRoom.ts';
@@ -91,7 +91,7 @@ export class PlaceholderController implements Controller {
   readonly #perAgentRoom = new PerAgentRoom();
   readonly #options: Options;
   readonly #writer: PlaceholderWriter;
-  readonly #admitted: AdmittedCounts;
+  readonly #admitted: AdmittedWorkloads;
   readonly #paused: ExpiringCache<true>;
   /**
    * The keys of the workloads and frameworks that have launched a task during the current pass. The
@@ -103,7 +103,7 @@ export class PlaceholderController implements Controller {
   constructor(options: Options) {
     this.#options = options;
     this.#writer = new PlaceholderWriter(options);
-    this.#admitted = new AdmittedCounts(options);
+    this.#admitted = new AdmittedWorkloads(options);
     this.#paused = new ExpiringCache(options.clock, options.settings.maxPods);
   }
 
@@ -176,13 +176,13 @@ export class PlaceholderController implements Controller {
     const unchecked = new Set(
       waiting
         .map(({ group }) => group.jobKey)
-        .filter((key) => this.#admitted.of(key) === undefined),
+        .filter((key) => this.#admitted.isAdmitted(key) === undefined),
     );
     await tryEach(surplus, (pod) => this.#writer.withdraw(pod), CONCURRENT_WRITES);
     await this.#publish(
       wanted.filter((pod) => !this.#writer.isPublished(pod) && !unchecked.has(ownerKeyOf(pod))),
     );
-    await this.#admitted.refresh(
+    this.#admitted.refresh(
       scheduler.waiting(),
       demands.map(({ group }) => group.jobKey),
     );

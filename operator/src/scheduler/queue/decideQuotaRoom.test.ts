@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { decideQuotaRoom, type ResourceQuota } from './decideQuotaRoom.ts';
+import { decideQuotaRoom, quotaCharges, type ResourceQuota } from './decideQuotaRoom.ts';
 
 const resources = {
   requests: { cpu: '500m', memory: '1Gi' },
@@ -13,9 +13,11 @@ const POD: Pod = {
 
 const roomIn = (quotas: readonly Omit<ResourceQuota, 'metadata'>[], promised: Pod[] = []) =>
   decideQuotaRoom(
-    quotas.map((quota, index) => ({ metadata: { name: `quota-${index}` }, ...quota })),
-    POD,
-    promised,
+    quotaCharges(
+      quotas.map((quota, index) => ({ metadata: { name: `quota-${index}` }, ...quota })),
+      POD,
+      promised,
+    ),
   );
 
 test.each([

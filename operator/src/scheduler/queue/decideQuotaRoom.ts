@@ -28,21 +28,10 @@ export interface QuotaRoom {
   readonly entry: string;
 }
 
-/**
- * Returns how many more copies of `pod` fit in the ResourceQuotas of its namespace. Returns
- * undefined if no ResourceQuota restricts the Pod.
- * Input: `promised` lists Pods that other workloads will create. They count as if they existed.
- * Each copy takes the place of a Pod like `replaced`.
- * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
- */
-export function decideQuotaRoom(
-  quotas: readonly ResourceQuota[],
-  pod: Pod,
-  promised: readonly Pod[],
-  replaced?: Pod,
-): QuotaRoom | undefined {
+/** Returns how many more Pods with these charges fit, or undefined if nothing restricts them. */
+export function decideQuotaRoom(charges: readonly QuotaCharge[]): QuotaRoom | undefined {
   let least: QuotaRoom | undefined;
-  for (const { quota, entry, needed, free } of quotaCharges(quotas, pod, promised, replaced)) {
+  for (const { quota, entry, needed, free } of charges) {
     const pods = Math.max(0, Math.floor(free / needed));
     if (least === undefined || pods < least.pods) least = { pods, quota, entry };
   }
@@ -62,6 +51,12 @@ export interface QuotaCharge {
   readonly free: number;
 }
 
+/**
+ * Returns what a copy of `pod` needs from the ResourceQuotas of its namespace.
+ * Input: `promised` lists Pods that other workloads will create. They count as if they existed.
+ * Each copy takes the place of a Pod like `replaced`.
+ * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
+ */
 export function quotaCharges(
   quotas: readonly ResourceQuota[],
   pod: Pod,
@@ -133,7 +128,7 @@ function hasPriorityClass({ spec: { priorityClassName = '' } }: Pod, scope: Scop
 
 /**
  * The ResourceQuota scopes that Mezzo can evaluate. This file ignores a ResourceQuota with any
- * other scope. The dry run in `AdmissionCheck` still checks that quota, but only for one Pod.
+ * other scope. The dry run in `gatherAdmission` still checks that quota, but only for one Pod.
  */
 const SCOPES: { readonly [name: string]: (pod: Pod, scope: Scope) => boolean } = {
   Terminating: ({ spec }) => spec.activeDeadlineSeconds !== undefined,

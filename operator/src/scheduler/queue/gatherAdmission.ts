@@ -1,0 +1,141 @@
+import type { PendingTask, PriorityClasses } from '../../../../common/model/job.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { withPriorityClass } from '../../offers/placedPod.ts';
+import { dryRunPod } from '../../tasks/dryRunPod.ts';
+import type { LaunchFailure } from '../../tasks/launchFailure.ts';
+import { releaseRefusal } from '../../tasks/releaseGuest.ts';
+import { placesOf } from '../records/gatheringRecords.ts';
+import { isOpen } from '../records/preemptionRecords.ts';
+import type { Demand, Workload, Workloads } from '../workload.ts';
+import {
+  decideQuotaRoom,
+  type QuotaCharge,
+  type QuotaRoom,
+  quotaCharges,
+  type ResourceQuota,
+} from './decideQuotaRoom.ts';
+
+/** The longest time between two checks of a workload, since no watch reports a changed answer. */
+export const RECHECK_MS = 10_000;
+
+export interface AdmissionSources {
+  readonly kube: Pick<KubeApi, 'create' | 'list' | 'patch'>;
+  readonly workloads: Workloads;
+  /** Returns the instances whose plans are being stored, in the order of their decisions. */
+  readonly decided?: (() => readonly { jobKey: string; instance: number }[]) | undefined;
+  readonly priorityClasses?: PriorityClasses | undefined;
+}
+
+export interface Admission {
+  /** Set if the API server admits only `pods` more Pods of the template. `failure` says why. */
+  readonly limit?: { readonly pods: number; readonly failure: LaunchFailure };
+  /** What one Pod needs from each ResourceQuota entry. */
+  readonly charges?: readonly QuotaCharge[];
+}
+
+/**
+ * Asks the API server how many Pods like that of `demand` it would admit now, by a dry run and the
+ * ResourceQuotas. `wanted` is the number of Pods that the caller needs an answer for.
+ */
+export async function gatherAdmission(
+  sources: AdmissionSources,
+  workload: Workload,
+  { demand, tasks, wanted }: { demand: Demand; tasks: readonly PendingTask[]; wanted: number },
+): Promise<Admission> {
+  const written = podOf(sources, workload, demand);
+  // A guest's Pod already exists, so the ResourceQuotas already count it. The API server can
+  // refuse only the patch that removes its gate.
+  if (written.guest !== undefined) {
+    const failure = !demand.task.isExpected && (await releaseRefusal(sources.kube, written));
+    return failure ? { limit: { pods: 0, failure } } : await ofExpected(sources, workload, tasks);
+  }
+  const answer = await dryRunPod(sources.kube, written);
+  // The dry run of a successor counts its old Pod too, so the ResourceQuotas are read instead.
+  if (answer.kind === 'failed' && !(demand.old && answer.failure.reason === 'QuotaExceeded'))
+    return { limit: { pods: 0, failure: answer.failure } };
+  const promised = promisedToOthers(sources, workload);
+  // The dry run has shown that one Pod fits the ResourceQuotas.
+  if (answer.kind === 'admitted' && wanted + promised.length === 1) return {};
+  const pod = answer.kind === 'admitted' ? answer.pod : written;
+  const charges = quotaCharges(await quotasOf(sources, workload), pod, promised, demand.old?.pod);
+  const room = decideQuotaRoom(charges);
+  if (room === undefined) return {};
+  const what = `all ${demand.old ? 'new' : 'pending'} instances, so no task is preempted for the rest`;
+  return { limit: { pods: room.pods, failure: noRoom(workload, room, what) }, charges };
+}
+
+/** A gang starts only if the ResourceQuotas have room for the members that do not exist yet. */
+async function ofExpected(
+  sources: AdmissionSources,
+  workload: Workload,
+  tasks: readonly PendingTask[],
+): Promise<Admission> {
+  const instances = new Set(tasks.filter((task) => task.isExpected).map((task) => task.instance));
+  if (instances.size === 0) return {};
+  const counted = [...promisedToOthers(sources, workload)];
+  const quotas = await quotasOf(sources, workload);
+  const expected = podsToCome(sources, workload, instances);
+  for (const [pod, alike] of Map.groupBy(expected, (each) => each)) {
+    const room = decideQuotaRoom(quotaCharges(quotas, pod, counted));
+    counted.push(...alike);
+    if (room === undefined || room.pods >= alike.length) continue;
+    const failure = noRoom(workload, room, 'the rest of the gang, so no member starts');
+    return { limit: { pods: 0, failure } };
+  }
+  return {};
+}
+
+const noRoom = (
+  { object }: Workload,
+  { entry, quota }: QuotaRoom,
+  what: string,
+): LaunchFailure => ({
+  reason: 'QuotaExceeded',
+  message: `${entry} of ResourceQuota ${quota} in namespace ${object.metadata.namespace} leaves no room for ${what}; raise the ResourceQuota, or run fewer Pods there`,
+});
+
+const podOf = ({ priorityClasses }: AdmissionSources, workload: Workload, demand: Demand): Pod =>
+  withPriorityClass(workload.buildPod(demand), priorityClasses);
+
+/** Returns those Pods of the instances that do not exist yet. */
+const podsToCome = (sources: AdmissionSources, workload: Workload, instances: Set<number>) =>
+  workload.pending
+    .filter(({ task }) => instances.has(task.instance) && task.gatedUid === undefined)
+    .map((demand) => demand.expectedPod ?? podOf(sources, workload, demand));
+
+/**
+ * Returns the Pods that other workloads in the same namespace will create when their preemptions
+ * finish or their gangs start. Those Pods will use the same ResourceQuotas as this workload.
+ */
+function promisedToOthers(sources: AdmissionSources, { key, object }: Workload): readonly Pod[] {
+  const { workloads } = sources;
+  const decided = sources.decided?.() ?? [];
+  const own = decided.findIndex(({ jobKey }) => jobKey === key);
+  const earlier = Map.groupBy(decided.slice(0, Math.max(own, 0)), ({ jobKey }) => jobKey);
+  const planning = [...earlier.keys()].flatMap((other) => workloads.get(other) ?? []);
+  const all = [...workloads.preempting(), ...workloads.gathering(), ...planning];
+  return [...new Map(all.map((other) => [other.key, other])).values()].flatMap((other) => {
+    if (other.key === key || other.object.metadata.namespace !== object.metadata.namespace)
+      return [];
+    const { preemptions, gathering } = other.records;
+    const places = gathering?.phase === 'Starting' ? placesOf(gathering) : [];
+    const promised = [...preemptions.filter(isOpen), ...places, ...(earlier.get(other.key) ?? [])];
+    return podsToCome(sources, other, new Set(promised.map(({ instance }) => instance)));
+  });
+}
+
+/**
+ * Lists the ResourceQuotas of the workload's namespace. Returns an empty list if the request fails,
+ * for example because the operator still has the RBAC rules of an earlier release.
+ */
+async function quotasOf({ kube }: AdmissionSources, { object }: Workload) {
+  const { namespace = '' } = object.metadata;
+  try {
+    return (await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items;
+  } catch (error) {
+    if (isKubeError(error)) return [];
+    throw error;
+  }
+}
