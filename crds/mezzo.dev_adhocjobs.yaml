@@ -2505,8 +2505,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 burst:
                   description: >-
-                    A time in which work that is larger than its role's share keeps its room against other
-                    fair shares.
+                    A time in which work that is larger than its role's share keeps its room against the fair
+                    shares of the roles that were ahead.
                   type: object
                   required:
                     - phase
@@ -2551,6 +2551,17 @@ spec:
                       description: When the burst ends, unless the work starts or ends before.
                       type: string
                       maxLength: 64
+                    against:
+                      description: >-
+                        Roles that were ahead, and whose fair shares must wait. Others take the room if they
+                        find no other. Default: all roles.
+                      type: array
+                      maxItems: 1000
+                      items:
+                        description: A role with its sub-roles, or with /. at the end only its own tasks.
+                        type: string
+                        maxLength: 255
+                      x-kubernetes-list-type: atomic
                     follows:
                       description: Workload of the same role whose room this one will take over.
                       type: string

@@ -5,7 +5,7 @@ import type { DisruptionBudget, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent, RoleSpec } from '../../operator/src/allocator/types.ts';
 import type { SeenCluster } from '../../operator/src/placement/podRules/seen.ts';
 import { Budgets } from '../../operator/src/placement/preemption/budgets.ts';
-import type { Burst } from '../../operator/src/placement/preemption/burstCover.ts';
+import type { BurstOwner } from '../../operator/src/placement/preemption/burstCover.ts';
 import {
   Forecast,
   type RescindableOffer,
@@ -102,7 +102,7 @@ export interface ClusterSetting {
   readonly roles?: readonly RoleSpec[];
   /** Enables reclaim. */
   readonly sharesOf?: (index: TaskIndex) => ShareBooks;
-  readonly bursts?: readonly Burst[];
+  readonly bursts?: readonly BurstOwner[];
   readonly offers?: readonly RescindableOffer[];
   readonly budgets?: readonly DisruptionBudget[];
   readonly refused?: ReadonlyMap<string, string>;
@@ -130,7 +130,7 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     agents,
     index,
     offers,
-    bursts: cluster.bursts ?? [],
+    keepingRoom: cluster.bursts ?? [],
     books: books && (() => books),
     hasReclaim: books !== undefined,
     quota: quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, []),

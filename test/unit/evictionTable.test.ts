@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { rolePath } from '../../common/model/ids.ts';
 import type { TaskGroup } from '../../common/model/job.ts';
+import { formatResources } from '../../common/schema/quantity.ts';
 import type { RoleSpec } from '../../operator/src/allocator/types.ts';
 import { decidePreemption } from '../../operator/src/placement/preemption/decidePreemption.ts';
 import { EVICTION_RULES } from '../../operator/src/sharing/rank.ts';
@@ -132,13 +133,15 @@ const unrepeatable = (task: TaskView) =>
     pod: { ...task.pod, guest: { isEvictable: true, owner: {} } },
   }) as unknown as TaskView;
 
-const inBursts = (victims: readonly TaskView[]): Partial<ClusterSetting> => ({
-  bursts: victims.map(({ key, role, resources }) => ({
-    uid: key,
-    role,
-    size: resources,
-    tasks: 1,
-  })),
+const inBursts = (victims: readonly TaskView[], against?: string[]): Partial<ClusterSetting> => ({
+  bursts: victims.map(({ key, role, resources }) => {
+    const work = { role, resources: formatResources(resources), tasks: 1, against };
+    return {
+      uid: key,
+      key,
+      records: { burst: { ...work, phase: 'Running', since: '', until: '' } },
+    };
+  }),
 });
 
 const underBudget = () =>
@@ -194,6 +197,7 @@ describe.each(ROWS)('the rule "$title"', ({ title, delays, protectedPods, burst,
     const isDown = scene.waiting?.service !== undefined;
     expect(evicts(scene, { around: inBursts })).toBe(burst === 'yes' || isDown);
     if (burst === 'yes') return;
+    expect(evicts(scene, { around: (victims) => inBursts(victims, []) })).toBe(true);
     const service = { ...scene, waiting: { ...SERVICE, ...scene.waiting } };
     expect(evicts(service, { around: inBursts })).toBe(true);
   });

@@ -35,6 +35,8 @@ export const GatheringRecord = z
   })
   .describe('Room that is held for large instances or for a gang.');
 
+export const MAX_ROLES_AHEAD = 1000;
+
 export const BurstRecord = z
   .object({
     phase: z
@@ -46,8 +48,21 @@ export const BurstRecord = z
     tasks: z.int().min(1).max(1_000_000).describe('Number of tasks that need these resources.'),
     since: time('When the phase began.'),
     until: time('When the burst ends, unless the work starts or ends before.'),
+    against: z
+      .array(text(255, 'A role with its sub-roles, or with /. at the end only its own tasks.'))
+      .max(MAX_ROLES_AHEAD)
+      .optional()
+      .meta(
+        kube({
+          description:
+            'Roles that were ahead, and whose fair shares must wait. Others take the room if they find no other. Default: all roles.',
+          list: 'atomic',
+        }),
+      ),
     follows: text(1024, 'Workload of the same role whose room this one will take over.').optional(),
   })
   .describe(
-    "A time in which work that is larger than its role's share keeps its room against other fair shares.",
+    "A time in which work that is larger than its role's share keeps its room against the fair shares of the roles that were ahead.",
   );
+
+export type Burst = z.infer<typeof BurstRecord>;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
 import { DEFAULT_SHARING } from '../../../common/model/sharing.ts';
-import { burstLengthMs, decideBurst, excessesOf } from './decideBurst.ts';
+import { burstLengthMs, decideBurst, excessesOf, rolesAhead } from './decideBurst.ts';
 import { decideEntitlements } from './decideEntitlements.ts';
 import { ShareBook } from './shareBook.ts';
 import type { CountedClass } from './taskClasses.ts';
@@ -29,7 +29,11 @@ interface Scene {
 /** Of 60 GPUs, role a wants all, and b has a gang. */
 function factsOf({ size = 48, held = 0, used = { a: 60 }, more = [] }: Scene) {
   const sharing = { ...DEFAULT_SHARING, reclaim: 'FairShare' } as const;
-  const roles = [{ path: rolePath('org'), weightMilli: 1000, guarantees: {}, limits: {}, sharing }];
+  const plain = { weightMilli: 1000, guarantees: {}, limits: {} };
+  const roles = [
+    { path: rolePath('org'), ...plain, sharing },
+    ...['a', 'b', 'c'].map((name) => ({ path: rolePath(`org/${name}`), ...plain })),
+  ];
   const running = held === 0 ? [] : [tasks('b', held)];
   const entitlements = decideEntitlements({
     roles,
@@ -45,6 +49,7 @@ function factsOf({ size = 48, held = 0, used = { a: 60 }, more = [] }: Scene) {
     size: { gpus: size },
     beside: { gpus: held },
     hasBurst: () => false,
+    halfLifeMsOf: () => HOUR_MS,
     pastUseOf: (path: string) => ({ gpus: used[path.slice('org/'.length)] ?? 0 }),
   };
 }
@@ -54,25 +59,29 @@ test.each<[string, Scene, string]>([
   ['is no larger than what its role holds', { size: 16, held: 16 }, 'needless'],
   ['fits its share only without a notebook', { size: 30, held: 1 }, 'due'],
   ['has had 4/5 as much as the others', { used: { a: 30, b: 24 } }, 'due'],
-  ['has had more than that', { used: { a: 30, b: 25 } }, 'hadShare'],
+  ['has had more than that', { used: { a: 30, b: 25 } }, 'has lately had its part'],
   ['has a sibling that has just arrived', { used: { a: 58, b: 2 }, more: [tasks('c', 1)] }, 'due'],
   [
     'is behind only another wide gang',
     { used: { a: 10, b: 10, c: 40 }, more: [tasks('c', 48, 48)] },
-    'hadShare',
+    'has lately had its part',
   ],
-  ['waits behind its own small tasks', { held: 30, used: { a: 30, b: 30 } }, 'holdsShare'],
+  [
+    'waits behind its own small tasks',
+    { held: 30, used: { a: 30, b: 30 } },
+    'holds most of that share',
+  ],
   ['has done so for a day', { held: 30, used: { a: 30, b: 30 }, waitedMs: 24 * HOUR_MS }, 'due'],
   [
     'has waited a day while its role was ahead',
     { used: { a: 24, b: 36 }, waitedMs: 24 * HOUR_MS },
-    'hadShare',
+    'has lately had its part',
   ],
 ])('the burst of a gang that %s', (_name, scene, expected) => {
   const facts = factsOf(scene);
   const excesses = excessesOf(facts);
-  const refusal = decideBurst(facts, excesses, scene.waitedMs ?? 0);
-  expect(excesses.length === 0 ? 'needless' : (refusal?.kind ?? 'due')).toBe(expected);
+  const refusal = decideBurst(facts, scene.waitedMs ?? 0);
+  expect(excesses.length === 0 ? 'needless' : (refusal ?? 'due')).toContain(expected);
 });
 
 test.each([
@@ -82,14 +91,27 @@ test.each([
   { name: 'at least twice its gathering', scene: {}, gathered: 3, hours: 6 },
   { name: 'at most a day', scene: { size: 32 }, hours: 24 },
 ])('a burst lasts $name', ({ scene, halfLife = 1, gathered = 0, hours }) => {
-  const times = { gatheredMs: gathered * HOUR_MS, halfLifeMsOf: () => halfLife * HOUR_MS };
-  expect(burstLengthMs(excessesOf(factsOf(scene)), times)).toBe(hours * HOUR_MS);
+  const facts = { ...factsOf(scene), halfLifeMsOf: () => halfLife * HOUR_MS };
+  expect(burstLengthMs(facts, gathered * HOUR_MS)).toBe(hours * HOUR_MS);
+});
+
+test.each<[string, Scene, readonly string[]]>([
+  ['has had nothing', {}, ['a']],
+  [
+    'has had all that it wanted, which was little',
+    { used: { a: 59, c: 1 }, more: [tasks('c', 1)] },
+    ['a'],
+  ],
+  ['has had as much as the others', { used: { a: 30, c: 30 }, more: [tasks('c', 60)] }, ['a', 'c']],
+  ['has had much, and wants nothing now', { used: { a: 25, c: 35 } }, ['a', 'c']],
+])('the roles that are ahead if c %s', (_name, scene, expected) => {
+  expect(rolesAhead(factsOf(scene))).toEqual(expected.map((name) => `org/${name}`));
 });
 
 test('the past use of the siblings is read once for all waiting work', () => {
   const scene = factsOf({ more: ['c', 'd', 'e'].map((role) => tasks(role, 1)) });
   const reads: string[] = [];
   const facts = { ...scene, pastUseOf: (path: string) => ({ gpus: reads.push(path) }) };
-  for (let asked = 0; asked < 3; asked++) decideBurst(facts, excessesOf(facts), 0);
+  for (let asked = 0; asked < 3; asked++) decideBurst({ ...facts }, 0);
   expect(reads.filter((path) => path !== 'org/b')).toHaveLength(4);
 });

@@ -3,14 +3,18 @@
  * used less than its share therefore gets a *burst*, in which it may use more.
  *
  * Example: two equal roles share 64 GPUs, and b has a gang of 48. While it waits, a uses all 64. The
- * gang gets a burst, which lasts until b's average has risen to 6/5 of its 32 GPUs.
+ * gang gets a burst, which lasts until b's average has risen to 6/5 of its 32 GPUs. Role a must wait
+ * for that, because it was ahead. A role c that has had nothing owes b nothing, and need not wait.
  */
 
 import { memoize } from '../../../common/model/memo.ts';
 import { amountOf, isDevice, isEmpty, type Resources } from '../../../common/model/resources.ts';
-import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { isWithin, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { Burst } from '../../../common/schema/crd/gathering.ts';
+import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { type Branch, ownPath } from './decideEntitlements.ts';
+import { nameRoles } from './describeShare.ts';
 import { levelOf, siblingUseOf, type UseSources } from './siblingUse.ts';
 
 /** A role is behind if it gets at most this part of its share, compared with its siblings. */
@@ -18,7 +22,7 @@ const BEHIND = 4 / 5;
 /** A burst lasts until the role's average use would be this multiple of its share. */
 const AHEAD = 6 / 5;
 /** The bounds of each phase of a burst. */
-const PHASE = { shortestMs: 3_600_000, longestMs: 86_400_000 } as const;
+export const PHASE = { shortestMs: 3_600_000, longestMs: 86_400_000 } as const;
 
 export interface BurstFacts extends UseSources {
   readonly role: string;
@@ -26,10 +30,11 @@ export interface BurstFacts extends UseSources {
   readonly size: Resources;
   /** What the role's other work holds. */
   readonly beside: Resources;
+  readonly halfLifeMsOf: (path: string) => number;
 }
 
 /** A level under `FairShare` at which the work does not fit the entitlement of its branch. */
-export interface Excess {
+interface Excess {
   readonly path: string;
   /** The work's dominant resource. The amounts below are in it. */
   readonly resource: string;
@@ -40,9 +45,11 @@ export interface Excess {
   readonly isShrinking: boolean;
 }
 
-export type BurstRefusal =
-  | { readonly kind: 'keptForOthers'; readonly roles: readonly string[] }
-  | { readonly kind: 'holdsShare' | 'hadShare'; readonly path: string };
+/** Names a branch in a sentence. */
+export const roleAt = (path: string): string => `role ${path.replace(/\/\.$/, '')}`;
+
+const hadShare = ({ path }: Excess): string =>
+  `it gets no burst yet, because ${roleAt(path)} has lately had its part`;
 
 function dominantResourceOf({ book, size }: BurstFacts): string {
   const partOf = (name: string): number =>
@@ -58,7 +65,7 @@ function dominantResourceOf({ book, size }: BurstFacts): string {
  * Returns the levels at which work is larger than its share, from its role up. Work that is no
  * larger than what its role holds has none: such a role gets its share to within one task.
  */
-export function excessesOf(facts: BurstFacts): readonly Excess[] {
+export const excessesOf = memoize((facts: BurstFacts): readonly Excess[] => {
   const { book, role, size, beside, pastUseOf } = facts;
   const resource = dominantResourceOf(facts);
   if (amountOf(beside, resource) >= amountOf(size, resource)) return [];
@@ -73,56 +80,41 @@ export function excessesOf(facts: BurstFacts): readonly Excess[] {
     );
     if (!isShared) return [];
     const average = amountOf(pastUseOf(path), resource);
-    return {
-      path,
-      resource,
-      entitled,
-      wanted,
-      average,
-      isShrinking: halfLifeMs !== undefined,
-    };
+    return { path, resource, entitled, wanted, average, isShrinking: halfLifeMs !== undefined };
   });
-}
+});
 
 /**
- * Returns why work with these excesses gets no burst, or undefined if it gets one.
+ * Returns why work that is larger than its share gets no burst, or undefined if it gets one.
  * Work that has waited a day since its branch's last burst needs only that its role is not ahead. Otherwise the small tasks of its
  * own role would keep it waiting for ever.
  */
-export function decideBurst(
-  facts: BurstFacts,
-  excesses: readonly Excess[],
-  waitedMs: number,
-): BurstRefusal | undefined {
-  if (waitedMs >= PHASE.longestMs) return decideNextBurst(facts, excesses);
-  const holding = excesses.find(
-    ({ path, resource, entitled }) =>
-      amountOf(facts.book.heldBy(path), resource) > BEHIND * entitled,
-  );
+export function decideBurst(facts: BurstFacts, waitedMs: number): string | undefined {
+  if (waitedMs >= PHASE.longestMs) return decideNextBurst(facts);
+  const excesses = excessesOf(facts);
+  const holding = excesses.find((excess) => holdsShare(facts, excess));
   const ahead = excesses.find((excess) => !isBehind(facts, excess));
   return (
     keptForOthers(facts) ??
-    (holding && { kind: 'holdsShare', path: holding.path }) ??
-    (ahead && { kind: 'hadShare', path: ahead.path })
+    (holding &&
+      `it waits a day for a burst while other work of ${roleAt(holding.path)} holds most of that share`) ??
+    (ahead && hadShare(ahead))
   );
 }
 
 /** Like `decideBurst`, for work that takes over the room of a running burst of its role. */
-export function decideNextBurst(
-  facts: BurstFacts,
-  excesses: readonly Excess[],
-): BurstRefusal | undefined {
-  const ahead = excesses.find(({ average, entitled }) => average >= AHEAD * entitled);
-  return keptForOthers(facts) ?? (ahead && { kind: 'hadShare', path: ahead.path });
+export function decideNextBurst(facts: BurstFacts): string | undefined {
+  const ahead = excessesOf(facts).find(({ average, entitled }) => average >= AHEAD * entitled);
+  return keptForOthers(facts) ?? (ahead && hadShare(ahead));
 }
 
 /**
  * Whether running work gets a burst. With a half-life it may start within a share that past use has
  * enlarged, and would be reclaimed long before its role has caught up.
  */
-export const outgrowsShare = (facts: BurstFacts, excesses: readonly Excess[]): boolean =>
-  excesses.some(({ isShrinking }) => isShrinking) &&
-  excesses.every((excess) => isBehind(facts, excess)) &&
+export const outgrowsShare = (facts: BurstFacts): boolean =>
+  excessesOf(facts).some(({ isShrinking }) => isShrinking) &&
+  excessesOf(facts).every((excess) => isBehind(facts, excess)) &&
   keptForOthers(facts) === undefined;
 
 const withGuarantees = memoize((level: readonly Branch[]) =>
@@ -130,7 +122,7 @@ const withGuarantees = memoize((level: readonly Branch[]) =>
 );
 
 /** No burst holds against the guarantees that other roles want to use. */
-function keptForOthers(facts: BurstFacts): BurstRefusal | undefined {
+function keptForOthers(facts: BurstFacts): string | undefined {
   const { book, role, size } = facts;
   const resource = dominantResourceOf(facts);
   const keptBy = ({ guarantees, demand }: Branch): number =>
@@ -138,34 +130,68 @@ function keptForOthers(facts: BurstFacts): BurstRefusal | undefined {
   const others = pathAndAncestors(ownPath(role))
     .flatMap((path) => withGuarantees(levelOf(book, path)).filter((other) => other.path !== path))
     .filter((branch) => keptBy(branch) > 0);
-  const left = amountOf(book.entitlements.input.capacity, resource) - sum(others, keptBy);
+  const kept = others.reduce((sum, branch) => sum + keptBy(branch), 0);
+  const left = amountOf(book.entitlements.input.capacity, resource) - kept;
   if (others.length === 0 || amountOf(size, resource) <= left) return undefined;
-  return { kind: 'keptForOthers', roles: others.map(({ path }) => path) };
+  return `it gets no burst, because the guarantee of ${nameRoles(others.map(({ path }) => path))} leaves too little`;
 }
 
+/** What a branch is due of a resource, and what it has had on average. */
+type Standing = Pick<Excess, 'path' | 'resource' | 'entitled' | 'average'>;
+
+const holdsShare = ({ book }: BurstFacts, { path, resource, entitled }: Standing): boolean =>
+  amountOf(book.heldBy(path), resource) > BEHIND * entitled;
+
 /** The siblings count together, so that one whose work cannot start blocks no burst. */
-function isBehind(facts: BurstFacts, { path, resource, entitled, average }: Excess): boolean {
+function isBehind(facts: BurstFacts, { path, resource, entitled, average }: Standing): boolean {
   const { used, due } = siblingUseOf(facts, path, resource);
   return average <= entitled && average * due <= BEHIND * used * entitled;
 }
 
-const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
-  items.reduce((total, item) => total + of(item), 0);
+/**
+ * Returns the siblings of the role and of its parents that are ahead: those that could not get a
+ * burst themselves. A sibling's due goes by its weight here. Its entitlement ends at its demand, so
+ * a role with one small task would always seem to have had its share.
+ */
+export function rolesAhead(facts: BurstFacts): readonly string[] {
+  const { book, role, pastUseOf } = facts;
+  const resource = dominantResourceOf(facts);
+  const weightOf = (path: string) => effectiveWeightMilli(book.roles, path);
+  const paths = book.roles.flatMap(({ path }) => pathAndAncestors(ownPath(path)));
+  const byParent = Map.groupBy(new Set(paths), parentPath);
+  return pathAndAncestors(ownPath(role)).flatMap((own) => {
+    const perWeight = amountOf(book.entitlementOf(own), resource) / weightOf(own);
+    const siblings = (byParent.get(parentPath(own)) ?? []).filter((path) => path !== own);
+    return siblings.filter((path) => {
+      const average = amountOf(pastUseOf(path), resource);
+      const standing = { path, resource, entitled: perWeight * weightOf(path), average };
+      return holdsShare(facts, standing) || !isBehind(facts, { ...standing, path: own });
+    });
+  });
+}
 
-const bounded = (ms: number): number => Math.min(PHASE.longestMs, Math.max(PHASE.shortestMs, ms));
+/** A burst that an earlier release has stored names no roles, and holds against all. */
+export const holdsAgainst = (burst: Burst, role: string): boolean =>
+  role === burst.role || (burst.against?.some((path) => isWithin(ownPath(role), path)) ?? true);
 
-/** Returns how long work may gather room for a burst: as long as it has waited. */
-export const patienceMs = (waitedMs: number): number => bounded(waitedMs);
+/** Returns a time within the bounds of a phase. */
+export const asPhaseMs = (ms: number): number =>
+  Math.min(PHASE.longestMs, Math.max(PHASE.shortestMs, ms));
 
-/** Returns how long a burst runs. It is at least twice its gathering, during which room was idle. */
-export function burstLengthMs(
-  excesses: readonly Excess[],
-  { gatheredMs, halfLifeMsOf }: { gatheredMs: number; halfLifeMsOf: (path: string) => number },
-): number {
+/**
+ * Whether a burst covers a declared run time. It is rounded to hours, because a limit of one day
+ * ends some minutes later: it counts from the start of the Pods, and that of a Job is extended.
+ */
+export const coversRunTime = (declaredMs: number): boolean =>
+  declaredMs < PHASE.longestMs + PHASE.shortestMs / 2;
+
+/** Returns the usual length of a burst: at least twice its gathering, during which room was idle. */
+export function burstLengthMs(facts: BurstFacts, gatheredMs: number): number {
+  const excesses = excessesOf(facts);
   const untilAhead = excesses.map(({ path, wanted, entitled, average, isShrinking }) => {
     if (average >= Math.min(wanted, AHEAD * entitled)) return 0;
     const halfLives = Math.log2((wanted - average) / Math.max(0, wanted - AHEAD * entitled));
-    return halfLifeMsOf(path) * (isShrinking ? Math.min(2, halfLives) : halfLives);
+    return facts.halfLifeMsOf(path) * (isShrinking ? Math.min(2, halfLives) : halfLives);
   });
-  return bounded(Math.max(2 * gatheredMs, excesses.length === 0 ? 0 : Math.min(...untilAhead)));
+  return asPhaseMs(Math.max(2 * gatheredMs, excesses.length === 0 ? 0 : Math.min(...untilAhead)));
 }

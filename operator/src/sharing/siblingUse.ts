@@ -1,5 +1,5 @@
 import { entryOf, memoize } from '../../../common/model/memo.ts';
-import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { parentPath } from '../../../common/model/rolePaths.ts';
 import type { Branch } from './decideEntitlements.ts';
 import type { ShareBook } from './shareBook.ts';
@@ -12,21 +12,6 @@ export interface UseSources {
   readonly hasBurst: (path: string) => boolean;
 }
 
-/** What some branches have used of one resource, and what they are entitled to. */
-interface Use {
-  readonly count: number;
-  readonly used: number;
-  readonly due: number;
-}
-
-const NONE: Use = { count: 0, used: 0, due: 0 };
-
-const plus = (left: Use, right: Use, by = 1): Use => ({
-  count: left.count + by * right.count,
-  used: Math.max(0, left.used + by * right.used),
-  due: left.due + by * right.due,
-});
-
 /** Returns the branches at the level of a path, with its own. */
 export function levelOf({ entitlements: { tree } }: ShareBook, path: string): readonly Branch[] {
   const parent = parentPath(path);
@@ -37,25 +22,17 @@ const isOversized = ({ classes = [], children }: Branch, share: Resources): bool
   classes.every(({ resources, minCount }) => countCovered(resources, share) < minCount) &&
   children.every((child) => isOversized(child, share));
 
+/** Each row and sum has what its branches have `used` of the resource, what they are `due`, and their `count`. */
 function sumLevel({ book, pastUseOf, hasBurst }: UseSources, path: string, resource: string) {
-  const sums = {
-    all: NONE,
-    ordinary: NONE,
-    rows: new Map<string, Use & { isOrdinary: boolean }>(),
-  };
+  const [all, ordinary] = [new Map<string, Resources>(), new Map<string, Resources>()];
   for (const branch of levelOf(book, path).filter(({ demand }) => resource in demand)) {
     const share = book.entitlementOf(branch.path);
-    const row = {
-      count: 1,
-      used: amountOf(pastUseOf(branch.path), resource),
-      due: amountOf(share, resource),
-      isOrdinary: !isOversized(branch, share) && !hasBurst(branch.path),
-    };
-    sums.rows.set(branch.path, row);
-    sums.all = plus(sums.all, row);
-    if (row.isOrdinary) sums.ordinary = plus(sums.ordinary, row);
+    const used = amountOf(pastUseOf(branch.path), resource);
+    const row = { count: 1, used, due: amountOf(share, resource) };
+    all.set(branch.path, row);
+    if (!isOversized(branch, share) && !hasBurst(branch.path)) ordinary.set(branch.path, row);
   }
-  return sums;
+  return [ordinary, all].map((rows) => ({ rows, sum: sumOf(rows.values()) }));
 }
 
 const levelsIn = memoize((_book: ShareBook) => new Map<string, ReturnType<typeof sumLevel>>());
@@ -65,13 +42,11 @@ const levelsIn = memoize((_book: ShareBook) => new Map<string, ReturnType<typeof
  * count only if there are no others: small work must get its share between the bursts of many roles.
  * Guarantees: a level is summed once for each book.
  */
-export function siblingUseOf(sources: UseSources, path: string, resource: string): Use {
-  const { all, ordinary, rows } = entryOf(
-    levelsIn(sources.book),
-    `${parentPath(path) ?? ''} ${resource}`,
-    () => sumLevel(sources, path, resource),
-  );
-  const own = rows.get(path);
-  const others = plus(ordinary, own?.isOrdinary ? own : NONE, -1);
-  return others.count > 0 ? others : plus(all, own ?? NONE, -1);
+export function siblingUseOf(sources: UseSources, path: string, resource: string) {
+  const key = `${parentPath(path) ?? ''} ${resource}`;
+  const { used = 0, due = 0 } =
+    entryOf(levelsIn(sources.book), key, () => sumLevel(sources, path, resource))
+      .map(({ rows, sum }) => subtract(sum, rows.get(path) ?? {}))
+      .find((others) => 'count' in others) ?? {};
+  return { used, due };
 }

@@ -1,7 +1,8 @@
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
-import { type Job, type LivePod } from '../untidy/cluster.ts';
+import { habitsOf } from '../frameworkJobs.ts';
+import { isWithin, type Job, type LivePod } from '../untidy/cluster.ts';
 import { gradeOfNext, SPARE } from '../untidy/essential.ts';
-import { activeTasks, quorum, type Scene } from './scene.ts';
+import { activeTasks, leafOf, quorum, type Scene } from './scene.ts';
 
 // The references count with the bursts that statuses claim. `swarm/judges/judgeBursts.ts` judges the claims.
 
@@ -20,14 +21,26 @@ export const isFollowing = (scene: Scene, job: Job): boolean =>
       activeTasks(scene, other).length > 0,
   );
 
-/** Whether the job's next task is an essential one of a service, against which no burst protects. */
-export const passesBursts = (scene: Scene, job: Job): boolean =>
-  !job.isAdhoc && gradeOfNext(scene, job) > SPARE;
+/** Whether the burst is claimed to hold against a role. One that names no roles holds against all. */
+export const holdsAgainst = ({ role: own, against }: Burst, role: string): boolean =>
+  role === own || (against?.some((path) => isWithin(leafOf(role), path)) ?? true);
+
+/**
+ * Whether the job's fair share may take the room of a burst, by default of any: its next task is an
+ * essential one of a service, or its role was not ahead and it has said what it wants.
+ */
+export const passesBursts = (scene: Scene, job: Job, owner?: Job): boolean =>
+  (!job.isAdhoc && gradeOfNext(scene, job) > SPARE) ||
+  (!habitsOf(job)?.sendsNoRequest &&
+    (owner ? [owner] : scene.jobs).some((other) => {
+      const burst = burstOf(other);
+      return burst !== undefined && !holdsAgainst(burst, job.role);
+    }));
 
 /** Whether the victims include the minimum of a burst, which the taker's fair share must leave. */
 export const breaksBurst = (scene: Scene, victims: readonly LivePod[], taker: Job): boolean =>
   scene.jobs.filter(burstOf).some((job) => {
     const tasks = activeTasks(scene, job);
     const left = tasks.filter((pod) => !victims.includes(pod));
-    return left.length < Math.min(tasks.length, quorum(job)) && !passesBursts(scene, taker);
+    return left.length < Math.min(tasks.length, quorum(job)) && !passesBursts(scene, taker, job);
   });

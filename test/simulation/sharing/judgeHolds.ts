@@ -46,7 +46,7 @@ function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boo
   const isSettled = scene.jobs.every((other) => other === job || openRecords(other).length === 0);
   if (isSettled && isGuaranteed(gatherer, job, quorum(gatherer))) return false;
   if (isGuaranteed(job, gatherer, 1)) return true;
-  if (burstOf(gatherer) && !passesBursts(scene, job)) return false;
+  if (burstOf(gatherer) && !passesBursts(scene, job, gatherer)) return false;
   const need = { job: gatherer, count: nextCount(scene, gatherer) };
   return (
     gatherer.tier !== 'production' &&

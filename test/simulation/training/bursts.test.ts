@@ -223,3 +223,21 @@ test('a gang that starts within a share enlarged by past use stays until its rol
   await trial.play([], HOUR / 2);
   expect(wide()).toBe(0);
 });
+
+test('a gang that hangs stays for its run time, and its role pauses for as long as it ran longer', async () => {
+  await fill([], backlog(2, 200));
+  const spec = { gang: { minCount: 4 }, maxRunSeconds: 2 * HOUR };
+  trial.apply([wideGang('wide', 4, { ...LONG, spec })]);
+  await trial.until(() => wide() === 32);
+  await trial.play([wideGang('wide-2', 4, LONG)], 1.9 * HOUR);
+  trial.killOperator();
+  await trial.play([], 0.09 * HOUR);
+  expect([wide(), trial.victims.size]).toEqual([32, 0]);
+  await trial.play([], 120);
+  expect(gpusOf(trial, 'small')).toBe(32);
+  // The usual length is 79 minutes. Without the pause, the next burst would be due in a few.
+  await trial.play([], 35 * 60);
+  expect([wide(), statusOf(trial, 'wide-2').burst]).toEqual([0, undefined]);
+  expect(why('wide-2')).toContain('because role b has just had one');
+  expect(await trial.until(() => wide() === 32)).toBeLessThan(900);
+});

@@ -30,7 +30,7 @@ import { unreserved } from '../quotaUse.ts';
 import { unusedDevices } from '../scarceDevices.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import { Anchors } from './anchors.ts';
-import { type Burst, BurstCover } from './burstCover.ts';
+import { BurstCover, type BurstOwner } from './burstCover.ts';
 import { Effort } from './effort.ts';
 import { Essentials } from './essentials.ts';
 import { PossibleAgents } from './possibleAgents.ts';
@@ -46,7 +46,8 @@ export interface ForecastInput
   readonly index: TaskIndex;
   /** The offers that may be rescinded. */
   readonly offers: readonly RescindableOffer[];
-  readonly bursts?: readonly Burst[];
+  /** The workloads that keep room for large tasks or gangs. */
+  readonly keepingRoom?: readonly BurstOwner[];
   readonly possibleAgents?: PossibleAgents;
   /**
    * Returns the `ShareBooks`, which have each role's entitlement and usage. The forecast calls this
@@ -125,7 +126,7 @@ export class Forecast {
     this.#input = input;
     this.index = input.index;
     this.essentials = new Essentials(input.index.quorums);
-    this.bursts = new BurstCover(input.bursts ?? [], this);
+    this.bursts = new BurstCover(input.keepingRoom ?? [], this);
     this.cluster = input.cluster;
     this.anchors =
       input.cluster && new Anchors(input.cluster, (group) => this.contextOf(group).rules);

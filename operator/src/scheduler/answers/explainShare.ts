@@ -15,14 +15,14 @@ import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll } from '../obstacles/simulate.ts';
 import type { Bursts } from '../passes/gathering/bursts.ts';
-import { explainBurst, explainMissingBurst } from './explainBurst.ts';
+import { explainBurst } from './explainBurst.ts';
 import { helpfulLabel } from './helpfulLabel.ts';
 
 interface Findings {
   readonly figures: Figures;
   readonly noPlan: NoPlan | undefined;
   readonly shares: () => ShareBooks;
-  readonly bursts: Pick<Bursts, 'all' | 'judge'>;
+  readonly bursts: Bursts;
 }
 
 /**
@@ -55,7 +55,7 @@ export function explainShare(
   if (used === undefined) return undefined;
   const past = describePastUse(books, group.role, books.poolsOf(group));
   const rule = `${nameRules([EVICTION_RULES.fairShare])} gives it no room`;
-  return [used, rule, past, explainMissingBurst(bursts, books, group)].filter(Boolean).join('; ');
+  return [used, rule, past, bursts.whyNot(group, books)].filter(Boolean).join('; ');
 }
 
 /** Applies if the group is beyond its role's share in every pool that it can use. */

@@ -7,6 +7,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { isLaunchCached } from '../../capacity/ledger.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
@@ -33,13 +34,13 @@ import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/pree
 import { taskShareOf } from '../shares/taskShare.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
-import type { Bursts } from './gathering/bursts.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
 import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
 import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
 import { watchRoom } from './watchRoom.ts';
 
 export interface PlanTools extends PreemptionSources, RecordTools {
+  readonly allocation: PreemptionSources['allocation'] & Pick<AllocationState, 'pastUse'>;
   readonly kube: KubeApi;
   readonly log: Logger;
   readonly rescind: (offers: readonly OfferId[]) => void;
@@ -63,7 +64,6 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly obstacles: Obstacles;
   readonly backlogReasons: BacklogReasons;
   readonly pace: ReclaimPace;
-  readonly bursts: Bursts;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;
   /** Returns a test of whether kube-scheduler may yet make room for a task, at no task's cost. */

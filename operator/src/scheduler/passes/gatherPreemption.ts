@@ -28,7 +28,6 @@ import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.t
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
-import { burstsIn } from '../records/burstRecords.ts';
 import type { Shares } from '../shares/shares.ts';
 import { type IndexSources, standingsIn } from '../shares/standings.ts';
 import { type EnteredHolds, enterHolds } from './enterHolds.ts';
@@ -121,7 +120,7 @@ function forecastOf(
     index,
     possibleAgents,
     ...sharing,
-    bursts: burstsIn(workloads),
+    keepingRoom: workloads.bursting(),
     quota: quotaOfTasks(index, gathered, roles, requests),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),

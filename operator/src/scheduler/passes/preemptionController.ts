@@ -5,7 +5,6 @@ import { lazy } from '../../../../common/model/memo.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision } from '../../placement/preemption/decidePreemption.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
@@ -48,7 +47,7 @@ import {
   FrameworkPasses,
   withFrameworks,
 } from './frameworks/frameworkPasses.ts';
-import { Bursts } from './gathering/bursts.ts';
+import type { Bursts } from './gathering/bursts.ts';
 import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
@@ -65,13 +64,11 @@ export interface PreemptionOptions
     | 'index'
     | 'shares'
     | 'pace'
-    | 'bursts'
     | 'possibleAgents'
     | 'obstacles'
     | 'backlogReasons'
     | 'demands'
   > {
-  readonly allocation: PlanTools['allocation'] & Pick<AllocationState, 'pastUse'>;
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];
@@ -97,7 +94,7 @@ export interface PreemptionOptions
 export interface PreemptionController extends Controller {
   readonly obstacles: Obstacles;
   readonly backlogReasons: BacklogReasons;
-  readonly bursts: Pick<Bursts, 'all' | 'judge'>;
+  readonly bursts: Bursts;
   /** True if the last pass saw possible victims for a workload that may not preempt. */
   forgoesVictims(key: string): boolean;
   readonly poolWaits: PlanTools['scheduler']['poolWaits'];
@@ -164,7 +161,6 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     index,
     possibleAgents,
     shares,
-    bursts: new Bursts({ ...options, shares, index, pastUse: () => options.allocation.pastUse() }),
     obstacles,
     backlogReasons: new BacklogReasons({ ...options, backlogs, obstacles }),
     pace: new ReclaimPace(clock, () => frameworks?.workloads.awaitsDemand() === true),
@@ -181,7 +177,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     watches: options.watches,
     obstacles,
     backlogReasons: tools.backlogReasons,
-    bursts: tools.bursts,
+    bursts: passes.bursts,
     poolWaits: scheduler.poolWaits,
     moves,
     async consider() {

@@ -14,6 +14,7 @@ import { VersionWatch } from './clusterVersion.ts';
 import { type Contender, membersOf } from './decideSearchOrder.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { gatherContenders, preemptingBehind } from './gatherContenders.ts';
+import { Bursts } from './gathering/bursts.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
@@ -63,6 +64,7 @@ type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
  * keeps their room from other tasks, and the production task starts on A.
  */
 export class PreemptionPasses {
+  readonly bursts: Bursts;
   readonly #tools: PlanTools;
   readonly #versions: VersionWatch;
   readonly #searchOrder: SearchOrder;
@@ -85,7 +87,8 @@ export class PreemptionPasses {
     this.#tools = tools;
     this.#searchOrder = new SearchOrder(tools, (contender) => this.#isPromising(contender));
     this.#versions = new VersionWatch(tools);
-    this.#gathering = new GatheringPasses(tools);
+    this.bursts = new Bursts(tools);
+    this.#gathering = new GatheringPasses(tools, this.bursts);
     this.#holdChecks = new HoldChecks(tools, this.#gathering);
   }
 
@@ -109,7 +112,7 @@ export class PreemptionPasses {
     const { refusedEvictions, scheduler, holds, shares, obstacles, index } = this.#tools;
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.front()));
     await pass.run(shares.catchUp());
-    await this.#tolerate(this.#tools.bursts.review());
+    await this.#tolerate(this.bursts.review());
     obstacles.prune();
     scheduler.reviewBacklogs();
     const hasHolds = !holds.gathered.isEmpty || holds.requests().length > 0;
@@ -353,6 +356,8 @@ export class PreemptionPasses {
       return await this.#search(pass, contender, version);
     }
     pass.batch.noteSearch(contender);
+    const victims = roomPlan.due.flatMap(({ plan }) => plan.victims);
+    this.bursts.notePlan(contender.tasks[0].group, victims, state.forecast.bursts);
     if (!(await this.#serve(contender, roomPlan, { state, version, batch }))) {
       pass.dropState();
       if (displace) await this.#tolerate(displace(roomPlan.agents));

@@ -57,6 +57,22 @@
   scenario: sharing
   caughtBy: 'bursts: work that fits'
 
+- name: burstHoldsAgainstAll
+  bug: a burst holds against roles that have had nothing
+  file: sharing/decideBurst.ts
+  text: return holdsShare(facts, standing) ||
+  replacement: return true ||
+  scenario: sharing
+  caughtBy: 'bursts: a burst holds against'
+
+- name: burstHoldsAgainstNobody
+  bug: a burst does not hold against the role that has had everything
+  file: sharing/decideBurst.ts
+  text: return siblings.filter((path) => {
+  replacement: return siblings.slice(0, 0).filter((path) => {
+  scenario: sharing
+  caughtBy: 'bursts: a burst does not hold'
+
 - name: burstWithoutFairShare
   bug: work gets a burst under the policy Guarantee
   file: sharing/decideBurst.ts

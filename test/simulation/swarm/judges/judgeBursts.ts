@@ -2,12 +2,13 @@ import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { isActive, type PodRecord } from '../../safety/facts/podRecord.ts';
-import { type Burst, burstOf, passesBursts } from '../../sharing/bursts.ts';
+import { type Burst, burstOf, holdsAgainst, passesBursts } from '../../sharing/bursts.ts';
 import { entitlements, used } from '../../sharing/entitlements.ts';
 import { leafOf, lineage } from '../../sharing/scene.ts';
 import { coversInForce } from '../../sharing/standings.ts';
 import {
   isOpen,
+  isWithin,
   onlyPool,
   RESOURCES,
   type Resource,
@@ -21,7 +22,7 @@ import { hasPlainShares } from './judgeEssential.ts';
 import { type Rest, workloads } from './restScene.ts';
 import { levelsOf, useSince } from './siblings.ts';
 
-// Judges the bursts that statuses claim, and that no fair share ends one.
+// Judges the bursts that statuses claim, and that no fair share of a role that was ahead ends one.
 // Source: operator/src/scheduler/passes/gathering/README.md.
 
 const HOUR_MS = 3_600_000;
@@ -33,7 +34,7 @@ const PAUSE_FACTOR = 3;
 const AHEAD = 'a role that has had more than its siblings gets a burst';
 
 /** Assumes: the reference can compute the entitlements. */
-function faultByShares(rest: Rest, { job, tasks }: Demand): Verdict['fault'] {
+function faultByShares(rest: Rest, { job, tasks }: Demand, burst: Burst): Verdict['fault'] {
   const { scene, facts } = rest;
   const { ofBranch } = entitlements(scene);
   const shareOf = (path: string, name: Resource): number => ofBranch('entitled', path)[name] ?? 0;
@@ -45,6 +46,18 @@ function faultByShares(rest: Rest, { job, tasks }: Demand): Verdict['fault'] {
         shareOf(path, name),
     );
   if (!lineage(job.role).some(exceeds)) return 'work that fits its share gets a burst';
+  const weightOf = (path: string): number => scene.roles.get(path)?.weight ?? 1;
+  const isLeftOut = levelsOf(rest, job.role).some(({ path, siblings }) =>
+    siblings.some(
+      (other) =>
+        !burst.against?.includes(other) &&
+        names.every(
+          (name) =>
+            used(scene, other)[name] / weightOf(other) > shareOf(path, name) / weightOf(path),
+        ),
+    ),
+  );
+  if (isLeftOut) return 'a burst does not hold against a role that has more than its part';
   const relativeUse = (paths: readonly string[], name: Resource, sinceMs?: number): number =>
     sum(paths, (path) => useSince(rest, path, name, sinceMs)) /
     sum(paths, (path) => shareOf(path, name));
@@ -64,6 +77,10 @@ function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'
   const [{ scene }, { job, tasks }] = [rest, demand];
   if (job.tier !== 'preemptible') return `${job.tier} work gets a burst`;
   if (!coversInForce(scene, job.role).includes('entitled')) return 'a burst without FairShare';
+  const hasHadTasks = (path: string): boolean =>
+    rest.facts.pods.some(({ role }) => role && isWithin(leafOf(role), path));
+  if (!burst.against?.every(hasHadTasks))
+    return 'a burst holds against a role that has had nothing';
   // The role of a follower still holds the burst before it.
   if (burst.follows !== undefined) return undefined;
   const held = used(burst.pool ? onlyPool(scene, burst.pool) : scene, leafOf(job.role));
@@ -73,7 +90,7 @@ function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'
     hasPlainShares(rest) &&
     [...scene.roles.values()].every(({ policy }) => !policy.halfLifeSeconds);
   rest.facts.cases.note('shares of bursts', isKnown ? undefined : 'no reference for the shares');
-  return isKnown && faultByShares(rest, demand);
+  return isKnown && faultByShares(rest, demand, burst);
 }
 
 function judgeGrant(rest: Rest, workload: ServiceJobObject, burst: Burst, hasRest: boolean): void {
@@ -140,6 +157,7 @@ const tasksOf = ({ stage }: Run, job: string): readonly PodRecord[] =>
 interface Started {
   readonly members: readonly PodRecord[];
   readonly atMs: number;
+  readonly burst: Burst;
 }
 
 /** Follows the bursts of a story. */
@@ -153,6 +171,8 @@ export class BurstWatch {
   readonly #endsMs = new Map<string, number>();
   /** When each top-level role may gather for a burst again, at the latest. */
   readonly #pausedUntilMs = new Map<string | undefined, number>();
+  /** The length of its latest pause, which begins again if a role that was not ahead ends the burst. */
+  readonly #pausesMs = new Map<string | undefined, number>();
 
   constructor(run: Run, read: () => Rest) {
     this.#run = run;
@@ -182,6 +202,7 @@ export class BurstWatch {
     if (burst?.phase === before?.phase) return;
     if (before?.phase === 'Gathering') {
       const pauseMs = PAUSE_FACTOR * (clock.nowMs() - Date.parse(before.since));
+      this.#pausesMs.set(lineage(before.role)[0], pauseMs);
       this.#pausedUntilMs.set(lineage(before.role)[0], facts.nowMs + pauseMs);
     }
     if (!workload || !burst) return;
@@ -200,7 +221,7 @@ export class BurstWatch {
         .filter(({ node }) => !burst.pool || facts.certainPoolOf(node) === burst.pool)
         .slice(0, burst.tasks);
       if (members.length < burst.tasks || this.#started.has(job)) continue;
-      this.#started.set(job, { members, atMs: facts.nowMs });
+      this.#started.set(job, { members, atMs: facts.nowMs, burst });
       pronounce(this.#run, 'running bursts', 'bursts', { subject: job });
     }
   }
@@ -211,7 +232,7 @@ export class BurstWatch {
       .filter((record) => isOpen(record) && record.rule === 'ReclaimFairShare')
       .filter(({ id }) => !former?.status?.preemptions?.some((old) => old.id === id))
       .flatMap((record) => record.victims.map(({ uid }) => uid));
-    for (const [job, { members, atMs }] of victims.length > 0 ? this.#started : []) {
+    for (const [job, { members, atMs, burst }] of victims.length > 0 ? this.#started : []) {
       const isIntact = members.every(({ pod }) => isActive(facts.recordOf(pod) as PodRecord));
       const left = tasksOf(this.#run, job).filter(
         ({ pod }) => !victims.includes(pod.metadata.uid ?? ''),
@@ -219,7 +240,14 @@ export class BurstWatch {
       if (!isIntact || left.length >= members.length || facts.nowMs - atMs >= HOUR_MS) continue;
       const { scene } = this.#read();
       const owner = scene.jobs.find(({ name }) => name === recordedJobOf(taker));
-      if (owner && passesBursts(scene, owner)) continue;
+      const paused = lineage(burst.role)[0];
+      if (owner && !holdsAgainst(burst, owner.role))
+        this.#pausedUntilMs.set(
+          paused,
+          facts.nowMs + DECISION_MS + (this.#pausesMs.get(paused) ?? 0),
+        );
+      if (owner && passesBursts(scene, owner, scene.jobs.find(({ name }) => name === job) ?? owner))
+        continue;
       pronounce(this.#run, 'running bursts', 'bursts', {
         subject: `${job}, for ${taker.metadata.name}`,
         fault: 'a fair share reclaims the minimum of a burst',

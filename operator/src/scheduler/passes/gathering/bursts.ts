@@ -1,51 +1,77 @@
+import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
-import { lazy } from '../../../../../common/model/memo.ts';
-import { subtract, sumOf } from '../../../../../common/model/resources.ts';
+import { entryOf, lazy } from '../../../../../common/model/memo.ts';
+import { fits, subtract, sumOf } from '../../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
-import { isoTime } from '../../../../../common/model/timestamps.ts';
+import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
+import { type Burst, MAX_ROLES_AHEAD } from '../../../../../common/schema/crd/gathering.ts';
 import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
 import { hasFairShare } from '../../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../../allocator/types.ts';
-import type { PastUse } from '../../../capacity/pastUse.ts';
-import { BurstCover } from '../../../placement/preemption/burstCover.ts';
+import { BurstCover, sharesPool, workloadUidOf } from '../../../placement/preemption/burstCover.ts';
 import type { RunningClass } from '../../../placement/preemption/taskIndex.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import {
+  asPhaseMs,
   type BurstFacts,
-  type BurstRefusal,
   burstLengthMs,
+  coversRunTime,
   decideBurst,
   decideNextBurst,
   excessesOf,
+  holdsAgainst,
   outgrowsShare,
-  patienceMs,
+  rolesAhead,
 } from '../../../sharing/decideBurst.ts';
 import { ownPath } from '../../../sharing/decideEntitlements.ts';
 import type { ShareBooks } from '../../../sharing/shareBooks.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import { type Burster, burstersIn, burstsIn, sharesPool } from '../../records/burstRecords.ts';
-import type { RecordTools } from '../../records/preemptionRecords.ts';
-import { frameworkKeyOf, type StoredBurst, type Workload } from '../../workload.ts';
-import type { PreemptionSources } from '../gatherPreemption.ts';
-import { BurstPauses } from './burstPauses.ts';
-import { type BurstStep, type BurstWork, decideBurstStep, startBurst } from './decideBurstStep.ts';
+import { frameworkKeyOf, type Workload } from '../../workload.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import { type BurstHistory, describePause, NO_HISTORY, withBurst } from './burstHistory.ts';
+import {
+  type BurstStep,
+  type BurstWork,
+  decideBurstStep,
+  describeTaker,
+  type StepFacts,
+  startBurst,
+} from './decideBurstStep.ts';
+import { endsIn, type Outlook } from './runTimes.ts';
 
-type Options = Pick<PreemptionSources, 'workloads' | 'shares' | 'index' | 'clock' | 'holds'> &
-  Pick<RecordTools, 'recorder'> & { readonly pastUse: () => PastUse };
+const MAX_REMEMBERED = 10_000;
+const AWAITS_OTHER = 'it waits for the burst that other work of its role or branch has';
+const AWAITS_ENDS =
+  'a burst stops no task, so it begins only if the tasks in the way are expected to end, which those of services are not';
 
-export type BurstVerdict =
-  | BurstRefusal
-  | { readonly kind: 'taken'; readonly path: string }
-  | { readonly kind: 'paused'; readonly path: string; readonly untilMs: number }
-  | { readonly kind: 'next'; readonly after: Burster }
-  | { readonly kind: 'due'; readonly patienceMs: number };
+/** What the status of a workload with a burst does not say. */
+interface Memory {
+  /** The branch whose share it exceeds. Evicted work has no demand for a moment, and so exceeds none. */
+  path?: string | undefined;
+  /** The last group whose plan evicts the work. */
+  evictor?: TaskGroup | undefined;
+  /**
+   * The roles that have taken its room. Its next bursts hold against them, or a role with one short
+   * task in each hour would keep a gang of two hours from ever finishing.
+   */
+  takers?: readonly string[];
+}
 
-/** A burst that work gets if it finds agents on which to gather. */
-export interface BurstOffer {
-  readonly record: StoredBurst;
-  /** Whether the work may wait for a task, which ends by `endMs`. */
-  readonly mayAwait: (task: TaskView, endMs: number) => boolean;
+/** A burst that is due. It either gathers for `patienceMs`, or waits for the room of the one `after`. */
+interface Grant {
+  readonly facts: BurstFacts;
+  /** Roles against which it holds, although they may not be ahead now. */
+  readonly carried: Burst['against'];
+  readonly patienceMs: number;
+  readonly after?: Workload;
+}
+
+/** The outlook of work that gets a burst if it finds agents on which to gather. */
+export interface BurstOffer extends Outlook {
+  readonly follows: boolean;
+  readonly record: () => Burst;
 }
 
 /**
@@ -53,75 +79,100 @@ export interface BurstOffer {
  * A burst begins with gathering, and stops no task. `BurstCover` says what it protects.
  */
 export class Bursts {
-  readonly #options: Options;
-  readonly #pauses = new BurstPauses();
+  readonly #tools: PlanTools;
+  /** By pool and the highest branch whose share the burst exceeds. */
+  readonly #histories = new BoundedMap<string, BurstHistory>(MAX_REMEMBERED);
+  /** By the uid of the workload. */
+  readonly #memories = new BoundedMap<string, Memory>(MAX_REMEMBERED);
   /** The roles, with their weights, for which running work was last judged. */
   #roles: readonly RoleSpec[] | undefined;
 
-  constructor(options: Options) {
-    this.#options = options;
+  constructor(tools: PlanTools) {
+    this.#tools = tools;
   }
 
-  all(): readonly Burster[] {
-    return burstersIn(this.#options.workloads);
+  /** Returns the bursts in a pool and a branch. Default: in all. */
+  within(pool?: string, path?: string): readonly { workload: Workload; record: Burst }[] {
+    return this.#tools.workloads.bursting().flatMap((workload) => {
+      const record = workload.records.burst;
+      if (record === undefined || !sharesPool(record, pool)) return [];
+      return path === undefined || isWithin(ownPath(record.role), path) ? { workload, record } : [];
+    });
   }
 
-  /** Returns undefined for a group that needs no burst in the pool, or has one. */
-  judge(group: TaskGroup, pool: string | undefined): BurstVerdict | undefined {
-    const { index, clock, workloads } = this.#options;
+  /** Returns the group's burst, or why it gets none. Undefined if it needs none in the pool, or has one. */
+  #judge(group: TaskGroup, pool: string | undefined): Grant | string | undefined {
+    const { index, clock, workloads } = this.#tools;
     const { role, jobUid } = group;
     if (group.tier !== 'preemptible' || group.offer?.isAssumed) return undefined;
     if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
-    if (this.all().some(({ workload }) => workload.uid === jobUid)) return undefined;
+    const { pending = [], records } = workloads.get(group.jobKey) ?? {};
+    if (records?.burst) return undefined;
     const facts = this.#factsOf(workOf(group, pool));
-    const excesses = excessesOf(facts);
-    const path = excesses.at(-1)?.path;
+    const path = excessesOf(facts).at(-1)?.path;
     if (path === undefined) return undefined;
-    const [after, ...further] = this.#within(path, pool);
-    if (after !== undefined) {
-      const isOpen =
-        further.length === 0 && after.record.role === role && after.record.phase === 'Running';
-      if (!isOpen) return { kind: 'taken', path };
-      return decideNextBurst(facts, excesses) ?? { kind: 'next', after };
-    }
-    const { untilMs, missedAtMs } = this.#pauses.of(path, pool);
+    const history = this.#histories.get(`${pool} ${path}`) ?? NO_HISTORY;
+    const { last, pausedUntilMs, missedAtMs, usualEndMs } = history;
     const nowMs = clock.nowMs();
-    const pending = workloads.get(group.jobKey)?.pending ?? [];
+    const hasRest = history.hasRest && last?.role === role && nowMs < usualEndMs;
+    const grant = { facts, carried: hasRest ? last.against : [] };
     const { sinceMs = nowMs } =
       (pending.find(({ task }) => task.group === group) ?? pending[0])?.task ?? {};
-    const refusal =
-      nowMs < this.#pauses.runsUntilMs(role, pool)
-        ? decideNextBurst(facts, excesses)
-        : decideBurst(facts, excesses, nowMs - Math.max(sinceMs, untilMs));
+    const refusal = hasRest
+      ? decideNextBurst(facts)
+      : decideBurst(facts, nowMs - Math.max(sinceMs, pausedUntilMs));
+    const [present, ...further] = this.within(pool, path);
+    if (present !== undefined)
+      return hasRest && further.length === 0 && present.record.phase === 'Running'
+        ? (refusal ?? { ...grant, after: present.workload, patienceMs: usualEndMs - nowMs })
+        : AWAITS_OTHER;
     if (refusal !== undefined) return refusal;
-    if (nowMs < untilMs) return { kind: 'paused', path, untilMs };
-    return { kind: 'due', patienceMs: patienceMs(nowMs - Math.max(sinceMs, missedAtMs)) };
+    if (nowMs < pausedUntilMs) return describePause(history, path);
+    return { ...grant, patienceMs: asPhaseMs(nowMs - Math.max(sinceMs, missedAtMs)) };
+  }
+
+  /** Says why work that is larger than its share has no burst. */
+  whyNot(group: TaskGroup, books: ShareBooks): string | undefined {
+    const verdict = this.#judge(group, books.pools.size < 2 ? undefined : books.poolsOf(group)[0]);
+    const why =
+      typeof verdict === 'object' ? (verdict.after ? AWAITS_OTHER : AWAITS_ENDS) : verdict;
+    const taker = this.#memories.get(group.jobUid)?.takers?.at(-1);
+    return why && taker ? `a burst has ended because ${describeTaker(taker)}; ${why}` : why;
   }
 
   /** Returns the burst that is due to a group. */
-  offer(group: TaskGroup, pool: string | undefined): BurstOffer | undefined {
-    const verdict = this.judge(group, pool);
-    if (verdict?.kind !== 'due' && verdict?.kind !== 'next') return undefined;
-    const nowMs = this.#options.clock.nowMs();
-    const record = { ...workOf(group, pool), phase: 'Gathering', since: isoTime(nowMs) } as const;
-    if (verdict.kind === 'next') {
-      const { workload, record: before } = verdict.after;
-      const awaited = new Set(
-        this.#cover()
-          .tasksOf(workload.uid)
-          .map(({ key }) => key),
-      );
-      return {
-        record: { ...record, until: before.until, follows: workload.key },
-        mayAwait: ({ key }) => awaited.has(key),
-      };
-    }
+  offer(group: TaskGroup, pool: string | undefined, outlook: Outlook): BurstOffer | undefined {
+    const grant = this.#judge(group, pool);
+    if (typeof grant !== 'object') return undefined;
+    const { facts, carried, patienceMs, after } = grant;
+    const { nowMs, endOf, reclaimers } = outlook;
+    // A task is expected to run as long again. So no work waits twice for one that does not end.
+    const mayAwait = (task: TaskView, endMs: number): boolean =>
+      after
+        ? workloadUidOf(task) === after.uid
+        : Math.min(endMs - nowMs, nowMs - (task.createdAtMs || nowMs)) < patienceMs;
     return {
-      record: { ...record, until: isoTime(nowMs + verdict.patienceMs) },
-      // A task is expected to run as long again. So no work waits twice for one that does not end.
-      mayAwait: ({ createdAtMs }, endMs) =>
-        Math.min(endMs - nowMs, nowMs - (createdAtMs || nowMs)) < verdict.patienceMs,
+      nowMs,
+      reclaimers: { ...reclaimers, hasBurst: true },
+      endOf(task) {
+        const endMs = endOf(task);
+        return endMs !== undefined && mayAwait(task, endMs) ? endMs : undefined;
+      },
+      follows: after !== undefined,
+      record: () => ({
+        ...workOf(group, pool),
+        phase: 'Gathering',
+        since: isoTime(nowMs),
+        until: isoTime(nowMs + patienceMs),
+        against: this.#against(group.jobUid, facts, carried),
+        ...(after && { follows: after.key }),
+      }),
     };
+  }
+
+  #against(uid: string, facts: BurstFacts, carried: Burst['against'] = []): string[] {
+    const takers = (this.#memories.get(uid)?.takers ?? []).map(ownPath);
+    return [...new Set([...takers, ...rolesAhead(facts), ...carried])].slice(0, MAX_ROLES_AHEAD);
   }
 
   /**
@@ -129,47 +180,92 @@ export class Bursts {
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(): Promise<void> {
-    const { shares, clock } = this.#options;
-    const all = this.all();
-    if (all.length > 0) shares.refresh();
-    const cover = this.#cover();
-    const steps = all.map((burster) => ({ ...burster, step: this.#stepOf(burster, cover) }));
+    const all = this.within();
+    if (all.length > 0) this.#tools.shares.refresh();
+    const cover = new BurstCover(this.#tools.workloads.bursting(), this.#tools);
+    const steps = all.map((each) => ({
+      ...each,
+      step: this.#stepOf(each.workload, each.record, cover),
+    }));
     await tryEach(steps, async ({ workload, step }) => step && (await this.#apply(workload, step)));
-    this.#pauses.note(
-      this.all(),
-      clock.nowMs(),
-      (record) => excessesOf(this.#factsOf(record)).at(-1)?.path,
-    );
-    for (const { record } of this.all())
-      if (record.phase === 'Running')
-        this.#pauses.noteRunning(record, { isAhead: this.#refusesNext(record) });
-    if (this.#options.pastUse().hasHalfLives) await this.#coverRunningWork();
+    if (this.#tools.allocation.pastUse().hasHalfLives) await this.#coverRunningWork();
   }
 
-  #stepOf({ workload, record }: Burster, cover: BurstCover): BurstStep | undefined {
-    const { clock, holds, workloads } = this.#options;
-    return decideBurstStep(record, {
-      nowMs: clock.nowMs(),
-      runs: cover.tasksOf(workload.uid).length > 0,
+  /** Decides the next step of a burst, and remembers what later bursts must know of it. */
+  #stepOf(workload: Workload, record: Burst, cover: BurstCover): BurstStep | undefined {
+    const { clock, holds, workloads } = this.#tools;
+    const [nowMs, shares] = [clock.nowMs(), this.#factsOf(record)];
+    const tasks = cover.tasksOf(workload.uid);
+    const [runs, isRunning] = [tasks.length > 0, record.phase === 'Running'];
+    const hasHold = (key?: string) => holds.requests().some(({ jobKey }) => jobKey === key);
+    const memory = entryOf(this.#memories, workload.uid, (): Memory => ({}));
+    // A plan that was refused or abandoned has no hold.
+    if (memory.evictor && runs && !hasHold(memory.evictor.jobKey)) memory.evictor = undefined;
+    const taker = isRunning ? memory.evictor : this.#intruderOf(workload, record);
+    const takenBy = runs ? undefined : taker?.role;
+    const facts: StepFacts = {
+      nowMs,
+      runs,
       gathering: workload.records.gathering,
-      mayHoldRoom: () =>
-        workload.isPendingKnown === false ||
-        holds.requests().some(({ jobKey }) => jobKey === workload.key),
-      mayNotFollow: () =>
-        workloads.get(record.follows ?? '')?.records.burst !== undefined &&
-        this.#refusesNext(record),
-      lengthMs: (gatheredMs) => this.#lengthMs(this.#factsOf(record), gatheredMs),
-    });
+      declaredEndMs: this.#declaredEndMs(tasks, isRunning ? parseTime(record.since) : nowMs),
+      takenBy,
+      isFollowing: workloads.get(record.follows ?? '')?.records.burst !== undefined,
+      mayHoldRoom: () => workload.isPendingKnown === false || hasHold(workload.key),
+      hasCaughtUp: () => decideNextBurst(shares) !== undefined,
+      lengthMs: (gatheredMs) => burstLengthMs(shares, gatheredMs),
+    };
+    const step = decideBurstStep(record, facts);
+    memory.path = excessesOf(shares).at(-1)?.path ?? memory.path;
+    const key = `${record.pool} ${memory.path}`;
+    const history = this.#histories.get(key) ?? NO_HISTORY;
+    this.#histories.set(key, withBurst(history, step?.records.burst ?? record, facts));
+    if (takenBy !== undefined) memory.takers = [...new Set(memory.takers).add(takenBy)];
+    else if (isRunning && step && !step.records.burst) this.#memories.delete(workload.uid);
+    return step;
   }
 
-  #refusesNext(work: BurstWork): boolean {
-    const facts = this.#factsOf(work);
-    return decideNextBurst(facts, excessesOf(facts)) !== undefined;
+  /** Returns when the last of these tasks reaches its limit, up to a whole minute to save writes. */
+  #declaredEndMs(tasks: readonly TaskView[], sinceMs: number): number {
+    const endOf = endsIn(this.#tools.workloads, this.#tools.clock.nowMs());
+    const endMs = tasks.reduce((last, task) => Math.max(last, endOf(task) ?? Infinity), 0);
+    return coversRunTime(endMs - sinceMs) ? Math.ceil(endMs / 60_000) * 60_000 : 0;
+  }
+
+  /** Notes which bursts a plan ends. Its preemption may be over before the next review. */
+  notePlan(group: TaskGroup, victims: readonly TaskView[], after: BurstCover): void {
+    for (const { workload, record } of victims.length > 0 ? this.within() : []) {
+      const { uid } = workload;
+      const isHit = victims.some((task) => workloadUidOf(task) === uid);
+      if (isHit && isNewTo(record, group) && after.tasksOf(uid).length < record.tasks)
+        entryOf(this.#memories, uid, (): Memory => ({})).evictor = group;
+    }
+  }
+
+  /** Returns a task of a role that was not ahead, which has started in the way of the gathering work. */
+  #intruderOf(workload: Workload, record: Burst): TaskView | undefined {
+    const { holds, index, shares, workloads, clock } = this.#tools;
+    const endOf = endsIn(workloads, clock.nowMs());
+    const startsByMs = timeOf(workload.records.gathering?.startsBy) ?? 0;
+    const isLate = (task: TaskView): boolean =>
+      task.createdAtMs > parseTime(record.since) && (endOf(task) ?? Infinity) > startsByMs;
+    const own = holds.gathered
+      .gatherers(() => false)
+      .find((each) => each.workload.key === workload.key);
+    for (const [agent, places] of Map.groupBy(own?.places ?? [], (place) => place.agent)) {
+      const late = index
+        .stockOn(agent)
+        .tasks.filter((task) => isNewTo(record, task) && isLate(task));
+      if (late.length === 0) continue;
+      const { total = {} } = shares.refresh().agents.find(({ id }) => id === agent) ?? {};
+      const needed = sumOf([...places, ...late].map((each) => each.resources));
+      if (!fits(needed, total)) return late[0];
+    }
+    return undefined;
   }
 
   /** When weights change, gives a burst to the running work that `outgrowsShare`. */
   async #coverRunningWork(): Promise<void> {
-    const { shares, index, workloads, clock } = this.#options;
+    const { shares, index, workloads, clock } = this.#tools;
     const snapshot = shares.refresh();
     if (snapshot.roles === this.#roles || !hasFairShare(snapshot.roles)) return;
     const books = shares.read(snapshot);
@@ -183,44 +279,26 @@ export class Bursts {
       const gang = workload.gang && { gang: workload.gang };
       const work = workOf({ ...running, ...gang }, books.pools.size < 2 ? undefined : running.pool);
       const facts = this.#factsOf(work, { books, running: work });
-      const excesses = excessesOf(facts);
-      if (
-        outgrowsShare(facts, excesses) &&
-        this.#within(excesses.at(-1)?.path ?? '', work.pool).length === 0
-      )
-        await this.#apply(workload, startBurst(work, clock.nowMs(), this.#lengthMs(facts, 0)));
+      if (!outgrowsShare(facts)) return;
+      if (this.within(work.pool, excessesOf(facts).at(-1)?.path).length > 0) return;
+      const against = this.#against(workload.uid, facts);
+      const step = startBurst({ ...work, against }, clock.nowMs(), burstLengthMs(facts, 0));
+      await this.#apply(workload, step);
     });
     this.#roles = snapshot.roles;
   }
 
   async #apply(workload: Workload, { records, event }: BurstStep): Promise<void> {
     await workload.saveRecords(records);
-    if (event) this.#options.recorder.event(workload.object, 'Normal', event.reason, event.note);
-  }
-
-  #lengthMs(facts: BurstFacts, gatheredMs: number): number {
-    return burstLengthMs(excessesOf(facts), {
-      gatheredMs,
-      halfLifeMsOf: this.#options.pastUse().halfLifeMsOf,
-    });
-  }
-
-  #cover(): BurstCover {
-    return new BurstCover(burstsIn(this.#options.workloads), this.#options);
-  }
-
-  #within(path: string, pool: string | undefined): readonly Burster[] {
-    return this.all().filter(
-      ({ record }) => sharesPool(record, pool) && isWithin(ownPath(record.role), path),
-    );
+    if (event) this.#tools.recorder.event(workload.object, 'Normal', event.reason, event.note);
   }
 
   /** Input: the `running` work does not count as what the role holds otherwise. */
   #factsOf(
     { role, pool, resources }: BurstWork,
     {
-      books = this.#options.shares.now(),
-      running = this.#within(ownPath(role), pool)[0]?.record,
+      books = this.#tools.shares.now(),
+      running = this.within(pool, ownPath(role))[0]?.record,
     }: { readonly books?: ShareBooks; readonly running?: BurstWork } = {},
   ): BurstFacts {
     // A limit for the cluster is divided first, and can leave a role no demand in the pool.
@@ -229,23 +307,23 @@ export class Bursts {
     const book = pools.length === 1 ? books.in(pools[0]) : books.asOneCluster();
     const bursting = lazy(
       () =>
-        new Set(
-          this.all().flatMap(({ record }) =>
-            sharesPool(record, pool) ? pathAndAncestors(ownPath(record.role)) : [],
-          ),
-        ),
+        new Set(this.within(pool).flatMap(({ record }) => pathAndAncestors(ownPath(record.role)))),
     );
     return {
       book,
       role,
       size: parseResources(resources),
       beside: subtract(book.heldBy(ownPath(role)), parseResources(running?.resources)),
+      halfLifeMsOf: this.#tools.allocation.pastUse().halfLifeMsOf,
       hasBurst: (path) => bursting().has(path),
       pastUseOf: (path) =>
-        sumOf(pools.map((name) => this.#options.pastUse().averageOf(path, name))),
+        sumOf(pools.map((name) => this.#tools.allocation.pastUse().averageOf(path, name))),
     };
   }
 }
+
+const isNewTo = (burst: Burst, { role, tier }: Pick<TaskView, 'role' | 'tier'>): boolean =>
+  tier === 'preemptible' && !holdsAgainst(burst, role);
 
 const workOf = (
   group: Pick<TaskGroup, 'role' | 'resources' | 'gang'>,

@@ -15,11 +15,12 @@ import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
 import { abandon } from '../../records/preemptionRecords.ts';
-import type { Gathering, PreemptionRecords, StoredBurst, Workload } from '../../workload.ts';
+import type { Gathering, PreemptionRecords, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import { type Contender, withPassedUsers } from '../decideSearchOrder.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
+import type { BurstOffer, Bursts } from './bursts.ts';
 import {
   type Choice,
   choosePlaces,
@@ -31,8 +32,7 @@ import { PROGRESS_MS } from './decideReview.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { GatheringQueues, type Scope } from './gatheringQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
-import type { Outlook } from './runTimes.ts';
-import { endsIn, withBurst } from './runTimes.ts';
+import { endsIn, type Outlook } from './runTimes.ts';
 
 /** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;
@@ -56,7 +56,7 @@ interface Change {
   readonly scattered: JudgedGatherer['superseded'];
 }
 
-type Search = PlacesRequest & { readonly isStarving: boolean; readonly burst?: StoredBurst };
+type Search = PlacesRequest & Partial<BurstOffer> & { readonly isStarving: boolean };
 
 /**
  * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
@@ -79,7 +79,7 @@ type Search = PlacesRequest & { readonly isStarving: boolean; readonly burst?: S
  * they end, and the task then starts there.
  */
 export class GatheringPasses {
-  readonly #tools: PlanTools;
+  readonly #tools: PlanTools & { readonly bursts: Bursts };
   /** When each waiting workload last searched for agents, and the cluster version at that time. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
@@ -87,8 +87,8 @@ export class GatheringPasses {
   #linedUp = '';
   #admissionDueMs = 0;
 
-  constructor(tools: PlanTools) {
-    this.#tools = tools;
+  constructor(tools: PlanTools, bursts: Bursts) {
+    this.#tools = { ...tools, bursts };
   }
 
   /**
@@ -138,10 +138,12 @@ export class GatheringPasses {
     if (workload.pending.length === 0 || record.phase !== 'Gathering' || !forecast.shares)
       return undefined;
     if (group.gang === undefined && gatherer.places.length > 1) return undefined;
-    const offer = this.#tools.bursts.offer(group, forecast.pools.length < 2 ? undefined : pool);
-    const review = offer && reviewGatherer(state, gatherer, withBurst(outlook, offer));
+    const scope = forecast.pools.length < 2 ? undefined : pool;
+    const offer = this.#tools.bursts.offer(group, scope, outlook);
+    const review = offer && reviewGatherer(state, gatherer, offer);
     if (offer === undefined || review?.kind !== 'keep') return undefined;
-    return { gathering: { ...review.record, until: offer.record.until }, burst: offer.record };
+    const burst = offer.record();
+    return { gathering: { ...review.record, until: burst.until }, burst };
   }
 
   /**
@@ -267,11 +269,10 @@ export class GatheringPasses {
       };
       const isDue = isStarving || queues.isFirst(group, pool);
       const { bursts } = this.#tools;
-      const mayFollow = () => bursts.all().some(({ record }) => record.role === group.role);
-      const offer = (isDue || mayFollow()) && state.forecast.shares && bursts.offer(group, pool);
-      if (!offer || !(isDue || offer.record.follows)) return isDue ? [search] : [];
-      const bursting = { ...search, ...withBurst(outlook, offer), burst: offer.record };
-      return isDue ? [bursting, search] : [bursting];
+      const mayBurst = isDue || bursts.within(pool, group.role).length > 0;
+      const offer = mayBurst && state.forecast.shares && bursts.offer(group, pool, outlook);
+      const bursting = offer && (isDue || offer.follows) ? [{ ...search, ...offer }] : [];
+      return isDue ? [...bursting, search] : bursting;
     });
   }
 
@@ -296,9 +297,7 @@ export class GatheringPasses {
     const [best] = counted
       .flatMap((search) => {
         const places = choosePlaces(state, group, search);
-        return places !== undefined && isWorthIt(places, search)
-          ? { ...places, burst: search.burst }
-          : [];
+        return places !== undefined && isWorthIt(places, search) ? { ...places, search } : [];
       })
       .sort(
         (left, right) =>
@@ -357,7 +356,7 @@ export class GatheringPasses {
   async #save(
     state: GatheredState,
     waiting: Contender['tasks'],
-    { burst, ...places }: Choice & { readonly burst: StoredBurst | undefined },
+    { search, ...places }: Choice & { readonly search: Search },
   ): Promise<void> {
     const { workloads, scheduler, holds, clock, recorder } = this.#tools;
     const { group } = waiting[0];
@@ -372,6 +371,7 @@ export class GatheringPasses {
     );
     const asked = workloads.get(group.jobKey);
     if (!asked || (await scheduler.admittedCount(asked, tasks, 0)) < places.agents.length) return;
+    const burst = search.record?.();
     const startsByMs = Math.ceil((places.freeAtMs + START_MARGIN_MS) / 1000) * 1000;
     const gathering: Gathering = {
       phase: 'Gathering',
@@ -399,9 +399,9 @@ export class GatheringPasses {
  */
 function isWorthIt(
   { freeAtMs, awaitsQuota }: Choice,
-  { isStarving, nowMs, burst }: Search,
+  { isStarving, nowMs, follows }: Search,
 ): boolean {
-  if (burst?.follows) return true;
+  if (follows) return true;
   if (!Number.isFinite(freeAtMs)) return isStarving;
   return !awaitsQuota || (isStarving && freeAtMs - nowMs <= PROGRESS_MS);
 }

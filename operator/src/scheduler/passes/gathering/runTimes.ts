@@ -11,7 +11,6 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import { graceMsOf } from '../../goneByMs.ts';
 import { frameworkKeyOf, type Workloads } from '../../workload.ts';
-import type { BurstOffer } from './bursts.ts';
 
 /** What one pass expects of the running and the waiting tasks. */
 export interface Outlook extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
@@ -36,21 +35,6 @@ export function endsIn(
     if (!deadlines.has(jobKey)) deadlines.set(jobKey, workloads.get(jobKey)?.deadlineMs?.(nowMs));
     const deadlineMs = deadlines.get(jobKey);
     return deadlineMs === undefined ? undefined : deadlineMs + graceMsOf(pod);
-  };
-}
-
-/** Returns the outlook of work that is about to get a burst. */
-export function withBurst(
-  { nowMs, endOf, reclaimers }: Outlook,
-  { mayAwait }: BurstOffer,
-): Outlook {
-  return {
-    nowMs,
-    reclaimers: { ...reclaimers, hasBurst: true },
-    endOf(task) {
-      const endMs = endOf(task);
-      return endMs !== undefined && mayAwait(task, endMs) ? endMs : undefined;
-    },
   };
 }
 
