@@ -7,7 +7,8 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import { holdsAgainst } from '../../sharing/decideBurst.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
-import type { Forecast } from './forecast.ts';
+import type { Essentials } from './essentials.ts';
+import type { TaskIndex } from './taskIndex.ts';
 
 /** A workload that may have a burst. That covers one task, or the minimum of a gang. */
 export interface BurstOwner {
@@ -17,7 +18,7 @@ export interface BurstOwner {
 }
 
 /** The tasks as they are now, or as a `Forecast` expects them. */
-type View = Pick<Forecast, 'index'> & Partial<Pick<Forecast, 'essentials' | 'isGone'>>;
+type View = { index: TaskIndex; essentials?: Essentials; isGone?(task: TaskView): boolean };
 
 export const workloadUidOf = ({ jobUid, pod }: TaskView): string =>
   jobUid ?? pod.metadata.ownerReferences?.[0]?.uid ?? '';

@@ -4,18 +4,21 @@ import { poolOf, suggestPool } from '../../../../common/model/pools.ts';
 import { amountOf, subtract } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
+import { sharesPool } from '../../placement/preemption/burstCover.ts';
 import { hasLowerPriorities } from '../../placement/preemption/lowerPriorities.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import { holdsAgainst } from '../../sharing/decideBurst.ts';
 import { describePastUse, describeShare } from '../../sharing/describeShare.ts';
 import { EVICTION_RULES, nameRules, needsReclaim } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
+import { Taker } from '../../sharing/taker.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll } from '../obstacles/simulate.ts';
 import type { Bursts } from '../passes/gathering/bursts.ts';
-import { explainBurst } from './explainBurst.ts';
+import { describeBurst } from '../passes/gathering/decideBurstStep.ts';
 import { helpfulLabel } from './helpfulLabel.ts';
 
 interface Findings {
@@ -56,6 +59,31 @@ export function explainShare(
   const past = describePastUse(books, group.role, books.poolsOf(group));
   const rule = `${nameRules([EVICTION_RULES.fairShare])} gives it no room`;
   return [used, rule, past, bursts.whyNot(group, books)].filter(Boolean).join('; ');
+}
+
+/** Names the group's own burst, or one that keeps the group from its fair share. */
+function explainBurst(bursts: Bursts, books: ShareBooks, group: TaskGroup): string | undefined {
+  const all = bursts.within();
+  const own = all.find(
+    ({ workload, record }) => workload.uid === group.jobUid && record.role === group.role,
+  );
+  if (own?.record.phase === 'Gathering') return describeBurst(own.record);
+  const isOwedBy = (role: string, pool: string): boolean => {
+    const level = new Taker(books.in(pool), books.classOfWaiting(group)).levelTo(role);
+    return level.sharing.reclaim === 'FairShare' && level.isEntitled && !level.isGuaranteed;
+  };
+  const other = all
+    .map(({ record }) => record)
+    .filter(({ role, follows }) => role !== group.role && follows === undefined)
+    .find((record) =>
+      books.poolsOf(group).some((pool) => sharesPool(record, pool) && isOwedBy(record.role, pool)),
+    );
+  if (other === undefined) return undefined;
+  const does =
+    other.phase === 'Running' ? `has a burst until ${other.until}` : 'gathers room for a burst';
+  const waits = `role ${group.role} is below its fair share while role ${other.role} ${does}, for work that is larger than its share`;
+  if (holdsAgainst(other, group.role) || group.offer?.isAssumed) return waits;
+  return `${waits}; role ${group.role} was not ahead, so it may take that room if it finds no other within afterSeconds plus minRunSeconds`;
 }
 
 /** Applies if the group is beyond its role's share in every pool that it can use. */
