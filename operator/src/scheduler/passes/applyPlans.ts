@@ -2,6 +2,7 @@ import type { OfferId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import { within } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
@@ -247,13 +248,9 @@ async function refusalsAmong(
     refusedEvictions.add(victim, answer);
     refusals.set(victim, refusalCause(victim.pod, answer));
   });
-  const timeout = Promise.withResolvers<void>();
-  const cancel = clock.setTimer(MAX_WAIT_MS, () => {
-    isLate = true;
-    asking.catch(logIfBug(log));
-    timeout.resolve();
-  });
-  await Promise.race([asking, timeout.promise]).finally(cancel);
+  await within(clock, MAX_WAIT_MS, asking);
+  isLate = true;
+  asking.catch(logIfBug(log));
   return refusals;
 }
 

@@ -12,6 +12,7 @@ import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { START_MARGIN_MS } from '../../goneByMs.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
+import { RECHECK_MS } from '../../queue/gatherAdmission.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
 import { abandon } from '../../records/preemptionRecords.ts';
@@ -45,8 +46,6 @@ const RETRY_MS = 5_000;
  * unchanged. `VersionWatch` misses some changes, such as a new time limit of a job.
  */
 const REST_RETRY_MS = 300_000;
-/** The interval at which the API server is asked whether it would still admit a gathering gang. */
-const ADMISSION_MS = 10_000;
 /** Only this many waiting groups of each role are asked whether they would reclaim a gatherer. */
 const RECLAIMERS_PER_ROLE = 4;
 
@@ -159,7 +158,7 @@ export class GatheringPasses {
       const tasks = workload.pending.flatMap(({ task }) => (held.has(task.instance) ? task : []));
       return tasks.some(({ gatedUid }) => gatedUid === undefined) ? { workload, tasks } : [];
     });
-    this.#admissionDueMs = clock.monotonicMs() + ADMISSION_MS;
+    this.#admissionDueMs = clock.monotonicMs() + RECHECK_MS;
     for (const { workload, tasks } of gangs) await scheduler.admittedCount(workload, tasks, 0);
     return gangs.length > 0;
   }
