@@ -7,10 +7,22 @@ export function lazy<Value extends object>(compute: () => Value): () => Value {
 }
 
 /** Caches the results of a function of one immutable object, for as long as that object lives. */
-export function memoize<Key extends object, Value extends object>(
+export function memoize<Key extends object, Value extends object | string>(
   compute: (key: Key) => Value,
 ): (key: Key) => Value {
   const known = new WeakMap<Key, Value>();
+  return (key) => {
+    let value = known.get(key);
+    if (value === undefined) known.set(key, (value = compute(key)));
+    return value;
+  };
+}
+
+/** Like `memoize`, but stores each result in its key. See `attached` for when to use it. */
+export function memoizeInKey<Key extends object, Value extends object | string>(
+  compute: (key: Key) => Value,
+): (key: Key) => Value {
+  const known = attached<Key, Value>();
   return (key) => {
     let value = known.get(key);
     if (value === undefined) known.set(key, (value = compute(key)));
@@ -23,6 +35,16 @@ export function entryOf<Key, T>(entries: Map<Key, T>, key: Key, create: () => No
   let entry = entries.get(key);
   if (entry === undefined) entries.set(key, (entry = create()));
   return entry;
+}
+
+/** Removes a member from the set or map of a key, and drops that entry once it is empty. */
+export function removeFrom<Key, Member>(
+  entries: Map<Key, Set<Member> | Map<Member, unknown>>,
+  key: Key,
+  member: Member,
+): void {
+  const entry = entries.get(key);
+  if (entry?.delete(member) && entry.size === 0) entries.delete(key);
 }
 
 type Readers<Fields> = { readonly [Name in keyof Fields]: () => Fields[Name] };

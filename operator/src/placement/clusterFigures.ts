@@ -1,6 +1,5 @@
-import { attached } from '../../../common/model/attached.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { memoize, memoizeInKey } from '../../../common/model/memo.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type {
   AgentRoom,
@@ -28,28 +27,18 @@ export interface ClusterFigures {
   readonly attributesOf: (agent: AgentId) => AllocatorAgent['attributes'];
 }
 
-const figures = attached<AllocatorSnapshot, ClusterFigures>();
-
-export function clusterFigures(snapshot: AllocatorSnapshot): ClusterFigures {
-  const known = figures.get(snapshot) ?? readFigures(snapshot);
-  figures.set(snapshot, known);
-  return known;
-}
-
-const readFigures = (snapshot: AllocatorSnapshot): ClusterFigures => ({
-  consumption: consumptionWithoutOffers(snapshot),
-  roomOn: snapshot.sums?.roomOn ?? roomsIn(snapshot),
-  attributesOf: attributesIn(snapshot),
+export const clusterFigures = memoizeInKey((snapshot: AllocatorSnapshot): ClusterFigures => {
+  const byId = agentsById(snapshot.agents);
+  return {
+    consumption: consumptionWithoutOffers(snapshot),
+    roomOn: snapshot.sums?.roomOn ?? roomsIn(snapshot),
+    attributesOf: (agent) => byId.get(agent)?.attributes ?? {},
+  };
 });
 
 function roomsIn({ allocations }: AllocatorSnapshot): ClusterFigures['roomOn'] {
   const byAgent = Map.groupBy(allocations.filter(isTaken), (allocation) => allocation.agent);
-  const rooms = new Map<AllocatorAgent, AgentRoom>();
-  return (agent) => {
-    const room = rooms.get(agent) ?? roomBeside(agent, byAgent.get(agent.id) ?? []);
-    rooms.set(agent, room);
-    return room;
-  };
+  return memoize((agent) => roomBeside(agent, byAgent.get(agent.id) ?? []));
 }
 
 export const agentsById = memoize(
@@ -59,11 +48,6 @@ export const agentsById = memoize(
 
 export const holdsIn = (snapshot: AllocatorSnapshot) =>
   snapshot.sums?.holds() ?? snapshot.allocations.filter(({ kind }) => kind === 'hold');
-
-export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['attributesOf'] {
-  const byId = agentsById(agents);
-  return (agent) => byId.get(agent)?.attributes ?? {};
-}
 
 function ledgerFor(snapshot: AllocatorSnapshot, promises: Promises, holds: readonly Allocation[]) {
   const factsOf = (id: AgentId) => {

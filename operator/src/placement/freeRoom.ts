@@ -1,6 +1,5 @@
-import { attached } from '../../../common/model/attached.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { memoize, memoizeInKey } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
 import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing.ts';
@@ -28,16 +27,8 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
   readonly usual?: Backing;
 }
 
-const rooms = attached<AllocatorSnapshot, FreeRoom>();
-
 /** Returns the free resources in a snapshot. Offered resources count as free. */
-export function freeRoomOf(snapshot: AllocatorSnapshot): FreeRoom {
-  const known = rooms.get(snapshot) ?? readFreeRoom(snapshot);
-  rooms.set(snapshot, known);
-  return known;
-}
-
-function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
+export const freeRoomOf = memoizeInKey((snapshot: AllocatorSnapshot): FreeRoom => {
   const { agents, roles, sums } = snapshot;
   const free = sums?.totals().free ?? freeOn(agents, clusterFigures(snapshot).roomOn);
   const { excessFor, backings, anywhere } = groupsOf(agents);
@@ -47,7 +38,7 @@ function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
     free: free.untainted,
     tainted: { free: free.tainted, excess: excessFor(roles) },
   };
-}
+});
 
 /** Returns the free resources of one pool's agents. */
 export function freeRoomIn(

@@ -1,22 +1,15 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import type { PodPlacement } from '../../../common/model/podPlacement.ts';
 import { groupLabels } from '../tasks/buildTaskPod.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 
-const known = new WeakMap<TaskGroup, PodPlacement>();
-
 /** Returns the placement requirements of a group's Pods, including the labels that Mezzo adds. */
-export function groupPlacement(group: TaskGroup): PodPlacement {
-  const found = known.get(group) ?? read(group);
-  known.set(group, found);
-  return found;
-}
-
-function read(group: TaskGroup): PodPlacement {
+export const groupPlacement = memoize((group: TaskGroup): PodPlacement => {
   const { namespace } = parseJobKey(group.jobKey);
   const placement = group.placement ?? readPlacement({ spec: {} }, namespace);
   const system = group.needsLinux === true ? ({ os: 'linux' } as const) : {};
   const labels = group.offer ? placement.labels : { ...placement.labels, ...groupLabels(group) };
   return { ...placement, ...system, labels };
-}
+});

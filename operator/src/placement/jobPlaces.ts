@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { byOrder, poolOf } from '../../../common/model/pools.ts';
 import { amountOf, NO_RESOURCES } from '../../../common/model/resources.ts';
 import { type DeviceFit, isPackedService } from './deviceFit.ts';
@@ -71,11 +72,7 @@ const UNCOUNTED: Count = { instances: 0 };
  */
 function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => Count {
   const made = new Map<Name, Count>();
-  return (name) => {
-    const count = made.get(name) ?? { instances: initialCount(name) };
-    made.set(name, count);
-    return count;
-  };
+  return (name) => entryOf(made, name, () => ({ instances: initialCount(name) }));
 }
 
 /**
@@ -131,7 +128,7 @@ export class JobPlaces<H extends Host> {
         inZone: counts.inZone,
         left: leftOver(host, group),
         reserved: reservedPart(host, group),
-        devices: this.#deviceFit(host),
+        devices: simulation.deviceFitOn(host, group),
         hasRefused: refusals?.has(agent) === true,
         blame: blameOn(this.#context, agent),
         failures: failuresOn(this.#context, agent),
@@ -162,7 +159,7 @@ export class JobPlaces<H extends Host> {
         host,
         left: leftOver(host, this.group),
         reserved: reservedPart(host, this.group),
-        devices: this.#deviceFit(host),
+        devices: this.#simulation.deviceFitOn(host, this.group),
       });
   }
 
@@ -204,10 +201,6 @@ export class JobPlaces<H extends Host> {
     if (this.#onlyAgent === agent.id) return 2;
     const zone = this.#context.attributesOf(this.#onlyAgent)[ZONE];
     return Number(zone !== undefined && zone === this.#context.attributesOf(agent.id)[ZONE]);
-  }
-
-  #deviceFit(host: H): DeviceFit {
-    return this.#simulation.deviceFitOn(host, this.group);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { add, amountOf, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ShareNode, ShareTree } from '../allocator/shareTree.ts';
 
@@ -59,18 +60,17 @@ export class RoleOrder {
   }
 
   #pathOf(role: RolePath): readonly RankedNode[] {
-    const path = this.#paths.get(role) ?? this.#tree.nodesOf(role).map((node) => this.#enter(node));
-    this.#paths.set(role, path);
-    return path;
+    return entryOf(this.#paths, role, () =>
+      this.#tree.nodesOf(role).map((node) => this.#enter(node)),
+    );
   }
 
   #enter(node: ShareNode): RankedNode {
-    const known = this.#nodes.get(node.id);
-    if (known !== undefined) return known;
-    const ranked = { ...node, share: 0, isBelowGuarantee: false };
-    this.#nodes.set(node.id, ranked);
-    this.#rank(ranked, ranked.allocated);
-    return ranked;
+    return entryOf(this.#nodes, node.id, () => {
+      const ranked = { ...node, share: 0, isBelowGuarantee: false };
+      this.#rank(ranked, ranked.allocated);
+      return ranked;
+    });
   }
 
   #rank(node: RankedNode, allocated: Resources): void {

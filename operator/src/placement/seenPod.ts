@@ -1,10 +1,8 @@
-import { attached } from '../../../common/model/attached.ts';
+import { memoizeInKey } from '../../../common/model/memo.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 import type { SeenPod } from './podRules/seen.ts';
-
-const pods = attached<Pod, SeenPod>();
 
 /** Converts a Pod to the form that the placement rules read. */
 export const readSeenPod = (pod: Pod): SeenPod => ({
@@ -14,8 +12,4 @@ export const readSeenPod = (pod: Pod): SeenPod => ({
 });
 
 /** Like `readSeenPod`, but keeps the result for as long as the Pod object lives. */
-export function seenPodOf(pod: Pod): SeenPod {
-  const seen = pods.get(pod) ?? readSeenPod(pod);
-  pods.set(pod, seen);
-  return seen;
-}
+export const seenPodOf = memoizeInKey(readSeenPod);

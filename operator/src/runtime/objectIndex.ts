@@ -1,3 +1,4 @@
+import { removeFrom } from '../../../common/model/memo.ts';
 import type { KubeObject, ObjectKey } from '../../../common/ports/kubeApi.ts';
 
 /**
@@ -72,10 +73,4 @@ export class ObjectIndex<T extends KubeObject> {
     if (index === undefined) throw new Error(`the cache has no index "${name}"`);
     return [...(index.get(value)?.values() ?? [])];
   }
-}
-
-function removeFrom<T>(index: Map<string, Map<string, T>>, value: string, key: string): void {
-  const bucket = index.get(value);
-  bucket?.delete(key);
-  if (bucket?.size === 0) index.delete(value);
 }

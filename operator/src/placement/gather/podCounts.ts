@@ -1,4 +1,4 @@
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ANY, avoidedValues } from '../podRules/podCounter.ts';
 import type { DomainCounts, PodCounter, PodLookup, SeenNode } from '../podRules/seen.ts';
@@ -181,9 +181,4 @@ function indexerOf(name: PodLookup['index']): Index['valuesOf'] {
 
 function addTo<T>(sets: Map<string, Set<T>>, value: string, member: T): void {
   entryOf(sets, value, () => new Set()).add(member);
-}
-
-function removeFrom<T>(sets: Map<string, Set<T>>, value: string, member: T): void {
-  const set = sets.get(value);
-  if (set?.delete(member) === true && set.size === 0) sets.delete(value);
 }

@@ -1,7 +1,6 @@
-import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, memoizeInKey } from '../../../../common/model/memo.ts';
 import type { PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
@@ -198,13 +197,7 @@ const differ = <T>(before: T | undefined, after: T | undefined, partOf: (object:
   before === undefined || after === undefined || !equalJson(partOf(before), partOf(after));
 
 /** Caches the `SeenNode` of each Node. Node objects never change, so an entry stays valid. */
-const nodes = attached<Node, SeenNode>();
-
-export function seenNodeOf(node: Node): SeenNode {
-  const known = nodes.get(node);
-  if (known !== undefined) return known;
+export const seenNodeOf = memoizeInKey((node: Node): SeenNode => {
   const { name, labels = {} } = node.metadata;
-  const made = { name, labels, taints: taintsOf(node), podLimit: podLimitOf(node) };
-  nodes.set(node, made);
-  return made;
-}
+  return { name, labels, taints: taintsOf(node), podLimit: podLimitOf(node) };
+});

@@ -1,3 +1,4 @@
+import { entryOf } from '../../../../common/model/memo.ts';
 import type { HostPort, PodPlacement } from '../../../../common/model/podPlacement.ts';
 import type { Veto } from '../vetoes.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
@@ -53,11 +54,9 @@ export class HostPorts {
   }
 
   #takenOn(node: string): readonly HostPort[] {
-    const known = this.#taken.get(node);
-    if (known !== undefined) return known;
-    const taken = this.#cluster.podsOn(node).flatMap((pod) => pod.placement.hostPorts);
-    this.#taken.set(node, taken);
-    return taken;
+    return entryOf(this.#taken, node, () =>
+      this.#cluster.podsOn(node).flatMap((pod) => pod.placement.hostPorts),
+    );
   }
 }
 

@@ -1,4 +1,4 @@
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import { parentNameOf } from '../../../../common/schema/guestOwner.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
@@ -17,11 +17,9 @@ export class Families {
       [this.#parents, keysAsParent(task)],
       [this.#children, keysAsChild(task)],
     ] as const)
-      for (const key of keys) {
-        const tasks = entryOf(byKey, key, () => new Set<TaskView>());
-        tasks[by === 1 ? 'add' : 'delete'](task);
-        if (tasks.size === 0) byKey.delete(key);
-      }
+      for (const key of keys)
+        if (by === 1) entryOf(byKey, key, () => new Set()).add(task);
+        else removeFrom(byKey, key, task);
   }
 
   parentsOf(task: TaskView): readonly TaskView[] {

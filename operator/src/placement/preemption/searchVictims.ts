@@ -1,5 +1,5 @@
-import { attached } from '../../../../common/model/attached.ts';
 import { stableJson } from '../../../../common/model/hash.ts';
+import { memoizeInKey } from '../../../../common/model/memo.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { stakeOf } from '../../tasks/essential.ts';
@@ -310,25 +310,19 @@ const mostPromisingFirst = (
   damageOf: (task: TaskView) => Damage,
 ): readonly Option[] => tasks.map((task) => optionOf(task, lacks, damageOf(task))).sort(byPromise);
 
-const kinds = attached<TaskView, string>();
-
 /** Returns a key that interchangeable tasks share. Such tasks differ only in age and name. */
-function kindOf(task: TaskView): string {
+const kindOf = memoizeInKey((task: TaskView): string => {
   const { agent, role, resources, reserved, pod, readySinceMs, templateHash } = task;
   const owner = task.jobUid ?? [task.framework, task.tier, pod.spec.containers[0]?.ports];
-  const kind =
-    kinds.get(task) ??
-    stableJson([
-      agent,
-      role,
-      owner,
-      templateHash,
-      resources,
-      reserved,
-      task.state.state,
-      readySinceMs === undefined,
-      stakeOf(task),
-    ]);
-  kinds.set(task, kind);
-  return kind;
-}
+  return stableJson([
+    agent,
+    role,
+    owner,
+    templateHash,
+    resources,
+    reserved,
+    task.state.state,
+    readySinceMs === undefined,
+    stakeOf(task),
+  ]);
+});

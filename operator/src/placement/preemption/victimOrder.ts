@@ -89,16 +89,14 @@ export class VictimOrder {
   }
 
   #gangOf(task: TaskView) {
-    const known = this.#gangs.get(task.jobUid);
-    if (known !== undefined) return known;
-    const members = this.#forecast.index
-      .tasksOfJob(task.jobUid)
-      .filter((member) => !member.deleting);
-    const starts = members.map(startOf).sort((left, right) => left - right);
-    const sinceMs = starts.slice(0, this.standingOf(task).gang?.minCount).at(-1) ?? 0;
-    const gang = { members: members.length, sinceMs };
-    this.#gangs.set(task.jobUid, gang);
-    return gang;
+    return entryOf(this.#gangs, task.jobUid, () => {
+      const members = this.#forecast.index
+        .tasksOfJob(task.jobUid)
+        .filter((member) => !member.deleting);
+      const starts = members.map(startOf).sort((left, right) => left - right);
+      const sinceMs = starts.slice(0, this.standingOf(task).gang?.minCount).at(-1) ?? 0;
+      return { members: members.length, sinceMs };
+    });
   }
 
   /**

@@ -17,8 +17,7 @@ export interface WaitingTask {
 /** Returns the agent on which room is held for an instance. */
 export type HeldOn = (instance: number) => AgentId | undefined;
 
-const described = memoize((need: Need) => ({ key: stableJson(need) }));
-const keyOf = (need: Need): string => described(need).key;
+const keyOf = memoize((need: Need) => stableJson(need));
 
 /**
  * The waiting tasks of one framework. Neither a REQUEST nor a launch names a task, so they are

@@ -1,5 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 
 /** What outdates a row besides its inputs. The function that derives the row fills this in. */
@@ -141,10 +141,7 @@ export class HoldTable {
   }
 
   #unwatch(row: Row): void {
-    for (const topic of row.topics) {
-      const rows = this.#byTopic.get(topic);
-      if (rows?.delete(row) && rows.size === 0) this.#byTopic.delete(topic);
-    }
+    for (const topic of row.topics) removeFrom(this.#byTopic, topic, row);
   }
 }
 

@@ -24,10 +24,9 @@
  * every start is checked against the limits (`capacity/limits.ts`).
  */
 
-import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
@@ -316,11 +315,6 @@ const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[])
 /** Names the instance for which tasks are stopped. */
 const waiterKey = (target: HoldTarget): string => holdKey(target.movesFor ?? target);
 
-const verdictKeys = attached<HoldTarget, string>();
-
-function verdictKey(target: HoldTarget): string {
-  let key = verdictKeys.get(target);
-  if (key === undefined)
-    verdictKeys.set(target, (key = `${target.purpose.source} ${holdKey(target)}@${target.agent}`));
-  return key;
-}
+const verdictKey = memoizeInKey(
+  (target: HoldTarget) => `${target.purpose.source} ${holdKey(target)}@${target.agent}`,
+);

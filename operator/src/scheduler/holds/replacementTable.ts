@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import type { OldTask } from './storedReplacements.ts';
 
@@ -38,10 +38,7 @@ export class ReplacementTable<Entry extends Indexed> extends BoundedMap<string, 
     const entry = this.get(key);
     if (entry === undefined) return false;
     super.delete(key);
-    for (const [index, value] of this.#placesOf(entry)) {
-      const entries = index.get(value);
-      if (entries?.delete(entry) && entries.size === 0) index.delete(value);
-    }
+    for (const [index, value] of this.#placesOf(entry)) removeFrom(index, value, entry);
     this.#onChange(entry.jobKey);
     return true;
   }

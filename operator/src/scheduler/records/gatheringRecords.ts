@@ -1,7 +1,8 @@
 import { stableJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { type PendingTask } from '../../../../common/model/job.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Gathering } from '../workload.ts';
@@ -12,21 +13,15 @@ export interface Place extends Pick<Gathering['places'][number], 'part' | 'resou
   readonly instance: number;
 }
 
-const decoded = new WeakMap<Gathering, readonly Place[]>();
-
-export function placesOf(gathering: Gathering): readonly Place[] {
-  const places =
-    decoded.get(gathering) ??
-    gathering.places.flatMap(({ agent, instances, ...size }) =>
-      Array.from(decodeIndexRanges(instances), (instance) => ({
-        agent: agentId(agent),
-        instance,
-        ...size,
-      })),
-    );
-  decoded.set(gathering, places);
-  return places;
-}
+export const placesOf = memoize((gathering: Gathering): readonly Place[] =>
+  gathering.places.flatMap(({ agent, instances, ...size }) =>
+    Array.from(decodeIndexRanges(instances), (instance) => ({
+      agent: agentId(agent),
+      instance,
+      ...size,
+    })),
+  ),
+);
 
 export const encodePlaces = (places: readonly Place[]): Gathering['places'] =>
   Array.from(

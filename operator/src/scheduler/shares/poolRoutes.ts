@@ -126,13 +126,10 @@ export class PoolRoutes {
     return { pools, isFlexible: pools.length > 1 };
   });
 
-  readonly #allowedFor = memoize((group: TaskGroup) => {
-    const key = nodeRulesKey(group);
-    const known = this.#allowed.get(key);
-    if (known !== undefined) return known;
-    const context = this.#contextOf({ ...group, resources: {} });
-    const allowed = agentsByPool(this.#possible.of(this.snapshot.agents, context).agents);
-    this.#allowed.set(key, allowed);
-    return allowed;
-  });
+  readonly #allowedFor = memoize((group: TaskGroup) =>
+    entryOf(this.#allowed, nodeRulesKey(group), () => {
+      const context = this.#contextOf({ ...group, resources: {} });
+      return agentsByPool(this.#possible.of(this.snapshot.agents, context).agents);
+    }),
+  );
 }
