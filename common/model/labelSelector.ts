@@ -10,14 +10,21 @@ export function selects(selector: LabelSelector | undefined, labels: Labels): bo
   if (selector === undefined) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;
   for (const key in matchLabels) if (labels[key] !== matchLabels[key]) return false;
-  return matchExpressions.every((requirement) => isMet(requirement, labels[requirement.key]));
+  return matchExpressions.every(({ key, operator, values }) =>
+    meets(labels[key], operator, values),
+  );
 }
 
 /** True for a selector without conditions. */
 export const selectsAll = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): boolean =>
   Object.keys(matchLabels).length + matchExpressions.length === 0;
 
-function isMet({ operator, values = [] }: LabelRequirement, value: string | undefined): boolean {
+/** True if the value of a label or attribute meets a requirement. A missing one is undefined. */
+export function meets(
+  value: string | undefined,
+  operator: LabelRequirement['operator'],
+  values: readonly string[] = [],
+): boolean {
   switch (operator) {
     case 'In':
       return value !== undefined && values.includes(value);

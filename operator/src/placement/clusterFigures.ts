@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import { memoize, memoizeInKey } from '../../../common/model/memo.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type {
   AgentRoom,
@@ -44,6 +45,10 @@ function roomsIn({ allocations }: AllocatorSnapshot): ClusterFigures['roomOn'] {
 export const agentsById = memoize(
   (agents: readonly AllocatorAgent[]): ReadonlyMap<AgentId, AllocatorAgent> =>
     new Map(agents.map((agent) => [agent.id, agent])),
+);
+
+export const agentsByPool = memoize((agents: readonly AllocatorAgent[]) =>
+  Map.groupBy(agents, (agent) => poolOf(agent).name),
 );
 
 export const holdsIn = (snapshot: AllocatorSnapshot) =>

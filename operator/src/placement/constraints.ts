@@ -1,4 +1,5 @@
 import type { PlacementConstraint } from '../../../common/model/job.ts';
+import { meets } from '../../../common/model/labelSelector.ts';
 import { DEFAULT_POOL, POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 
 type Attributes = Readonly<Record<string, string>>;
@@ -25,18 +26,8 @@ function isMet(
 ): boolean {
   const fallback = rule.attribute === POOL_ATTRIBUTE ? DEFAULT_POOL.name : undefined;
   const value = attributes[rule.attribute] ?? fallback;
-  switch (rule.operator) {
-    case 'Exists':
-      return value !== undefined;
-    case 'DoesNotExist':
-      return value === undefined;
-    case 'In':
-      return value !== undefined && (rule.values ?? []).includes(value);
-    case 'NotIn':
-      return value === undefined || !(rule.values ?? []).includes(value);
-    case 'MaxPerValue':
-      return value !== undefined && sameJobPerValue(rule.attribute, value) < (rule.limit ?? 1);
-  }
+  if (rule.operator !== 'MaxPerValue') return meets(value, rule.operator, rule.values ?? []);
+  return value !== undefined && sameJobPerValue(rule.attribute, value) < (rule.limit ?? 1);
 }
 
 /** Counts the chosen tasks of one job, to decide whether its constraints allow another one. */

@@ -1,6 +1,5 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import { memoize, memoizeInKey } from '../../../common/model/memo.ts';
-import { poolOf } from '../../../common/model/pools.ts';
 import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
 import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing.ts';
 import type { ClusterRoom } from '../allocator/guaranteeCheck.ts';
@@ -8,7 +7,7 @@ import { rolesIn } from '../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/types.ts';
 import { freeOn } from '../capacity/agentRoom.ts';
 import { totalsIn } from '../capacity/clusterTotals.ts';
-import { clusterFigures } from './clusterFigures.ts';
+import { agentsByPool, clusterFigures } from './clusterFigures.ts';
 
 /**
  * The free resources that can meet the guarantees of roles. `free` is the sum over untainted
@@ -54,10 +53,6 @@ export function freeRoomIn(
   const tainted = { free: free.tainted, excess: excessFor(rolesIn(roles, pool)) };
   return { free: free.untainted, tainted, usual: hasUntainted ? 'untainted' : 'tainted' };
 }
-
-const agentsByPool = memoize((agents: readonly AllocatorAgent[]) =>
-  Map.groupBy(agents, (agent) => poolOf(agent).name),
-);
 
 const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
   const hasTainted = agents.some((agent) => isOffered(agent) && !agent.schedulable);

@@ -163,86 +163,77 @@ export const requestOn = (
   reserved: min(group.resources, reserved),
 });
 
-interface QuotaCheck {
-  readonly name: string;
-  readonly veto: (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
-}
+type QuotaCheck = (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
+
+export const LIMIT_CHECKS: readonly QuotaCheck[] = [
+  (use, request) =>
+    isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
+  (use, request) => limitVeto('RoleLimit', use, request),
+  tierLimitVeto,
+];
+export const GUARANTEE_CHECKS: readonly QuotaCheck[] = [guaranteeVeto];
 
 /**
  * The quota checks that a role must pass to start one more task. They run in this order, and the
  * first one that fails is reported.
  */
-const QUOTA_CHECKS: readonly QuotaCheck[] = [
-  {
-    name: 'RollbackHeadroom',
-    veto: (use, request) =>
-      isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
-  },
-  {
-    name: 'RoleLimit',
-    veto: (use, request) => limitVeto('RoleLimit', use, request),
-  },
-  {
-    name: 'TierLimit',
-    veto: (use, request) => {
-      const { all, rollbacks } = promisesFor(use, request);
-      const excesses = tierExcesses(
-        use.roles,
-        all.tierUse ?? new Map(),
-        request,
-        request.replaces?.inTier,
-      );
-      const [excess] = excesses;
-      if (excess === undefined) return undefined;
-      const isEasedBy = (task: ChargedTask): boolean =>
-        task.tier === excess.tier &&
-        isWithin(task.role, excess.role) &&
-        amountOf(task.resources, excess.resource) + amountOf(task.revocable, excess.resource) > 0;
-      return {
-        code: 'TierLimit',
-        resource: excess.resource,
-        limitOf: excess.role,
-        summary:
-          excesses.map((each) => tierExcessSentence(each)).join('; ') +
-          rollbackRemark(rollbacks, excesses),
-        isEasedBy,
-      };
-    },
-  },
-  {
-    name: 'Guarantees',
-    veto: (use, request) => {
-      // Guarantees never block a successor that needs no more resources than the old task.
-      if (needsNoMore(request)) return undefined;
-      const { free = NO_RESOURCES, tainted, anywhere } = use;
-      const consumption = promisesFor(use, request).ofRollbacks;
-      const pools = possiblePools(use, request);
-      const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
-      const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
-      const hold =
-        blockingGuarantee(room, request.role, unreserved(request), backing) ??
-        blockingInPools(use, request, backing);
-      if (hold === null) return undefined;
-      const { resource, limitOf } = hold;
-      const isEasedBy = (task: ChargedTask): boolean =>
-        usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
-      // Stopping a task that runs within its role's guarantee is normally useless, because the
-      // freed room is kept for that guarantee. The exception is a request for a tainted agent:
-      // guarantees keep only part of the free room there, so the waiting task may get the rest.
-      const isFutile = (task: ChargedTask): boolean =>
-        (backing !== 'tainted' || limitOf !== undefined) &&
-        isGuaranteed(use, task, resource, request.role);
-      return {
-        code: 'HeldForGuarantee',
-        detail: hold.role + inPool(use.pool),
-        resource,
-        limitOf,
-        isEasedBy,
-        isFutile,
-      };
-    },
-  },
-];
+const QUOTA_CHECKS: readonly QuotaCheck[] = [...LIMIT_CHECKS, ...GUARANTEE_CHECKS];
+
+function tierLimitVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
+  const { all, rollbacks } = promisesFor(use, request);
+  const excesses = tierExcesses(
+    use.roles,
+    all.tierUse ?? new Map(),
+    request,
+    request.replaces?.inTier,
+  );
+  const [excess] = excesses;
+  if (excess === undefined) return undefined;
+  const isEasedBy = (task: ChargedTask): boolean =>
+    task.tier === excess.tier &&
+    isWithin(task.role, excess.role) &&
+    amountOf(task.resources, excess.resource) + amountOf(task.revocable, excess.resource) > 0;
+  return {
+    code: 'TierLimit',
+    resource: excess.resource,
+    limitOf: excess.role,
+    summary:
+      excesses.map((each) => tierExcessSentence(each)).join('; ') +
+      rollbackRemark(rollbacks, excesses),
+    isEasedBy,
+  };
+}
+
+function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
+  // Guarantees never block a successor that needs no more resources than the old task.
+  if (needsNoMore(request)) return undefined;
+  const { free = NO_RESOURCES, tainted, anywhere } = use;
+  const consumption = promisesFor(use, request).ofRollbacks;
+  const pools = possiblePools(use, request);
+  const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
+  const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
+  const hold =
+    blockingGuarantee(room, request.role, unreserved(request), backing) ??
+    blockingInPools(use, request, backing);
+  if (hold === null) return undefined;
+  const { resource, limitOf } = hold;
+  const isEasedBy = (task: ChargedTask): boolean =>
+    usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
+  // Stopping a task that runs within its role's guarantee is normally useless, because the
+  // freed room is kept for that guarantee. The exception is a request for a tainted agent:
+  // guarantees keep only part of the free room there, so the waiting task may get the rest.
+  const isFutile = (task: ChargedTask): boolean =>
+    (backing !== 'tainted' || limitOf !== undefined) &&
+    isGuaranteed(use, task, resource, request.role);
+  return {
+    code: 'HeldForGuarantee',
+    detail: hold.role + inPool(use.pool),
+    resource,
+    limitOf,
+    isEasedBy,
+    isFutile,
+  };
+}
 
 /** True if only free room is kept for a guarantee. This stops no task whose victims were evicted. */
 export const keepsRoomForGuarantee = (veto: Pick<QuotaVeto, 'code' | 'limitOf'>): boolean =>
@@ -320,9 +311,6 @@ function isGuaranteed(
   );
 }
 
-export const GUARANTEE_CHECKS = QUOTA_CHECKS.filter(({ name }) => name === 'Guarantees');
-export const LIMIT_CHECKS = QUOTA_CHECKS.filter(({ name }) => name !== 'Guarantees');
-
 /** Runs each of `checks` for the cluster and then for the task's pool. Returns the first veto. */
 export function quotaVeto(
   use: QuotaUse | undefined,
@@ -332,8 +320,7 @@ export function quotaVeto(
   if (use === undefined) return undefined;
   const hasPools = poolsWithQuota(use.roles).size > 0;
   for (const check of checks) {
-    const veto =
-      check.veto(use, request) ?? (hasPools ? poolVeto(use, request, [check]) : undefined);
+    const veto = check(use, request) ?? (hasPools ? poolVeto(use, request, [check]) : undefined);
     if (veto !== undefined) return veto;
   }
   return undefined;
@@ -417,8 +404,6 @@ function excessText({ resource, limit, consumed, requested }: QuotaExcess): stri
  * one limit would not let the task start.
  */
 export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
-  const summaries = QUOTA_CHECKS.flatMap((check) => {
-    return check.veto(use, request)?.summary ?? [];
-  });
+  const summaries = QUOTA_CHECKS.flatMap((check) => check(use, request)?.summary ?? []);
   return [...new Set(summaries)].join('; ');
 }

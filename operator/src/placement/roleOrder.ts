@@ -2,6 +2,7 @@ import type { RolePath } from '../../../common/model/ids.ts';
 import { entryOf } from '../../../common/model/memo.ts';
 import { add, amountOf, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ShareNode, ShareTree } from '../allocator/shareTree.ts';
+import { shareOf } from './userShares.ts';
 
 interface RankedNode extends ShareNode {
   allocated: Resources;
@@ -74,11 +75,8 @@ export class RoleOrder {
   }
 
   #rank(node: RankedNode, allocated: Resources): void {
-    const parts = Object.entries(this.#tree.total).map(
-      ([name, total]) => amountOf(allocated, name) / total,
-    );
     node.allocated = allocated;
-    node.share = (Math.max(0, ...parts) * 1000) / node.weightMilli;
+    node.share = (shareOf(allocated, this.#tree.total) * 1000) / node.weightMilli;
     node.isBelowGuarantee = Object.keys(subtract(node.guarantees, allocated)).some(
       (name) => amountOf(this.#available, name) > 0,
     );

@@ -17,6 +17,7 @@ import {
 } from '../../../common/model/resources.ts';
 import { comparePaths, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
+import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { type Claimant, divide } from './divide.ts';
 import {
@@ -205,11 +206,6 @@ function divided(
   }
   return { get };
 }
-
-const specsByPath = memoize(
-  (roles: readonly RoleSpec[]) =>
-    new Map(roles.map((spec): [string, RoleSpec] => [spec.path, spec])),
-);
 
 function treeOf(input: EntitlementInput, former: Entitlements | undefined): Tree {
   const classesOf = Map.groupBy(input.demand, ({ role }): string => role);

@@ -1,3 +1,4 @@
+import { meets } from '../../../../common/model/labelSelector.ts';
 import type {
   NodeRequirement,
   NodeSelectorTerm,
@@ -40,20 +41,9 @@ export function matchesNode(
 /** True if a label with this value, or a missing one, meets the requirement. */
 export function holds({ operator, values }: NodeRequirement, value: string | undefined): boolean {
   const given = values ?? [];
-  switch (operator) {
-    case 'In':
-      return value !== undefined && given.includes(value);
-    case 'NotIn':
-      return value === undefined || !given.includes(value);
-    case 'Exists':
-      return value !== undefined;
-    case 'DoesNotExist':
-      return value === undefined;
-    case 'Gt':
-      return compare(value, given[0], (have, bound) => have > bound);
-    case 'Lt':
-      return compare(value, given[0], (have, bound) => have < bound);
-  }
+  if (operator === 'Gt') return compare(value, given[0], (have, bound) => have > bound);
+  if (operator === 'Lt') return compare(value, given[0], (have, bound) => have < bound);
+  return meets(value, operator, given);
 }
 
 const WHOLE_NUMBER = /^[+-]?\d+$/;

@@ -3,7 +3,7 @@ import { amountOf, type Resources } from '../../../../common/model/resources.ts'
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, failedCheck } from '../fitChecks.ts';
-import { type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
+import { inPool, type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
 import { seenPodOf } from '../seenPod.ts';
 import { type Sentence, sentenceOf, type Veto, type VetoCode, vetoText } from '../vetoes.ts';
 import type { Forecast } from './forecast.ts';
@@ -124,8 +124,8 @@ function shortageOf({ code, excesses: [first] = [] }: QuotaVeto): AgentObstacle[
 }
 
 function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGroup): Sentence {
-  const where = pool === undefined ? '' : ` in pool ${pool}`;
-  const limit = `the ${resource} limit of role ${limitOf}${code === 'TierLimit' ? ` for tier ${tier}` : where}`;
+  const where = code === 'TierLimit' ? ` for tier ${tier}` : inPool(pool);
+  const limit = `the ${resource} limit of role ${limitOf}${where}`;
   return [`has room only beyond ${limit}`, `have room only beyond ${limit}`];
 }
 

@@ -6,6 +6,7 @@ import type { PlacementRules } from '../podRules/placementRules.ts';
 import { termMatchesPod } from '../podRules/podCounter.ts';
 import type { SeenCluster, SeenPod } from '../podRules/seen.ts';
 import { seenPodOf } from '../seenPod.ts';
+import { followsPods } from './twins.ts';
 
 /** A task that does not exist yet, and the agent on which it is planned. */
 interface PlannedTask {
@@ -37,7 +38,7 @@ export class Anchors {
   /** Adds a planned task (1), or removes it (-1). */
   change(planned: PlannedTask, by: 1 | -1): void {
     const { jobKey, placement } = planned.group;
-    if (!dependsOnPods(planned.group)) return;
+    if (!followsPods(planned.group)) return;
     const method = by === 1 ? 'add' : 'delete';
     const ofJob = this.#byJob.get(jobKey) ?? new Set();
     this.#byJob.set(jobKey, ofJob);
@@ -50,7 +51,7 @@ export class Anchors {
    * affinity or spread rules, or if any planned task has Pod affinity.
    */
   mayExistFor(group: TaskGroup): boolean {
-    return this.#withAffinity.size > 0 || dependsOnPods(group);
+    return this.#withAffinity.size > 0 || followsPods(group);
   }
 
   /** Whether the group's Pod affinity or spread rules select the task, wherever the task runs. */
@@ -93,9 +94,6 @@ export class Anchors {
     );
   }
 }
-
-const dependsOnPods = ({ placement }: TaskGroup): boolean =>
-  placement !== undefined && placement.podAffinity.length + placement.spread.length > 0;
 
 /**
  * Whether the planned task passes its placement rules now, but would fail them without `pod`.

@@ -1,5 +1,7 @@
 import { selects } from '../../../../common/model/labelSelector.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
 import type { DisruptionBudget, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { readySince } from '../../tasks/podTimes.ts';
 import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 
 /** A limit on evictions. All Pods under the same limit share one `EvictionLimit` object. */
@@ -87,10 +89,8 @@ export class Budgets {
         left: 0,
         cause: `by ${nameOf(budget)} and ${nameOf(other)}: Kubernetes evicts no Pod that more than one PodDisruptionBudget selects, so correct their selectors`,
       };
-    if (!isReady(pod) && releasesUnready(budget)) return undefined;
-    const limit = this.#limits.get(budget) ?? limitOfBudget(budget, this.#gated);
-    this.#limits.set(budget, limit);
-    return limit;
+    if (readySince(pod) === undefined && releasesUnready(budget)) return undefined;
+    return entryOf(this.#limits, budget, () => limitOfBudget(budget, this.#gated));
   }
 }
 
@@ -136,11 +136,6 @@ function releasesUnready({ spec, status }: DisruptionBudget): boolean {
     (currentHealthy >= desiredHealthy && desiredHealthy > 0)
   );
 }
-
-const isReady = ({ status }: Pod): boolean =>
-  status?.conditions?.some(
-    (condition) => condition.type === 'Ready' && condition.status === 'True',
-  ) === true;
 
 const nameOf = ({ metadata }: DisruptionBudget): string =>
   `PodDisruptionBudget ${metadata.namespace}/${metadata.name}`;

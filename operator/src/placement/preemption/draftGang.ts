@@ -5,7 +5,7 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import { quotaVeto } from '../quotaChecks.ts';
+import { inPool, quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { countedSentence } from '../vetoes.ts';
 import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
@@ -40,7 +40,7 @@ export function domainsOf(
   };
   const pools = choosesPool ? divide(agents, (agent) => poolOf(agent).name) : [agents];
   if (topologyKey === undefined) return pools;
-  return pools.flatMap((inPool) => divide(inPool, ({ attributes }) => attributes[topologyKey]));
+  return pools.flatMap((ofPool) => divide(ofPool, ({ attributes }) => attributes[topologyKey]));
 }
 
 /**
@@ -109,10 +109,9 @@ export function draftGang(
     Number.POSITIVE_INFINITY,
   );
   const veto = exceededLimit(forecast, batches, ordered);
-  const where = veto?.pool === undefined ? '' : ` in pool ${veto.pool}`;
   const ofQuota =
     veto &&
-    `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${where} now`;
+    `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${inPool(veto.pool)} now`;
   const noPlan = {
     ...whyNoGang(wanted, tried, ofQuota ?? describeLack(forecast, search.nearest)),
     briefly: whyNoGang(wanted, tried, ofQuota ?? '').why,

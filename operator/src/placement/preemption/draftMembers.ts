@@ -1,10 +1,17 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { add, amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { add, sumOf } from '../../../../common/model/resources.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import { countWithin, mapBound } from '../../sharing/taskClasses.ts';
+import { copiesIn } from '../roomWhenEmpty.ts';
 import { Candidates } from './candidates.ts';
-import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
+import {
+  type Drafted,
+  draftRoom,
+  joinDrafted,
+  NOTHING_DRAFTED,
+  undraft,
+  type Wanted,
+} from './draftRoom.ts';
 import { Rights } from './rights.ts';
 import { Walls } from './searchAgents.ts';
 import type { PreemptionState } from './state.ts';
@@ -44,7 +51,7 @@ export function draftMembers(
   const rights = new Rights(state, group, { ...wanted, pool, isLastResort: true });
   const places = new Map(agents.map((agent) => [agent, mostPlaces(state, group, rights, agent)]));
   const { changesAtMs } = rights;
-  let drafted: Drafted = { drafts: [], rules: new Map(), noPlan: undefined, changesAtMs };
+  let drafted: Drafted = { ...NOTHING_DRAFTED, changesAtMs };
   if ([...places.values()].reduce((sum, count) => sum + count, 0) < wanted.tasks) return drafted;
   const candidates = new Candidates(state, group, { agents, rights, heedsBudgets: false });
   const ranked = [
@@ -93,12 +100,7 @@ function emptyInTurn(
       parts.push(part);
     }
   }
-  return {
-    drafts: parts.flatMap(({ drafts }) => drafts),
-    rules: new Map(parts.flatMap(({ rules }) => [...rules])),
-    noPlan:
-      tasks === 0 ? undefined : parts.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan,
-  };
+  return { ...joinDrafted(parts), ...(tasks === 0 && { noPlan: undefined }) };
 }
 
 /**
@@ -115,8 +117,5 @@ function mostPlaces(
   const freed = tasks.filter((task) => rights.ruleFor(task)).map(({ resources }) => resources);
   const room = add(forecast.hostFor(agent, group).resources, sumOf(freed));
   forecast.visits += 2 * tasks.length;
-  return countWithin(
-    group.resources,
-    mapBound(group.resources, (_needed, name) => amountOf(room, name)),
-  );
+  return copiesIn(room, group.resources);
 }

@@ -1,4 +1,4 @@
-import { type MemberBatch } from '../../../../common/model/gang.ts';
+import type { Gang, MemberBatch } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
@@ -27,11 +27,8 @@ export interface Wanted extends Terms {
   readonly whole?: Whole | undefined;
 }
 
-export interface Whole {
-  /** If set, all members must run on agents that have the same value of this attribute. */
-  readonly topologyKey?: string | undefined;
-  /** True if all members must run in one pool. */
-  readonly choosesPool?: true | undefined;
+/** A gang, as the search for its missing members sees it. */
+export interface Whole extends Pick<Gang, 'topologyKey' | 'choosesPool' | 'preferredTopologyKey'> {
   /**
    * The agents on which other members of the gang already run or have a hold. New members must be
    * placed in the same topology domain as these agents.
@@ -46,7 +43,6 @@ export interface Whole {
   readonly batches?: readonly MemberBatch[];
   /** The attributes by which the members are kept close together, the widest first. */
   readonly levels?: readonly string[] | undefined;
-  readonly preferredTopologyKey?: string | undefined;
 }
 
 /**
@@ -61,6 +57,16 @@ export interface Drafted {
   /** The earliest time at which a task that is ruled out now becomes a possible victim. */
   readonly changesAtMs: number;
 }
+
+/** Combines the results of several searches. Of their failures, only a blocked one is reported. */
+export const joinDrafted = (all: readonly Drafted[]): Drafted => ({
+  drafts: all.flatMap(({ drafts }) => drafts),
+  rules: new Map(all.flatMap(({ rules }) => [...rules])),
+  noPlan: all.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan,
+  changesAtMs: Math.min(...all.map(({ changesAtMs }) => changesAtMs)),
+});
+
+export const NOTHING_DRAFTED = joinDrafted([]);
 
 /** How often `draftRoom` starts again on another agent in order to spare entitled tasks. */
 const MAX_RETRIES = 3;

@@ -6,7 +6,7 @@ import { isReclaim } from '../../sharing/rank.ts';
 import { closestSites, levelsOf, type Site } from './closestSites.ts';
 import { type Domain, draftFreeRoom, type FreeRoomDrafts, preferenceFor } from './draftFreeRoom.ts';
 import { draftMembers } from './draftMembers.ts';
-import { type Drafted, undraft, type Wanted } from './draftRoom.ts';
+import { type Drafted, joinDrafted, NOTHING_DRAFTED, undraft, type Wanted } from './draftRoom.ts';
 import type { Forecast, Placed } from './forecast.ts';
 import { domainsBeside } from './partDomains.ts';
 import { Rights } from './rights.ts';
@@ -16,20 +16,6 @@ import { compareDamage } from './victimOrder.ts';
 
 /** The number of orders in which the batches are tried at one site. */
 const MAX_ORDERS = 3;
-
-const NOTHING: Drafted = {
-  drafts: [],
-  rules: new Map(),
-  noPlan: undefined,
-  changesAtMs: Number.POSITIVE_INFINITY,
-};
-
-const join = (all: readonly Drafted[]): Drafted => ({
-  drafts: all.flatMap(({ drafts }) => drafts),
-  rules: new Map(all.flatMap(({ rules }) => [...rules])),
-  noPlan: all.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan,
-  changesAtMs: Math.min(...all.map(({ changesAtMs }) => changesAtMs)),
-});
 
 /** Places the members of a gang at one site, each with its own size and rules. */
 export class PartSearch {
@@ -65,7 +51,7 @@ export class PartSearch {
       if (failed === undefined || failed === order[0]) break;
       order = [failed, ...order.filter((batch) => batch !== failed)];
     }
-    return join(failures);
+    return joinDrafted(failures);
   }
 
   /**
@@ -111,10 +97,10 @@ export class PartSearch {
       const domains = this.#domainsFor(batch, site, placed);
       const drafted = this.#draftBatch(batch, domains, { preempts, fitted: placed.length });
       results.push(drafted);
-      if (drafted.drafts.length === 0) return { ...join(results), failed: batch };
+      if (drafted.drafts.length === 0) return { ...joinDrafted(results), failed: batch };
       placed.push(...drafted.drafts.map((draft) => draft.placed));
     }
-    return join(results);
+    return joinDrafted(results);
   }
 
   #domainsFor(
@@ -141,17 +127,17 @@ export class PartSearch {
       for (const agents of domains) {
         const { drafts, obstacles } = draftFreeRoom(this.#state.forecast, group, count, agents);
         const tasks = count - drafts.length;
-        if (tasks === 0) return { ...NOTHING, drafts };
+        if (tasks === 0) return { ...NOTHING_DRAFTED, drafts };
         if (!preempts && fitted + drafts.length > (this.nearest?.fitted ?? 0))
           this.nearest = { group, obstacles, fitted: fitted + drafts.length };
         const rest = evicts
           ? draftMembers(this.#state, group, { ...this.#wanted, tasks }, agents)
-          : NOTHING;
+          : NOTHING_DRAFTED;
         const drafted = { ...rest, drafts: [...drafts, ...rest.drafts] };
         if (rest.drafts.length === tasks) return drafted;
         failures.push(this.#undo(drafted));
       }
-    return join(failures);
+    return joinDrafted(failures);
   }
 }
 

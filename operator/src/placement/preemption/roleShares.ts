@@ -13,6 +13,7 @@ import {
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { effectiveWeightMilli } from '../../allocator/effectiveWeight.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { ownPath } from '../../sharing/decideEntitlements.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -142,9 +143,6 @@ const pathsByRole = memoize(
     new Map<string, readonly string[]>(
       kinds.map(({ rank: { role } }) => [role, pathsDownTo(role)]),
     ),
-);
-const specsByPath = memoize(
-  (roles: readonly RoleSpec[]) => new Map<string, RoleSpec>(roles.map((role) => [role.path, role])),
 );
 const totalOf = memoize((agents: Forecast['agents']) =>
   sumOf(Array.from(agents.values(), ({ total }) => total)),

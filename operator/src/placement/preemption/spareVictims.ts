@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { topOf } from '../../sharing/decideEntitlements.ts';
 import { type EvictionRule, isReclaim } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { quotaVeto, withTask } from '../quotaChecks.ts';
@@ -96,8 +97,7 @@ function rulesWithout(
   spared: TaskView,
   { drafts, rules, terms }: { drafts: readonly Draft[]; rules: VictimRules; terms: Terms },
 ): VictimRules | undefined {
-  const [top] = group.role.split('/');
-  if (spared.role.split('/')[0] !== top) return rules;
+  if (topOf(spared.role) !== topOf(group.role)) return rules;
   const { taker } = new Rights(state, group, terms);
   const depthOf = ({ role }: TaskView) => taker?.levels.indexOf(taker.levelTo(role)) ?? 0;
   const reclaimed = drafts

@@ -1,6 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
-import { add, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
+import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
@@ -11,6 +11,7 @@ import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { classOf, counted, mergeClasses } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type ClusterSources, simulateQuota } from '../obstacles/simulate.ts';
+import { productionByRole } from '../shares/gatherSupply.ts';
 
 /** A label that differs on more nodes than this, and is never repeated, names single nodes. */
 const MAX_UNIQUE_KINDS = 3;
@@ -77,10 +78,7 @@ function bookOf(
 ): ShareBook {
   const { roles } = books;
   const running = mergeClasses(tasks.map((task) => counted(classOf(task, task), 1)));
-  const production = new Map<string, Resources>();
-  for (const { role, tier, resources, count } of running)
-    if (tier === 'production')
-      production.set(role, add(production.get(role) ?? {}, times(resources, count)));
+  const production = productionByRole(running);
   const demand = [...running, counted(classOf(group, group), classOf(group, group).minCount)];
   const { fairnessExclude } = books.in().entitlements.input;
   // The cluster's guarantees promise no kind of node.

@@ -39,15 +39,10 @@ import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import { type ClusterSources, simulate } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
-import { NO_VICTIMS, type ProposedVictims } from '../passes/proposeVictims.ts';
+import { NO_VICTIMS, type ProposedVictims, type VictimQuestion } from '../passes/proposeVictims.ts';
 
 /** The tasks of a workload that an update wants to replace. */
-export interface UpdateRequest extends ReplaceableInput<TaskView> {
-  /** The needs of the successors. */
-  readonly group: TaskGroup;
-  /** When the update began. The delays before preemption and reclaim are measured from then. */
-  readonly sinceMs: number;
-}
+export type UpdateRequest = ReplaceableInput<TaskView> & VictimQuestion;
 
 interface UpdateSources extends ClusterSources {
   readonly currentSnapshot: ClusterSources['snapshot'];

@@ -1,7 +1,8 @@
 import type { z } from 'zod';
-import { amountOf, type Resources } from '../../../../common/model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { ReclaimBackOff } from '../../../../common/schema/crd/frameworkReclaim.ts';
+import { shareOf } from '../../placement/userShares.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
 /** The time during which Mezzo makes no room for a framework in one role. */
@@ -30,8 +31,7 @@ export function decideBackOff(
   before: RoomBackOff | undefined,
   { role, held, used, nowMs }: Attempt,
 ): RoomBackOff | undefined {
-  const parts = Object.entries(held).map(([name, amount]) => amountOf(used, name) / amount);
-  const usedPart = Math.max(0, ...parts);
+  const usedPart = shareOf(used, held);
   if (usedPart >= 0.5) return undefined;
   const attempts = usedPart > 0 ? 1 : (before?.attempts ?? 0) + 1;
   const forMs = Math.min(BACK_OFF.firstMs * BACK_OFF.factor ** (attempts - 1), BACK_OFF.maxMs);

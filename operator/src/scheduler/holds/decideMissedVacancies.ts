@@ -21,7 +21,7 @@ export interface WaitingService {
   readonly lastSuccessionMs: number;
   /** When one of the service's Pods was last preempted. */
   readonly lastPreemptedMs: number;
-  readonly hasPlacedPods: boolean;
+  /** One of its Pods that has a node, if there is one. */
   readonly placed?: Pod | undefined;
   /** How many vacancies of the service this leader already knows. */
   readonly vacancies: number;
@@ -48,11 +48,11 @@ const MAX_MISSED = 200;
 
 /** Returns the waiting Pods that probably replace a Pod which ended while no operator ran. */
 function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod[] {
-  const { waiting, lastSuccessionMs, lastPreemptedMs, hasPlacedPods, vacancies } = service;
+  const { waiting, lastSuccessionMs, lastPreemptedMs, placed, vacancies } = service;
   const sinceMs = awayFromMs - MARGIN_MS;
   // A recently preempted service gets no vacancy, because the freed room is for the preemptor. A
   // service with several waiting Pods and no placed Pod is probably new, so it had no old Pods.
-  if (lastPreemptedMs >= sinceMs || (!hasPlacedPods && waiting.length > 1)) return [];
+  if (lastPreemptedMs >= sinceMs || (placed === undefined && waiting.length > 1)) return [];
   const isRollingOut = lastSuccessionMs >= sinceMs - ROLLOUT_STEP_MS;
   return waiting
     .filter(({ metadata }) => isRollingOut || (timeOf(metadata.creationTimestamp) ?? 0) >= sinceMs)

@@ -56,7 +56,6 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
       waiting,
       lastSuccessionMs: Math.max(...successors.map((pod) => pod.guest?.releasedAtMs ?? 0)),
       lastPreemptedMs: Math.max(...(status?.preempted ?? []).map(({ at }) => timeOf(at) ?? 0)),
-      hasPlacedPods: placed.length > 0,
       placed: placed[0],
       vacancies: known.get(owner)?.length ?? 0,
     };

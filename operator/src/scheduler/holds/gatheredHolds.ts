@@ -6,20 +6,17 @@ import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import type { World } from '../../runtime/world.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import {
   type Gathering,
   type PreemptionRecords,
   roleOfInstance,
   type Workload,
-  type Workloads,
 } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 
-interface Options {
-  readonly world: World;
-  readonly workloads: Workloads;
+interface Options extends WorkloadSources {
   readonly allocation: () => Pick<AllocationState, 'agent' | 'unspent' | 'launches'>;
 }
 

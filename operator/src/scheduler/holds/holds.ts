@@ -38,6 +38,7 @@ import type { World } from '../../runtime/world.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { unendedTaskOf } from '../records/preemptionRecords.ts';
 import type { Workloads } from '../workload.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { gatherEndedHolds } from './endedHolds.ts';
@@ -297,10 +298,8 @@ export class Holds {
   }
 }
 
-function hasEnded({ pods }: World, { pod: { metadata } }: TaskView): boolean {
-  const pod = pods.get(metadata);
-  return pod === undefined || pod.metadata.uid !== metadata.uid || taskViewOf(pod).terminal;
-}
+const hasEnded = (world: World, { key, pod }: TaskView): boolean =>
+  unendedTaskOf(world, key, pod.metadata.uid) === undefined;
 
 function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decided {
   const { state, deferred, deferredFor = [] } = verdict;

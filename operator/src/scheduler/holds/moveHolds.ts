@@ -3,18 +3,13 @@ import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
-import type { World } from '../../runtime/world.ts';
 import { newTaskOf, type OpenMove, oldTaskOf, openMoves } from '../records/moveRecords.ts';
-import { pendingGroupOf, type Workloads } from '../workload.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
+import { pendingGroupOf } from '../workload.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 
-interface Options {
-  readonly world: World;
-  readonly workloads: Workloads;
-}
-
 /** Holds the new place of each task that moves. `preemptionHolds` holds the room that it leaves. */
-export const moveHolds = (options: Options): HoldSource => ({
+export const moveHolds = (options: WorkloadSources): HoldSource => ({
   addTo(book) {
     const { world, workloads } = options;
     book.table.poll(() => workloads.preempting());
@@ -39,7 +34,10 @@ export const withoutRevocable = (group: TaskGroup): TaskGroup => ({
   revocable: NO_RESOURCES,
 });
 
-function requestOf({ world, workloads }: Options, { waiter, record, move }: OpenMove): HoldRequest {
+function requestOf(
+  { world, workloads }: WorkloadSources,
+  { waiter, record, move }: OpenMove,
+): HoldRequest {
   const target = { jobKey: move.job, instance: move.instance };
   const [workload, old] = [workloads.get(move.job), oldTaskOf(world, move)];
   const group = pendingGroupOf(workloads, target) ?? (old && workload?.mobilityOf?.(old)?.group);

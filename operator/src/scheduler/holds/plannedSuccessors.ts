@@ -67,30 +67,21 @@ export class PlannedSuccessors {
 
   /** Returns the quota of the successors whose old task still runs. `SuccessorHolds` has the others. */
   promises(): readonly PromisedStart[] {
-    return [...this.#byJob.values()]
-      .flat()
-      .filter(({ old }) => this.#isRunning(old))
-      .map(({ group, old, agent }) => promisedStart(group, { ...old, agent }, [old]));
+    return this.#running().map(({ group, old, agent }) =>
+      promisedStart(group, { ...old, agent }, [old]),
+    );
   }
 
   /** Returns the planned successors of all jobs. */
   list(): readonly PlannedSuccessor[] {
-    return [...this.#byJob.values()].flat().flatMap((planned) => {
-      const room = this.#unheld(planned);
-      return room === undefined ? [] : { group: planned.group, room };
-    });
+    return this.#running().map((planned) => ({
+      group: planned.group,
+      room: unheldRoomOf(planned),
+    }));
   }
 
-  #unheld({ old, agent, group }: Planned): RoomOnAgent | undefined {
-    const { resources, revocable } = group;
-    if (!this.#isRunning(old)) return undefined;
-    if (agent !== old.agent) return { agent, resources, revocable, pods: 1 };
-    return {
-      agent,
-      resources: subtract(resources, old.resources),
-      revocable: subtract(revocable, old.revocable),
-      pods: 0,
-    };
+  #running(): readonly Planned[] {
+    return [...this.#byJob.values()].flat().filter(({ old }) => this.#isRunning(old));
   }
 
   #isRunning({ pod: { metadata } }: TaskView): boolean {
@@ -98,4 +89,14 @@ export class PlannedSuccessors {
     const task = pod && pod.metadata.uid === metadata.uid ? liveTaskOf(pod) : undefined;
     return task !== undefined && !isLeaving(task);
   }
+}
+
+function unheldRoomOf({ old, agent, group: { resources, revocable } }: Planned): RoomOnAgent {
+  if (agent !== old.agent) return { agent, resources, revocable, pods: 1 };
+  return {
+    agent,
+    resources: subtract(resources, old.resources),
+    revocable: subtract(revocable, old.revocable),
+    pods: 0,
+  };
 }

@@ -5,29 +5,29 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { recordKey } from '../records/inheritedRecords.ts';
-import { isOpen, liveVictims, ranOn, replacedTaskOf } from '../records/preemptionRecords.ts';
+import {
+  isOpen,
+  liveVictims,
+  ranOn,
+  replacedTaskOf,
+  type WorkloadSources,
+} from '../records/preemptionRecords.ts';
 import {
   type Preemption,
   pendingGroupOf,
   roleOfInstance,
   successorIn,
   type Workload,
-  type Workloads,
 } from '../workload.ts';
 import { guardOf } from './guardOf.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 import { QUOTAS } from './holdTable.ts';
 
-interface Options {
-  readonly world: World;
-  readonly workloads: Workloads;
-}
-
 /**
  * Holds room for each unfinished preemption. Preemptions are recorded in Kubernetes, so a new
  * leader restores these holds. The hold of an update also counts on the room of its old task.
  */
-export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
+export const preemptionHolds = ({ world, workloads }: WorkloadSources): HoldSource => ({
   addTo(book) {
     for (const workload of book.table.poll(() => workloads.preempting()))
       for (const record of workload.records.preemptions.filter(isOpen)) {

@@ -6,7 +6,8 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { hasOtherObstacle } from '../../capacity/daemonBook.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
-import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
+import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
+import { readPlacement } from '../../placement/podRules/placementOf.ts';
 
 export interface ReplicaSet extends KubeObject {
   readonly spec?: { readonly replicas?: number };
@@ -82,13 +83,11 @@ const rulesOf = ({ spec }: Pod) => [
 
 function canStart(pod: Pod, { node, room }: Predecessor): boolean {
   const { name, labels = {} } = node.metadata;
-  const { affinity, nodeSelector = {}, tolerations = [] } = pod.spec;
-  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const placement = readPlacement(pod, pod.metadata.namespace ?? '');
   return (
     fits(podRequests(pod), room) &&
     !hasOtherObstacle(pod) &&
-    tolerates(tolerations, taintsOf(node)) &&
-    Object.entries(nodeSelector).every(([key, value]) => labels[key] === value) &&
-    (required === undefined || matchesNode(required.nodeSelectorTerms, { name, labels }))
+    tolerates(placement.tolerations, taintsOf(node)) &&
+    selectsNode(placement, { name, labels })
   );
 }

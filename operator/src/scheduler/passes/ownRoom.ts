@@ -15,6 +15,13 @@ import type { GatheredState } from './gatherPreemption.ts';
 const roomOf = ({ partial }: GatheredState, { group: { jobKey }, instance }: PendingTask) =>
   partial.get(holdKey({ jobKey, instance }));
 
+/** Takes the partial holds of the tasks out of the forecast. Returns true if there were any. */
+export function openOwnRoom(state: GatheredState, tasks: readonly PendingTask[]): boolean {
+  const rooms = tasks.flatMap((task) => roomOf(state, task) ?? []);
+  for (const room of rooms) state.forecast.unplace(room);
+  return rooms.length > 0;
+}
+
 /** Orders equal tasks like their plans. A task that holds room on a plan's agent gets that plan. */
 export function inOwnRoom(
   state: GatheredState,

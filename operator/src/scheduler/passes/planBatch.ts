@@ -1,7 +1,7 @@
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
-import { liveVictims } from '../records/preemptionRecords.ts';
+import { unendedTaskOf } from '../records/preemptionRecords.ts';
 import { applyPlans, type PlanTools, requestFor } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
@@ -61,13 +61,10 @@ export class PlanBatch {
       .flatMap(({ requests }) => requests)
       .filter((request) => !held.has(holdKey(request)))
       .map((request) => {
-        const victims = request.victims.map(({ key, pod, role, jobKey = '' }) => ({
-          pod: key,
-          role,
-          job: jobKey,
-          uid: pod.metadata.uid ?? '',
-        }));
-        return { ...request, victims: liveVictims(world, { victims }) };
+        const victims = request.victims.flatMap(
+          ({ key, pod }) => unendedTaskOf(world, key, pod.metadata.uid) ?? [],
+        );
+        return { ...request, victims };
       });
     return [...holds.requests(), ...planned];
   }

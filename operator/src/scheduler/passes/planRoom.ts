@@ -17,7 +17,7 @@ import { byGroup, membersOf } from './gangs.ts';
 import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
-import { findTakenRoom, inOwnRoom } from './ownRoom.ts';
+import { findTakenRoom, inOwnRoom, openOwnRoom } from './ownRoom.ts';
 
 /**
  * Maximum number of agents and tasks that the search for one group may examine. The limit is high,
@@ -115,10 +115,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     (mayHold && forecast.hasLeaving) ||
     mayRescind
   );
-  const ownRoom = tasks
-    .map(({ instance }) => holdKey({ ...group, instance }))
-    .flatMap((key) => state.partial.get(key) ?? []);
-  for (const placed of ownRoom) forecast.unplace(placed);
+  const hasOwnRoom = openOwnRoom(state, tasks);
   const {
     plans: found,
     noPlan,
@@ -137,18 +134,18 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   // time. A failed search is then not final.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
   const isExplained = isWhole || (victims.now && isFinal) || found.length === wanted.tasks;
-  const served = isWhole || ownRoom.length === 0 ? tasks : inOwnRoom(state, tasks, plans);
+  const served = isWhole || !hasOwnRoom ? tasks : inOwnRoom(state, tasks, plans);
   const due = plans.map((plan, at) => ({ plan, task: served[at] as PendingTask })).filter(isDue);
   return {
     due,
-    takesRoomOf: ownRoom.length === 0 ? [] : findTakenRoom(state, served.slice(plans.length), due),
+    takesRoomOf: hasOwnRoom ? findTakenRoom(state, served.slice(plans.length), due) : [],
     isWhole,
     agents: plans.map(({ agent }) => agent.id),
     hasPlans: plans.length > 0,
     noPlan: isExplained ? noPlan : withoutVictims(tools, group, terms, victims),
     changesAtMs: Math.min(changesAtMs, victims.changesAtMs, awaited.changesAtMs, split.changesAtMs),
     awaitsOffers,
-    hasChangedState: ownRoom.length > 0 || plans.length < found.length,
+    hasChangedState: hasOwnRoom || plans.length < found.length,
   };
 }
 

@@ -25,6 +25,7 @@ import type { PlanTools } from './applyPlans.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { openOwnRoom } from './ownRoom.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 import { type SupposedTasks, supposeTasks } from './supposeTasks.ts';
 
@@ -146,11 +147,7 @@ function plansFor(
   const { group } = waiting[0] as PendingTask;
   if (!hasVictims(state, group).now) return [];
   const tasks = withoutPlace(waiting, state.gathered.of(group.jobKey));
-  for (const { instance } of tasks) {
-    const key = holdKey({ ...group, instance });
-    const ownRoom = state.partial.get(key);
-    if (ownRoom !== undefined) state.forecast.unplace(ownRoom);
-  }
+  openOwnRoom(state, tasks);
   const first = wantedOf(tools, state, group, tasks);
   return state.gathered.beside(splitGatherers(tools, state, group).kept, () => {
     const singly = (some: readonly PendingTask[], scope = {}) =>

@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import {
   type Decision,
   decidePreemption,
@@ -21,17 +22,10 @@ import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
 import { searchWithYielding } from './yieldingHolds.ts';
 
 /** Describes an update that wants to replace tasks, but has no room for their successors. */
-export interface VictimQuestion {
-  /**
-   * What each successor needs. If the successors differ, `groupOf` gives the needs per old task.
-   */
+export interface VictimQuestion
+  extends Pick<ReplaceableInput<TaskView>, 'candidates' | 'count' | 'dropped' | 'groupOf'> {
+  /** What each successor needs, unless `groupOf` is set. */
   readonly group: TaskGroup;
-  readonly groupOf?: ((old: TaskView) => TaskGroup) | undefined;
-  /** The old tasks, in the order in which to replace them. At most `count` are replaced. */
-  readonly candidates: readonly TaskView[];
-  readonly count: number;
-  /** The tasks that the update would stop first, without starting successors for them. */
-  readonly dropped?: readonly TaskView[] | undefined;
   /** When the update began. The delay before a successor may reclaim starts at this time. */
   readonly sinceMs: number;
 }

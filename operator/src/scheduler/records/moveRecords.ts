@@ -2,11 +2,10 @@
  * A move is stored in the waiting workload's `status.preemptions`, with the rule `Move`. Its tasks
  * are in `moves`, and `victims` is empty, so that a release without moves evicts none of them.
  */
-import { parseKey } from '../../../../common/model/keys.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preemption, TaskMove, Workload, Workloads } from '../workload.ts';
-import { isOpen } from './preemptionRecords.ts';
+import { isOpen, unendedTaskOf } from './preemptionRecords.ts';
 
 export interface OpenMove {
   /** The workload for which the task moves. */
@@ -28,11 +27,8 @@ export const openMoves = (workloads: Pick<Workloads, 'preempting'>): readonly Op
     );
 
 /** Returns the task that moves, until it has ended. */
-export function oldTaskOf({ pods }: Pick<World, 'pods'>, move: TaskMove): TaskView | undefined {
-  const pod = pods.get(parseKey(move.pod));
-  const task = pod?.metadata.uid === move.uid ? taskViewOf(pod) : undefined;
-  return task?.terminal === false ? task : undefined;
-}
+export const oldTaskOf = (world: Pick<World, 'pods'>, move: TaskMove): TaskView | undefined =>
+  unendedTaskOf(world, move.pod, move.uid);
 
 /** Returns the replacement of the task that moves, once it is placed, even if it has ended. */
 export const newTaskOf = ({ pods }: Pick<World, 'pods'>, move: TaskMove): TaskView | undefined =>

@@ -58,18 +58,25 @@ export const replacedTaskOf = ({ pods }: World, { key, uid }: Workload, record: 
     .map(taskViewOf)
     .find((task) => task.jobUid === uid && isReplacedBy(task, record));
 
+/** Returns the task of the Pod with this `namespace/name` and uid, until it has ended. */
+export function unendedTaskOf(
+  { pods }: Pick<World, 'pods'>,
+  key: string,
+  uid: string | undefined,
+): TaskView | undefined {
+  const pod = pods.get(parseKey(key));
+  const task = pod && pod.metadata.uid === uid ? taskViewOf(pod) : undefined;
+  return task?.terminal === false ? task : undefined;
+}
+
 /** Returns the record's victims, or the tasks that it moves, that still hold resources. */
 export function liveVictims(
   world: World,
   record: Pick<Preemption, 'victims' | 'moves'>,
 ): readonly TaskView[] {
-  return (record.moves ?? record.victims).flatMap((victim) => {
-    const { namespace, name } = parseKey(victim.pod);
-    const pod = world.pods.get({ namespace, name });
-    if (pod === undefined || pod.metadata.uid !== victim.uid) return [];
-    const task = taskViewOf(pod);
-    return task.terminal ? [] : [task];
-  });
+  return (record.moves ?? record.victims).flatMap(
+    ({ pod, uid }) => unendedTaskOf(world, pod, uid) ?? [],
+  );
 }
 
 /**
@@ -88,9 +95,12 @@ export function withRecords(
   return all.filter((record) => !dropped.includes(record));
 }
 
-export interface RecordTools {
+export interface WorkloadSources {
   readonly world: World;
   readonly workloads: Workloads;
+}
+
+export interface RecordTools extends WorkloadSources {
   readonly clock: Clock;
   readonly metrics: Metrics;
   readonly recorder: Recorder;
@@ -170,18 +180,13 @@ export function withPreempted(
   return [...(records ?? []), { ...record, number }].slice(-MAX_RECORDS);
 }
 
+const openRecordsOf = (workloads: readonly Workload[]): readonly Preemption[] =>
+  workloads.flatMap(({ records }) => records.preemptions.filter(isOpen));
+
 /** Returns the uids of the victims of all unfinished preemptions of these workloads. */
 export const openVictimsOf = (workloads: readonly Workload[]): ReadonlySet<string | undefined> =>
-  new Set(
-    workloads
-      .flatMap(({ records }) => records.preemptions.filter(isOpen))
-      .flatMap(({ victims }) => victims.map(({ uid }) => uid)),
-  );
+  new Set(openRecordsOf(workloads).flatMap(({ victims }) => victims.map(({ uid }) => uid)));
 
 /** Returns the uids of the Pods that the unfinished moves of these workloads stop. */
 export const movedPodsOf = (workloads: readonly Workload[]): ReadonlySet<string | undefined> =>
-  new Set(
-    workloads
-      .flatMap(({ records }) => records.preemptions.filter(isOpen))
-      .flatMap(({ moves = [] }) => moves.map(({ uid }) => uid)),
-  );
+  new Set(openRecordsOf(workloads).flatMap(({ moves = [] }) => moves.map(({ uid }) => uid)));

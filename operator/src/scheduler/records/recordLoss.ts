@@ -1,12 +1,11 @@
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import { arePeers } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
-import type { Preempted, Workloads } from '../workload.ts';
-import type { RecordTools } from './preemptionRecords.ts';
+import type { Preempted } from '../workload.ts';
+import type { RecordTools, WorkloadSources } from './preemptionRecords.ts';
 import { withPreempted } from './preemptionRecords.ts';
 
 export interface Loss {
@@ -23,7 +22,7 @@ export interface Loss {
  * write. If the evictions are Mezzo's own, call this function before evicting.
  */
 export async function recordLoss(
-  { workloads, recorder }: { readonly workloads: Workloads; readonly recorder: Recorder },
+  { workloads, recorder }: Pick<RecordTools, 'workloads' | 'recorder'>,
   ...losses: readonly Loss[]
 ): Promise<void> {
   const jobKey = losses[0]?.task.jobKey;
@@ -62,7 +61,7 @@ export async function recordLoss(
 
 /** True if the unfinished preemptions take the gang of this victim below its minimum. */
 export function stopsGang(
-  { world, workloads }: Pick<RecordTools, 'world' | 'workloads'>,
+  { world, workloads }: WorkloadSources,
   { pod, jobKey = '', jobUid = '' }: TaskView,
   openVictims: () => ReadonlySet<string | undefined>,
 ): boolean {

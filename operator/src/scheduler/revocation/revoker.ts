@@ -15,18 +15,16 @@ import { Budgets, refusalCause } from '../../placement/preemption/budgets.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
-import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
-import { ownerTermsOf, type Workloads } from '../workload.ts';
+import { ownerTermsOf } from '../workload.ts';
 import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
 
-export interface RevokerOptions {
-  readonly world: World;
-  readonly workloads: Workloads;
+export interface RevokerOptions extends WorkloadSources {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly log: Logger;

@@ -39,21 +39,25 @@ export const idleClasses = (
     }),
   );
 
+export function productionByRole(running: readonly CountedClass[]): PoolSupply['production'] {
+  const sums = new Map<string, Resources>();
+  for (const tasks of running.filter(({ tier }) => tier === 'production'))
+    sums.set(tasks.role, add(sums.get(tasks.role) ?? {}, amountsOf(tasks)));
+  return sums;
+}
+
 /** Returns the capacity of the agents, and the parts of it that are never reclaimed. */
 export function gatherSupply(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
   { demand, staying, isPool = false }: Tasks & { readonly isPool?: boolean },
 ): PoolSupply {
-  const production = new Map<string, Resources>();
-  for (const taskClass of staying.filter(({ tier }) => tier === 'production'))
-    production.set(taskClass.role, add(production.get(taskClass.role) ?? {}, amountsOf(taskClass)));
   const reserved = new RoleSums();
   for (const { reservations } of splitAgents(agents).reserving)
     for (const { role, resources } of reservations) reserved.add(role, resources);
   return {
     capacity: capacityOf(agents, index, { demand, isPool }),
-    production,
+    production: productionByRole(staying),
     reserved: reserved.withSubRoles(),
   };
 }

@@ -2,10 +2,11 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { isAuxiliary, minTogetherOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
-import { poolOf, poolsToTry, withoutPoolWait } from '../../../../common/model/pools.ts';
+import { poolsToTry, withoutPoolWait } from '../../../../common/model/pools.ts';
 import { fits, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { poolsAmong, rolesIn } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { agentsByPool } from '../../placement/clusterFigures.ts';
 import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import { nodeRulesKey, type PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { Stock, TaskIndex } from '../../placement/preemption/taskIndex.ts';
@@ -16,10 +17,6 @@ import { countAllowed, limitAccounts } from '../../sharing/pools/accounts.ts';
 import type { Route, RouteOf } from '../../sharing/shareBooks.ts';
 
 const MAX_RULE_SETS = 4_096;
-
-export const agentsByPool = memoize((agents: readonly AllocatorAgent[]) =>
-  Map.groupBy(agents, (agent) => poolOf(agent).name),
-);
 
 /** Removes the rules that follow from how long a group has waited, or from where its gang runs. */
 const lasting = memoize((group: TaskGroup): TaskGroup => {

@@ -13,6 +13,7 @@ import {
 import { equal } from '../../../../common/model/resources.ts';
 import { poolsAmong, poolsWithQuota } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { agentsByPool } from '../../placement/clusterFigures.ts';
 import { partNameOf } from '../../placement/gangParts.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { RunningClass, TaskIndex } from '../../placement/preemption/taskIndex.ts';
@@ -35,7 +36,7 @@ import { successorsOf } from '../holds/preemptionHolds.ts';
 import { type Backlogs, headOf } from '../queue/backlogs.ts';
 import { gatherPoolDemand, isIn, locate } from './gatherPoolDemand.ts';
 import { type ClassDemand, gatherSupply, idleClasses, type Tasks } from './gatherSupply.ts';
-import { agentsByPool, PoolRoutes } from './poolRoutes.ts';
+import { PoolRoutes } from './poolRoutes.ts';
 import { RunnableCounts } from './runnableCounts.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
 import { tierChangesOf } from './tierChanges.ts';

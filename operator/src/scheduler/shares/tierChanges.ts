@@ -10,6 +10,7 @@ import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import type { Workloads } from '../workload.ts';
 
 /** The running tasks that one job has in one role, and that started in another tier than it has now. */
@@ -99,10 +100,5 @@ const byWorld = memoize((world: World) =>
 );
 
 /** Returns the one instance of a leader. */
-export const tierChangesOf = ({
-  world,
-  workloads,
-}: {
-  readonly world: World;
-  readonly workloads: Workloads;
-}): TierChanges => byWorld(world)(workloads);
+export const tierChangesOf = ({ world, workloads }: WorkloadSources): TierChanges =>
+  byWorld(world)(workloads);
