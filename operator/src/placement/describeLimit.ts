@@ -27,12 +27,16 @@ import type { Simulation } from './simulation.ts';
 /**
  * Returns the veto of a limit that the task would exceed, or undefined if the task stays within
  * the limits on at least one agent. Agents differ because of reservations: the role already pays
- * for reserved resources, so using them takes no more quota.
+ * for reserved resources, so using them takes no more quota. With `pool`, only the limits and the
+ * agents of that pool count.
  */
-export function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup) {
-  const veto = quotaVeto(quota, group, LIMIT_CHECKS);
+export function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup, pool?: string) {
+  const vetoOf = pool === undefined ? quotaVeto : poolVeto;
+  const veto = vetoOf(quota, { ...group, pool }, LIMIT_CHECKS);
   const isExempt = (host: AgentHost): boolean =>
-    !isEmpty(host.reserved ?? {}) && !quotaVeto(quota, requestOn(host, group), LIMIT_CHECKS);
+    !isEmpty(host.reserved ?? {}) &&
+    (pool === undefined || poolOf(host.agent).name === pool) &&
+    !vetoOf(quota, requestOn(host, group), LIMIT_CHECKS);
   return veto === undefined || hosts.some(isExempt) ? undefined : veto;
 }
 
@@ -59,16 +63,11 @@ export function describePoolLimits(
   group: TaskGroup,
   pools: readonly string[],
 ): ReadonlyMap<string, string> {
-  const { quota, hosts } = simulation;
   const texts = new Map<string, string>();
   for (const pool of pools) {
-    const veto = poolVeto(quota, { ...group, pool }, LIMIT_CHECKS);
-    const isExempt = (host: AgentHost): boolean =>
-      !isEmpty(host.reserved ?? {}) &&
-      poolOf(host.agent).name === pool &&
-      !poolVeto(quota, requestOn(host, group), LIMIT_CHECKS);
-    if (veto === undefined || hosts.some(isExempt)) continue;
-    const sentences = [veto.summary ?? [], reservedRemark(hosts, veto) ?? []].flat();
+    const veto = limitOnAllAgents(simulation, group, pool);
+    if (veto === undefined) continue;
+    const sentences = [veto.summary ?? [], reservedRemark(simulation.hosts, veto) ?? []].flat();
     texts.set(pool, sentences.join('; ') + heldRemark(simulation, group, veto));
   }
   return texts;

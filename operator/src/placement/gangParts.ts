@@ -7,13 +7,13 @@ import type { TaskView } from '../tasks/taskView.ts';
 import { guestRulesOf } from './guestRules.ts';
 
 /** Returns a guest's part: the one that its owner declares, or else a hash of its size and node rules. */
-export const partNameOf = (pod: Pod): string => pod.guest?.gang?.part ?? shapeOf(pod).name;
+export const partNameOf = (pod: Pod): string => pod.guest?.gang?.part ?? shapeOf(pod);
 
 const shapeOf = memoize((pod: Pod) => {
   const { constraints, placement } = guestRulesOf(pod);
   const { nodeSelector = {}, tolerations = [] } = pod.spec;
   const rules = [constraints, nodeSelector, tolerations, placement.nodeAffinity ?? []];
-  return { name: shortHash(stableJson([requestsAsked(pod.spec), rules]), 8) };
+  return shortHash(stableJson([requestsAsked(pod.spec), rules]), 8);
 });
 
 /** Returns the gang as one of its members sees it. */

@@ -1,6 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { lazy } from '../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../common/model/memo.ts';
 import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
@@ -155,11 +155,8 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   spreadOf(jobUid: string): JobSpread {
-    const spread =
-      this.#spreads.get(jobUid) ??
-      new JobSpread(this.#input.agentsOfJob(jobUid), this.#attributesOf);
-    this.#spreads.set(jobUid, spread);
-    return spread;
+    const read = () => new JobSpread(this.#input.agentsOfJob(jobUid), this.#attributesOf);
+    return entryOf(this.#spreads, jobUid, read);
   }
 
   /** Places one task of the group on `host`, one of `this.hosts`. Does not check that it fits. */

@@ -19,10 +19,7 @@ export function isAlternate(book: ShareBook, taskClass: TaskClass): boolean {
 /** Whether one more task of the class would be an alternate, before tasks that rank lower. */
 export function wouldBeAlternate(book: ShareBook, taskClass: TaskClass): boolean {
   if (boundFor(book, taskClass) === undefined) return false;
-  book.change(taskClass, 1);
-  const result = isAlternate(book, taskClass);
-  book.change(taskClass, -1);
-  return result;
+  return book.supposing(taskClass, 1, () => isAlternate(book, taskClass));
 }
 
 /** Returns the guaranteed tasks of a flexible class's role, plus its alternates. */

@@ -7,7 +7,6 @@ import {
   type Resources,
   subtract,
   sumOf,
-  times,
 } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
@@ -22,6 +21,7 @@ import {
   type Filling,
   fill,
   mapBound,
+  sumOfTasks,
   type TaskClass,
 } from './taskClasses.ts';
 
@@ -59,8 +59,8 @@ type ExemptExcess = ReadonlyMap<string | undefined, Resources>;
 const exemptExcess = memoize((book: ShareBook): ExemptExcess => {
   const sums = new Map<string | undefined, Resources>();
   for (const [role, classes] of Map.groupBy(book.classes(), (tasks) => tasks.role)) {
-    const held = classes.map((tasks) => times(tasks.resources, countFrom(tasks, GRADE.exempt)));
-    const excess = subtract(sumOf(held), book.entitlementOf(ownPath(role)));
+    const held = sumOfTasks(classes, (tasks) => countFrom(tasks, GRADE.exempt));
+    const excess = subtract(held, book.entitlementOf(ownPath(role)));
     for (const path of isEmpty(excess) ? [] : [...pathAndAncestors(ownPath(role)), undefined])
       sums.set(path, add(sums.get(path) ?? {}, excess));
   }
@@ -79,11 +79,7 @@ function outranked(book: ShareBook, { role, priority }: TaskClass): Resources {
       fill(ofTasks[cover].get(ownPath(role)) ?? {}, tree.classesOf.get(role) ?? [], inner),
     undefined,
   );
-  return sumOf(
-    lower.map(({ key, resources, count }) =>
-      times(resources, Math.max(0, count - (entitled?.get(key) ?? 0))),
-    ),
-  );
+  return sumOfTasks(lower, ({ key, count }) => Math.max(0, count - (entitled?.get(key) ?? 0)));
 }
 
 /**

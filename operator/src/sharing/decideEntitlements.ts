@@ -30,6 +30,7 @@ import {
   fill,
   mapBound,
   mergeClasses,
+  sumOfTasks,
 } from './taskClasses.ts';
 
 export interface EntitlementInput {
@@ -184,7 +185,7 @@ function cutBaseShare(
   const keptOf = (taskClass: CountedClass): number =>
     countIn(taskClass.priority < highest ? guaranteed : base, taskClass);
   if (demand.every((taskClass) => keptOf(taskClass) === countIn(base, taskClass))) return undefined;
-  const kept = sumOf(demand.map((taskClass) => times(taskClass.resources, keptOf(taskClass))));
+  const kept = sumOfTasks(demand, keptOf);
   return mapBound(boundOf('base'), (amount, name) => Math.min(amount, amountOf(kept, name)));
 }
 
@@ -257,7 +258,7 @@ function ownBranch(input: EntitlementInput, role: string, wanted: readonly Count
     ([tier, inTier]) =>
       above.reduce(
         (sum, { tierLimits }) => (tierLimits ? capTo(sum, tierLimits[tier] ?? {}) : sum),
-        sumOf(inTier.map((taskClass) => times(taskClass.resources, taskClass.count))),
+        sumOfTasks(inTier),
       ),
   );
   const demand = max(fixed, sumOf(ofTiers));
@@ -270,28 +271,14 @@ function ownBranch(input: EntitlementInput, role: string, wanted: readonly Count
 function branchOf(input: EntitlementInput, path: string, children: readonly Branch[]): Branch {
   const weightMilli = effectiveWeightMilli(input.roles, path);
   const { guarantees = {}, limits = {} } = specsByPath(input.roles).get(path) ?? {};
-  const sum = (of: (child: Branch) => Resources) => sumOf(children.map(of));
-  const fixed = max(
-    input.reserved.get(path) ?? {},
-    sum(({ floors }) => floors[0]),
-  );
-  const demand = max(
-    fixed,
-    capTo(
-      sum((child) => child.demand),
-      limits,
-    ),
-  );
-  const floor = max(
-    fixed,
-    min(
-      demand,
-      max(
-        guarantees,
-        sum(({ floors }) => floors[1]),
-      ),
-    ),
-  );
+  const below = {
+    fixed: sumOf(children.map(({ floors }) => floors[0])),
+    floor: sumOf(children.map(({ floors }) => floors[1])),
+    demand: sumOf(children.map(({ demand }) => demand)),
+  };
+  const fixed = max(input.reserved.get(path) ?? {}, below.fixed);
+  const demand = max(fixed, capTo(below.demand, limits));
+  const floor = max(fixed, min(demand, max(guarantees, below.floor)));
   return { path, weightMilli, guarantees, children, demand, floors: [fixed, floor] };
 }
 
@@ -321,10 +308,8 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
   }
   const usedOf = (bound: Bound, classes: readonly CountedClass[]): Resources => {
     const counts = fill(bound, classes);
-    return capTo(
-      sumOf(classes.map((taskClass) => times(taskClass.resources, counts.get(taskClass.key) ?? 0))),
-      bound,
-    );
+    const used = sumOfTasks(classes, ({ key }) => counts.get(key) ?? 0);
+    return capTo(used, bound);
   };
 
   function leavesOf({ path, classes, children }: Branch): readonly Leaf[] {

@@ -1,5 +1,6 @@
 import { GRADE } from '../../../common/model/grade.ts';
 import { NAMESPACE_TIER } from '../../../common/model/guest.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL, NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
 import { pastShareOf } from '../allocator/effectiveWeight.ts';
@@ -59,21 +60,15 @@ const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes
 const isExempt = (book: ShareBook, taskClass: TaskClass): boolean =>
   book.countOf(taskClass, GRADE.exempt) === book.countOf(taskClass);
 
-const borrowedByBook = new WeakMap<ShareBook, readonly TaskClass[]>();
-
 /** Returns one borrowed class of each role that has any. All reports share a book, and this list. */
-function borrowedIn(book: ShareBook): readonly TaskClass[] {
-  const known = borrowedByBook.get(book);
-  if (known !== undefined) return known;
+const borrowedIn = memoize((book: ShareBook): readonly TaskClass[] => {
   const all = [...book.classes()].filter(
     (taskClass) => taskClass.tier === 'preemptible' && book.exceeds(taskClass, 'entitled'),
   );
   // The last class of a role stands for it, so that is exempt only if all are.
   all.sort((left, right) => Number(isExempt(book, right)) - Number(isExempt(book, left)));
-  const borrowed = [...new Map(all.map((taskClass) => [taskClass.role, taskClass])).values()];
-  borrowedByBook.set(book, borrowed);
-  return borrowed;
-}
+  return [...new Map(all.map((taskClass) => [taskClass.role, taskClass])).values()];
+});
 
 /** Returns `role a`, or `roles a, b, c and 2 more`. */
 export function nameRoles(roles: readonly string[]): string {

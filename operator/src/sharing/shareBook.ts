@@ -6,7 +6,6 @@ import {
   type Resources,
   resources,
   subtract,
-  sumOf,
   times,
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
@@ -20,6 +19,7 @@ import {
   countFrom,
   type Filling,
   fill,
+  sumOfTasks,
   type TaskClass,
 } from './taskClasses.ts';
 
@@ -93,11 +93,10 @@ export class ShareBook {
     const { role, key, pools } = taskClass;
     this.#read(role);
     const misplaced = this.misplacedOf(taskClass);
-    const classes = this.#classes.get(role) ?? new Map<string, CountedClass>();
+    const classes = entryOf(this.#classes, role, () => new Map());
     const { resources: known = {}, count = 0, graded } = classes.get(key) ?? {};
     const sum = counted(taskClass, count + by, max(taskClass.resources, known));
     classes.set(key, grade || graded ? { ...sum, graded: withGraded(graded, grade, by) } : sum);
-    this.#classes.set(role, classes);
     this.#fillings.delete(role);
     for (const judged of this.#judgedUnder.get(topOf(role))?.splice(0) ?? [])
       this.#excesses.delete(judged);
@@ -148,9 +147,7 @@ export class ShareBook {
   }
 
   heldByAll(): Resources {
-    return (this.#heldByAll ??= sumOf(
-      Array.from(this.classes(), ({ resources: size, count }) => times(size, count)),
-    ));
+    return (this.#heldByAll ??= sumOfTasks(this.classes()));
   }
 
   /** Like `heldBy`, but without the misplaced tasks that can use a pool outside of `within`. */
@@ -168,8 +165,7 @@ export class ShareBook {
       const top = topOf(victim.role);
       this.#read(top);
       this.#excesses.set(victim, (all = []));
-      if (this.#judgedUnder.get(top)?.push(victim) === undefined)
-        this.#judgedUnder.set(top, [victim]);
+      entryOf(this.#judgedUnder, top, () => []).push(victim);
     }
     let excesses = all.find((known) => known.parent === parent);
     if (excesses === undefined) all.push((excesses = { parent }));

@@ -99,6 +99,12 @@ export const counted = (
   count,
 });
 
+/** Returns the resources of all tasks of the classes, or of as many of each as `countOf` says. */
+export const sumOfTasks = <Class extends CountedClass>(
+  classes: Iterable<Class>,
+  countOf: (tasks: Class) => number = ({ count }) => count,
+): Resources => sumOf(Array.from(classes, (tasks) => times(tasks.resources, countOf(tasks))));
+
 /** Adds up the counts of equal classes. In an update, a gang has the size of its larger template. */
 export function mergeClasses(classes: readonly CountedClass[]): CountedClass[] {
   const byKey = new Map<string, CountedClass>();
@@ -208,7 +214,7 @@ export function fill(
     const parts = joint.get(taskClass.jointKey) ?? [];
     if (parts.length > 1 && !counts.has(key)) {
       const lacking = (part: CountedClass) => Math.max(0, part.minCount - first(part));
-      const rest = sumOf(parts.map((part) => times(part.resources, lacking(part))));
+      const rest = sumOfTasks(parts, lacking);
       const isCovered = countCovered(rest, left) > 0;
       for (const part of parts) counts.set(part.key, first(part) + (isCovered ? lacking(part) : 0));
       if (isCovered) left = boundAfter(left, rest);

@@ -1,5 +1,6 @@
-import { type MemberBatch } from '../../../../common/model/gang.ts';
+import type { MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { add, amountOf, fits, shortfall, times } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -251,15 +252,10 @@ function awaitOn(
  */
 function tasksInTheWay(input: PlacesInput): InTheWay {
   const { forecast } = input;
-  let all: readonly TaskView[] | undefined;
-  return ({ reach }, agent) => {
-    if (reach !== 'cluster') return byEnd(input, forecast.tasksOn(agent.id));
-    all ??= byEnd(
-      input,
-      forecast.index.kinds().flatMap(({ tasks }) => [...tasks]),
-    );
-    return all;
-  };
+  const everyTask = () => forecast.index.kinds().flatMap(({ tasks }) => [...tasks]);
+  const all = lazy(() => byEnd(input, everyTask()));
+  return ({ reach }, agent) =>
+    reach === 'cluster' ? all() : byEnd(input, forecast.tasksOn(agent.id));
 }
 
 /** Returns the tasks of other jobs that end by themselves, the earliest first. */

@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { groupPlacement } from '../groupPlacement.ts';
 import type { PlacementRules } from '../podRules/placementRules.ts';
@@ -40,9 +41,7 @@ export class Anchors {
     const { jobKey, placement } = planned.group;
     if (!followsPods(planned.group)) return;
     const method = by === 1 ? 'add' : 'delete';
-    const ofJob = this.#byJob.get(jobKey) ?? new Set();
-    this.#byJob.set(jobKey, ofJob);
-    ofJob[method](planned);
+    entryOf(this.#byJob, jobKey, () => new Set())[method](planned);
     if (placement?.podAffinity.length) this.#withAffinity[method](planned);
   }
 

@@ -7,11 +7,11 @@ import {
   min,
   type Resources,
   shortfall,
-  subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { type ChargedTask, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
+import { unreserved } from '../quotaUse.ts';
 import { obstacleOn } from './agentObstacle.ts';
 import type { Forecast, RescindableOffer } from './forecast.ts';
 
@@ -77,7 +77,7 @@ export function offersUnderQuota(
   const alike = Map.groupBy(offers, (offer) => `${offer.role} ${poolOfOffer(offer)}`);
   const use = [...alike.values()].reduce(
     (sum, same) =>
-      withTask(sum, charged(same[0] as RescindableOffer, sumOf(same.map(unreservedOf))), 1),
+      withTask(sum, charged(same[0] as RescindableOffer, sumOf(same.map(unreserved))), 1),
     forecast.quota,
   );
   const veto = quotaVeto(use, requestOn(forecast.hostFor(agent, group), group));
@@ -85,7 +85,7 @@ export function offersUnderQuota(
   const rescind: OfferId[] = [];
   let lacks = group.resources;
   for (const offer of offers) {
-    const resources = unreservedOf(offer);
+    const resources = unreserved(offer);
     if (amountOf(lacks, veto.resource) === 0) break;
     if (!veto.isEasedBy(charged(offer, resources))) continue;
     rescind.push(offer.id);
@@ -93,9 +93,6 @@ export function offersUnderQuota(
   }
   return rescind;
 }
-
-const unreservedOf = ({ resources, reserved = {} }: RescindableOffer): Resources =>
-  subtract(resources, reserved);
 
 /**
  * Describes an offer as a task, because the quota checks accept only tasks. An offer has no tier,

@@ -7,8 +7,6 @@ import {
   isEmpty,
   type Resources,
   subtract,
-  sumOf,
-  times,
 } from '../../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { effectiveWeightMilli } from '../../allocator/effectiveWeight.ts';
@@ -16,6 +14,7 @@ import { rolesIn } from '../../allocator/poolRoles.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { ownPath } from '../../sharing/decideEntitlements.ts';
+import { sumOfTasks } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { compareDamage } from './damage.ts';
 import type { Forecast } from './forecast.ts';
@@ -91,8 +90,7 @@ export class RoleShares {
 
   #shareOf(path: string): number {
     const weightMilli = effectiveWeightMilli(this.#roles, path);
-    const { agents } = this.#forecast;
-    const total = this.#pool === undefined ? totalOf(agents) : totalsByPool(agents).get(this.#pool);
+    const total = totalsByPool(this.#forecast.agents).get(this.#pool);
     const { share } = dominantShare(this.#heldNow().get(path) ?? {}, total ?? {});
     return share / weightMilli - (this.#isGuaranteed(path) ? 1 : 0);
   }
@@ -144,19 +142,17 @@ const pathsByRole = memoize(
       kinds.map(({ rank: { role } }) => [role, pathsDownTo(role)]),
     ),
 );
-const totalOf = memoize((agents: Forecast['agents']) =>
-  sumOf(Array.from(agents.values(), ({ total }) => total)),
-);
 
+/** The key of the whole cluster is undefined. */
 const totalsByPool = memoize((agents: Forecast['agents']) => {
-  const totals = new Map<string, Resources>();
+  const totals = new Map<string | undefined, Resources>();
   for (const agent of agents.values())
-    totals.set(poolOf(agent).name, add(totals.get(poolOf(agent).name) ?? {}, agent.total));
+    for (const pool of [undefined, poolOf(agent).name])
+      totals.set(pool, add(totals.get(pool) ?? {}, agent.total));
   return totals;
 });
 
 function amountsIn(kind: TaskKind, pool: string | undefined): Resources {
   if (pool === undefined) return kind.resources;
-  const here = [...kind.classes.values()].filter((running) => running.pool === pool);
-  return sumOf(here.map(({ resources, count }) => times(resources, count)));
+  return sumOfTasks([...kind.classes.values()].filter((running) => running.pool === pool));
 }

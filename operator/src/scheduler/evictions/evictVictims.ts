@@ -7,10 +7,15 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Budgets } from '../../placement/preemption/budgets.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask, spareTask } from '../../tasks/taskWrites.ts';
 import { describeGround, rulesAgainst, withGround } from '../records/describeGround.ts';
-import { MAX_RECORDS, openVictimsOf, type RecordTools } from '../records/preemptionRecords.ts';
+import {
+  MAX_RECORDS,
+  openVictimsOf,
+  type RecordTools,
+  unendedTaskOf,
+} from '../records/preemptionRecords.ts';
 import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
@@ -150,11 +155,9 @@ export class Evictions {
 
   /** Returns the evictions that are still needed, each with the latest version of its Pod. */
   #stillDue(evictions: readonly Eviction[]): readonly Eviction[] {
-    return evictions.flatMap(({ order, task: { pod: former } }) => {
-      const pod = this.#tools.world.pods.get(former.metadata);
-      if (pod === undefined || pod.metadata.uid !== former.metadata.uid) return [];
-      const task = taskViewOf(pod);
-      const isOver = task.terminal || task.deleting || this.#refused.has(order);
+    return evictions.flatMap(({ order, task: { key, pod } }) => {
+      const task = unendedTaskOf(this.#tools.world, key, pod.metadata.uid);
+      const isOver = task === undefined || task.deleting || this.#refused.has(order);
       return isOver || order.isWanted?.() === false ? [] : { order, task };
     });
   }

@@ -106,6 +106,11 @@ export interface RecordTools extends WorkloadSources {
   readonly recorder: Recorder;
 }
 
+const END_REASONS = {
+  preemption: { Completed: 'PreemptionCompleted', Abandoned: 'PreemptionAbandoned' },
+  move: { Completed: 'MoveCompleted', Abandoned: 'MoveAbandoned' },
+} as const;
+
 /**
  * Stores the records that have a new phase or a later deadline, and emits the events and metrics of
  * new phases. A record is ignored unless the workload's status lists it as an unfinished preemption.
@@ -125,28 +130,20 @@ export async function saveChanges(
   await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, changed) });
   for (const { id, phase, victims, agent, instance, rule, moves, message = '' } of changed) {
     if (open.get(id)?.phase === phase) continue;
-    if (moves !== undefined) {
-      if (phase === 'Completed' || phase === 'Abandoned') metrics.move(phase);
-      if (phase === 'Completed')
-        recorder.event(workload.object, 'Normal', 'MoveCompleted', message);
-      if (phase === 'Abandoned')
-        recorder.event(workload.object, 'Warning', 'MoveAbandoned', message);
-      continue;
+    if (phase === 'Completed' || phase === 'Abandoned') {
+      const kind = moves === undefined ? 'preemption' : 'move';
+      metrics[kind](phase);
+      const type = phase === 'Completed' ? 'Normal' : 'Warning';
+      recorder.event(workload.object, type, END_REASONS[kind][phase], message);
     }
+    if (phase !== 'Evicting' || moves !== undefined) continue;
     const pods = victims.slice(0, 8).map(({ pod }) => pod);
     if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
-    if (phase === 'Evicting') {
-      const live = liveVictims(world, { victims });
-      const ground = rulesOf({ message });
-      const isHere = live.every((task) => task.agent === agent);
-      const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for ${subjectOf(key, instance)} (${rule})`;
-      recorder.event(workload.object, 'Normal', 'PreemptionStarted', withGround(note, ground));
-    } else if (phase === 'Completed' || phase === 'Abandoned') {
-      metrics.preemption(phase);
-      const type = phase === 'Completed' ? 'Normal' : 'Warning';
-      const reason = phase === 'Completed' ? 'PreemptionCompleted' : 'PreemptionAbandoned';
-      recorder.event(workload.object, type, reason, message);
-    }
+    const live = liveVictims(world, { victims });
+    const ground = rulesOf({ message });
+    const isHere = live.every((task) => task.agent === agent);
+    const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for ${subjectOf(key, instance)} (${rule})`;
+    recorder.event(workload.object, 'Normal', 'PreemptionStarted', withGround(note, ground));
   }
 }
 
@@ -180,7 +177,7 @@ export function withPreempted(
   return [...(records ?? []), { ...record, number }].slice(-MAX_RECORDS);
 }
 
-const openRecordsOf = (workloads: readonly Workload[]): readonly Preemption[] =>
+export const openRecordsOf = (workloads: readonly Workload[]): readonly Preemption[] =>
   workloads.flatMap(({ records }) => records.preemptions.filter(isOpen));
 
 /** Returns the uids of the victims of all unfinished preemptions of these workloads. */

@@ -22,7 +22,7 @@ import { killTask } from '../../tasks/taskWrites.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
 import { ownerTermsOf } from '../workload.ts';
-import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
+import { type BorrowingTask, decideRevocation } from './decideRevocation.ts';
 
 export interface RevokerOptions extends WorkloadSources {
   readonly kube: KubeApi;
@@ -149,7 +149,8 @@ export class Revoker {
       ...each,
       isEssential: this.#isEssential(each.task),
     }));
-    const revocation = decideRevocation(needOf(need, owner), borrowers);
+    const needOfOwner = { ...need, owner };
+    const revocation = decideRevocation(needOfOwner, borrowers);
     if (revocation === undefined) return;
     const { victims, why } = revocation;
     let firstBlocked: string | undefined;
@@ -239,6 +240,3 @@ export class Revoker {
     return chargedTaskOf(pod)?.jobKey ?? `Pod/${namespace}/${name}`;
   }
 }
-
-const needOf = (need: Need, owner: string | undefined): RevocationNeed =>
-  need.kind === 'memory' ? need : { kind: 'cpu', owner, wantedMillis: need.wantedMillis };

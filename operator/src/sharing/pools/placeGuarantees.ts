@@ -1,6 +1,7 @@
 import { entryOf } from '../../../../common/model/memo.ts';
-import { isEmpty, min, subtract, sumOf, times } from '../../../../common/model/resources.ts';
+import { isEmpty, min, subtract } from '../../../../common/model/resources.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
+import { sumOfTasks } from '../taskClasses.ts';
 import { unlentRoom } from '../unlentRoom.ts';
 import { type Account, charge, countAllowed, limitAccounts } from './accounts.ts';
 import {
@@ -68,7 +69,7 @@ export function cutToUsable(
 ): Counts | undefined {
   const unlent = unlentRoom(input.roles, input.demand);
   if (isEmpty(unlent)) return undefined;
-  const all = sumOf(input.demand.map((demand) => times(demand.resources, entitled.total(demand))));
+  const all = sumOfTasks(input.demand, entitled.total);
   const free = subtract(sumOfSupplies([...input.pools.values()]).capacity, all);
   const lacking = subtract(unlent, free);
   if (isEmpty(lacking)) return undefined;

@@ -5,7 +5,7 @@ import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
 import type { World } from '../../../runtime/world.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import { isOpen, liveVictims } from '../../records/preemptionRecords.ts';
+import { liveVictims, openRecordsOf } from '../../records/preemptionRecords.ts';
 import type { Preemption, Workloads } from '../../workload.ts';
 
 const WARNING_MS = 30_000;
@@ -48,9 +48,7 @@ export class EvictionWarnings {
    */
   list(): readonly InverseRequest[] {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
-    const warnings = this.#workloads
-      .preempting()
-      .flatMap(({ records }) => records.preemptions.filter(isOpen))
+    const warnings = openRecordsOf(this.#workloads.preempting())
       .flatMap((record) =>
         liveVictims(this.#sources.world, { victims: record.victims.filter(isOfFramework) })
           .filter((task) => warningMsOf(record.rule, task) > 0)
