@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { amountOf, isDevice, type Resources } from '../../../common/model/resources.ts';
 
 /** Maps a node's name to the names of its scarce devices. Nodes without any have no entry. */
@@ -17,11 +18,8 @@ export function decideScarceDevices(
 ): ScarceDevices {
   const owners = new Map<string, string[]>();
   for (const { name, capacity } of nodes)
-    for (const resource in capacity) {
-      if (!isDevice(resource)) continue;
-      if (!owners.has(resource)) owners.set(resource, []);
-      owners.get(resource)?.push(name);
-    }
+    for (const resource in capacity)
+      if (isDevice(resource)) entryOf(owners, resource, () => []).push(name);
   const scarce = new Map<string, readonly string[]>();
   for (const [resource, names] of owners) {
     const maxNodes = isGpu(resource) ? nodes.length - 1 : nodes.length / 2;

@@ -14,13 +14,14 @@ import type { CountedClass } from './taskClasses.ts';
 export function unlentRoom(roles: readonly RoleSpec[], demand: readonly CountedClass[]): Resources {
   const names = [...guaranteedRoles(roles).resourceNames];
   if (names.length === 0 || !hasFairShare(roles)) return {};
-  const preemptible = sumsOf(demand.filter(({ tier }) => tier === 'preemptible'));
-  const use = { roles, consumed: sumsOf(demand), preemptible };
+  const preemptible = sumsByRole(demand.filter(({ tier }) => tier === 'preemptible'));
+  const use = { roles, consumed: sumsByRole(demand), preemptible };
   const keptOf = (name: string) => new KeptGuarantees(use, name).below(undefined, undefined, true);
   return resources(Object.fromEntries(names.map((name) => [name, keptOf(name)])));
 }
 
-function sumsOf(demand: readonly CountedClass[]): ReadonlyMap<string, Resources> {
+/** Returns the resources of the tasks of each role, including its sub-roles. */
+export function sumsByRole(demand: readonly CountedClass[]): ReadonlyMap<string, Resources> {
   const sums = new RoleSums();
   for (const each of demand) sums.add(each.role, times(each.resources, each.count));
   return sums.withSubRoles();

@@ -16,11 +16,7 @@ export const allowsNode = (
   node: Node,
 ): boolean =>
   !nodeFaultFor(groupPlacement(group), seenNodeOf(node)) &&
-  !brokenConstraint(
-    group.constraints,
-    attributesOf(node, agents.get({ name: node.metadata.name })),
-    () => 0,
-  );
+  !brokenConstraint(group.constraints, attributesOf(node, agents.get(node.metadata)), () => 0);
 
 /** Returns a test of whether a group could start on a node now, if the node had room. */
 export function gatherOpenNodes(world: World, inMaintenance: () => ReadonlySet<string>) {

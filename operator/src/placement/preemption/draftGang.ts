@@ -9,7 +9,7 @@ import { inPool, quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { countedSentence } from '../vetoes.ts';
 import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
-import { type Drafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
+import { type Drafted, joinDrafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
 import { hasVictims } from './hasVictims.ts';
 import { inSharedPools, mustJoin } from './partDomains.ts';
@@ -104,17 +104,14 @@ export function draftGang(
     forecast.effort.left = best.effort;
     return search.draft(best, true);
   }
-  const changesAtMs = tried.reduce(
-    (ms, drafted) => Math.min(ms, drafted.changesAtMs),
-    Number.POSITIVE_INFINITY,
-  );
+  const { noPlan: blocked, changesAtMs } = joinDrafted(tried);
   const veto = exceededLimit(forecast, batches, ordered);
   const ofQuota =
     veto &&
     `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${inPool(veto.pool)} now`;
   const noPlan = {
-    ...whyNoGang(wanted, tried, ofQuota ?? describeLack(forecast, search.nearest)),
-    briefly: whyNoGang(wanted, tried, ofQuota ?? '').why,
+    ...whyNoGang(wanted, blocked, ofQuota ?? describeLack(forecast, search.nearest)),
+    briefly: whyNoGang(wanted, blocked, ofQuota ?? '').why,
     limitOf: veto?.limitOf,
   };
   return { rules: new Map(), drafts: [], noPlan, changesAtMs };
@@ -195,8 +192,7 @@ function describeLack(forecast: Forecast, nearest: PartSearch['nearest']): strin
  * Explains why a gang gets no room. The message omits how many members would fit now. That number
  * can change whenever a task ends, and each change would rewrite the job's status.
  */
-function whyNoGang({ tasks, whole }: Wanted, tried: readonly Drafted[], lack: string): NoPlan {
-  const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
+function whyNoGang({ tasks, whole }: Wanted, blocked: NoPlan | undefined, lack: string): NoPlan {
   const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
   const pool = whole?.batches?.[0]?.group.gang?.parts ? 'pool per part' : 'pool';
   const bounds = [whole?.choosesPool ? pool : [], whole?.topologyKey ?? []].flat();

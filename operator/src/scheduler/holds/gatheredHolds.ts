@@ -112,10 +112,8 @@ export class GatheredHolds implements HoldSource {
     book.table.poll(() => allocation().launches());
     const gatherers = this.gatherers((request) => book.has(request));
     // A place is left out while its instance has a task, so any Pod of the workload may change it.
-    for (const {
-      workload: { key },
-    } of gatherers)
-      book.table.row(key, [], (on) => on.topics.push(key));
+    for (const { workload } of gatherers)
+      book.table.row(workload.key, [], (on) => on.topics.push(workload.key));
     const holdsOn = Map.groupBy(allocation().unspent(book.holds), ({ agent }) => agent);
     const places = Map.groupBy(
       gatherers.flatMap((each) => each.places),

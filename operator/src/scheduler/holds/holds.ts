@@ -28,7 +28,6 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
@@ -49,16 +48,13 @@ import { HoldTable, isSameList, OVER_COMMITTED, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { DecidedStarts } from './promisedStarts.ts';
-import type { StoredDrains } from './replacements.ts';
+import type { ReplacementOptions } from './replacements.ts';
 import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
-export interface HoldsOptions extends StoredDrains {
+export interface HoldsOptions extends ReplacementOptions {
   readonly world: World;
-  readonly clock: Clock;
   readonly workloads: Workloads;
-  /** True if this process has evicted the Pod with this uid. */
-  readonly hasEvicted?: (uid: string) => boolean;
   /** Whether tasks are moved to make room. */
   readonly move?: boolean | undefined;
   readonly allocation: () => Pick<

@@ -7,21 +7,15 @@ import type { PreemptionPlan } from '../../placement/preemption/decidePreemption
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** Returns the promise that an instance starts on `agent` once the tasks in `replaces` have ended. */
-export const promisedStart = (
-  {
-    jobKey,
-    role,
-    tier,
-    priority,
-    resources,
-    revocable,
-  }: Omit<PromisedStart, 'instance' | 'agent' | 'replaces'>,
+export function promisedStart(
+  needs: Omit<PromisedStart, 'instance' | 'agent' | 'replaces'>,
   { instance, agent }: Pick<PromisedStart, 'instance' | 'agent'>,
   replaces: readonly TaskView[],
-): PromisedStart => {
+): PromisedStart {
+  const { jobKey, role, tier, priority, resources, revocable } = needs;
   const task = { jobKey, role, tier, priority, resources, revocable };
   return { ...task, instance, agent, replaces: replaces.map(taskAllocation) };
-};
+}
 
 interface Options {
   /** Returns the tasks of an agent, including those that are being launched. */

@@ -80,15 +80,16 @@ export interface Replacement {
 
 export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 
-export interface StoredDrains {
+export interface ReplacementOptions {
+  readonly clock: Clock;
+  /** True if this process has evicted the Pod with this uid. */
+  readonly hasEvicted?: (uid: string) => boolean;
   /** Returns the instances of jobs that a former leader knew as drained, by job key. */
   readonly storedDrains?: () => Iterable<readonly [string, Iterable<number>]>;
 }
 
-interface Sources extends StoredDrains {
+interface Sources extends ReplacementOptions {
   readonly world: Pick<World, 'pods' | 'podSets' | 'quotas'>;
-  readonly clock: Clock;
-  readonly hasEvicted?: (uid: string) => boolean;
 }
 
 /** Maximum time for which room is held for the successor after the old task has ended. */

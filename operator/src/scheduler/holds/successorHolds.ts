@@ -8,7 +8,6 @@ import {
   type Resources,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
@@ -35,8 +34,8 @@ import {
   MAX_VACANT_MS,
   type OldGuest,
   type Replacement,
+  type ReplacementOptions,
   Replacements,
-  type StoredDrains,
 } from './replacements.ts';
 import {
   isProtected,
@@ -63,11 +62,9 @@ const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boo
 
 type Caches = 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets';
 
-interface Options extends StoredDrains {
+interface Options extends ReplacementOptions {
   readonly world: Pick<World, Caches | 'failuresOf'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
-  readonly clock: Clock;
-  readonly hasEvicted?: (uid: string) => boolean;
   readonly allocation: () => Pick<
     AllocationState,
     'lastFigures' | 'agent' | 'launches' | 'unspent'

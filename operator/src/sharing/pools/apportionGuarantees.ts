@@ -1,5 +1,4 @@
 import {
-  add,
   amountOf,
   capTo,
   isEmpty,
@@ -9,13 +8,12 @@ import {
   resources,
   subtract,
   sumOf,
-  times,
 } from '../../../../common/model/resources.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
-import { RoleSums } from '../../allocator/roleSums.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { mapBound } from '../taskClasses.ts';
-import type { Allotment, PoolsInput } from './allotment.ts';
+import { mapBound, sumOfTasks } from '../taskClasses.ts';
+import { sumsByRole } from '../unlentRoom.ts';
+import { type Allotment, classesWith, type PoolsInput } from './allotment.ts';
 
 /**
  * Returns the roles of each pool, with their parts of the cluster's guarantees.
@@ -54,14 +52,7 @@ export function apportionGuarantees(
 
 /** Sums the allotted tasks of one pool: in total, and for each role with its sub-roles. */
 function sumsIn(input: PoolsInput, allotment: Allotment, pool: string) {
-  const sums = new RoleSums();
-  let total: Resources = {};
-  for (const demand of input.demand) {
-    if (allotment.of(demand, pool) === 0) continue;
-    const amounts = times(demand.resources, allotment.of(demand, pool));
-    sums.add(demand.role, amounts);
-    total = add(total, amounts);
-  }
-  const byPath = sums.withSubRoles();
-  return { total, of: (path: string): Resources => byPath.get(path) ?? {} };
+  const classes = classesWith(input.demand, (demand) => allotment.of(demand, pool));
+  const byPath = sumsByRole(classes);
+  return { total: sumOfTasks(classes), of: (path: string): Resources => byPath.get(path) ?? {} };
 }
