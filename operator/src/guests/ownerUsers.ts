@@ -1,19 +1,11 @@
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
-import type { World } from '../runtime/world.ts';
 import { userLabelOf } from '../scheduler/queue/userUse.ts';
 import type { Workload } from '../scheduler/workload.ts';
 import { readOwnerLabels } from './gatherReadings.ts';
-
-interface Options {
-  readonly world: World;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-}
+import type { ReadTools } from './guestTools.ts';
 
 /** Owners are not watched, so a label is read again after this time. */
 const RECHECK_MS = { read: 300_000, failed: 30_000 };
@@ -21,10 +13,10 @@ const MAX_OWNERS = 50_000;
 
 /** Reads the user of guests from their owner, if their role has a `userLabel` that the Pods lack. */
 export class OwnerUsers {
-  readonly #options: Options;
+  readonly #options: ReadTools;
   readonly #known: ExpiringCache<Pick<Workload, 'labels'>>;
 
-  constructor(options: Options) {
+  constructor(options: ReadTools) {
     this.#options = options;
     this.#known = new ExpiringCache(options.clock, MAX_OWNERS);
   }

@@ -4,7 +4,6 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../common/schema/crd/podSet.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
@@ -59,7 +58,6 @@ type Options = QueueOptions &
   ReportOptions &
   RolloutOptions &
   UnboundOptions & {
-    readonly log: Logger;
     readonly metrics: Pick<Metrics, 'gatedPodDeleted'>;
     /** True while the eviction of the Pod with this uid awaits its answer. */
     readonly isEvicting: (uid: string) => boolean;

@@ -1,6 +1,5 @@
 import type { PendingTask } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasQueues } from '../../../common/schema/queuedKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
@@ -43,7 +42,6 @@ import {
 } from './successions.ts';
 
 export interface QueueOptions extends SuccessionOptions {
-  readonly clock: Clock;
   readonly workloads: PodSetWorkloads;
   readonly missed: MissedAgents;
   /** The workloads of all kinds that have an unfinished preemption. */

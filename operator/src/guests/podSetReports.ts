@@ -1,12 +1,10 @@
 import { ADMISSION_GATE, GUEST_SETTING, NO_AGENT } from '../../../common/model/guest.ts';
 import { roundedPosition } from '../../../common/model/queuePosition.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
-import type { Recorder } from '../runtime/recorder.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -14,6 +12,7 @@ import { agentOfPod, isUnbound } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
+import type { GuestTools } from './guestTools.ts';
 import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
@@ -23,9 +22,8 @@ import { whyUnreadable } from './rules/readings.ts';
 import { whySizeIsUnclear } from './rules/unclearSize.ts';
 
 export interface ReportOptions
-  extends Pick<ExplainSources, 'world' | 'snapshot' | 'coming' | 'preemption'> {
-  readonly clock: Clock;
-  readonly recorder: Recorder;
+  extends GuestTools,
+    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption'> {
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
 }
 

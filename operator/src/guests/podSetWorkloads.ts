@@ -4,14 +4,11 @@ import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Channel } from '../runtime/controller.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
-import type { World } from '../runtime/world.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import type { Workload, WorkloadSource } from '../scheduler/workload.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
@@ -20,6 +17,7 @@ import type { GuestDemand } from './decideDemand.ts';
 import { decideGuestMobility } from './decideGuestMobility.ts';
 import type { RolloutState } from './decideRolloutState.ts';
 import { podSetKeysOf } from './guestBook.ts';
+import type { ReadTools } from './guestTools.ts';
 import { savePodSet } from './podSetObjects.ts';
 import { RolloutTurns } from './rolloutTurns.ts';
 import { releasedPod } from './rules/needs.ts';
@@ -35,12 +33,6 @@ export interface PodSetView
   readonly pending: readonly GuestDemand[];
   /** The instances that are pending or have a Pod that stays. */
   readonly needed: ReadonlySet<number>;
-}
-
-interface Options {
-  readonly world: Pick<World, 'podSets' | 'pods'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
 }
 
 const MAX_JOBS = 50_000;
@@ -67,7 +59,7 @@ export class PodSetWorkloads implements WorkloadSource {
   /** The keys of the PodSets whose reason for waiting may have changed. */
   readonly changes = new Channel();
   readonly #rollouts: RolloutTurns;
-  readonly #options: Options;
+  readonly #options: ReadTools;
   readonly #views = new Map<string, PodSetView>();
   readonly #workloads = new WeakMap<PodSetObject, Workload>();
   readonly #withoutRetries = new Set<string>();
@@ -75,7 +67,7 @@ export class PodSetWorkloads implements WorkloadSource {
   readonly #jobLimits = new BoundedMap<string | undefined, JobLimits>(MAX_JOBS);
   version = 0;
 
-  constructor(options: Options) {
+  constructor(options: ReadTools) {
     this.#options = options;
     this.#rollouts = new RolloutTurns(options);
   }

@@ -1,7 +1,5 @@
 import type { PendingTask } from '../../../common/model/job.ts';
 import { parseJobKey, parseKey } from '../../../common/model/keys.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { AdmissionPreview, PreviewedPod } from '../../../common/schema/http/whatIf.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -14,13 +12,11 @@ import type { PreemptionController } from '../scheduler/passes/preemptionControl
 import { readJobOf, whyJobWouldFail } from '../tasks/jobTracking.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { asIfAdmitted, podSetKeysOf } from './guestBook.ts';
+import type { ReadTools } from './guestTools.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { CONCURRENT_READS, gatherSupposedClaims, supposeDemand } from './supposeDemand.ts';
 
-interface Sources {
-  readonly world: World;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
+interface Sources extends ReadTools {
   readonly sliceMs?: number | undefined;
   readonly preemption: Pick<PreemptionController, 'previewSupposed'>;
 }

@@ -1,16 +1,14 @@
 import { podSetKeyOf } from '../../../common/model/guest.ts';
 import { shortHash } from '../../../common/model/hash.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import { withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import { tryEach } from '../runtime/tryEach.ts';
-import type { World } from '../runtime/world.ts';
+import type { GuestTools } from './guestTools.ts';
 import { deletePodSet, newPodSet } from './podSetObjects.ts';
 import type { GuestPod } from './rules/members.ts';
 
@@ -53,13 +51,6 @@ export function refusalFor(pod: GuestPod, scope: Scope, answer: string): PodSetO
   return { ...object, metadata };
 }
 
-interface Options {
-  readonly world: Pick<World, 'podSets'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly log: Logger;
-}
-
 interface Held {
   readonly sinceMs: number;
   readonly isNeeded: (ageMs: number) => boolean;
@@ -67,10 +58,10 @@ interface Held {
 
 /** The refusals that this leader has made. It deletes all others. */
 export class Refusals {
-  readonly #options: Options;
+  readonly #options: GuestTools;
   readonly #held = new Map<string, Held>();
 
-  constructor(options: Options) {
+  constructor(options: GuestTools) {
     this.#options = options;
   }
 

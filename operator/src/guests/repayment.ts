@@ -1,21 +1,14 @@
 import { isEssential } from '../../../common/model/grade.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import { Essentials } from '../placement/preemption/essentials.ts';
-import type { Recorder } from '../runtime/recorder.ts';
-import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { type Consumption, decideDebts, type Growth } from './decideOverruns.ts';
+import type { GuestTools } from './guestTools.ts';
 
-interface Options {
-  readonly world: Pick<World, 'pods'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly recorder: Recorder;
+export interface RepaymentOptions extends GuestTools {
   readonly consumption: () => Consumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
@@ -46,13 +39,13 @@ function* spareFirst(tasks: readonly TaskView[], essentials: Essentials): Genera
 
 /** Evicts other guests of its role for one protected Pod that has passed a limit. */
 export class Repayment {
-  readonly #options: Options;
+  readonly #options: RepaymentOptions;
   /** What the Pod did, as a predicate. */
   readonly #cause: string;
   #repaid: TaskView[] = [];
   #isReported = false;
 
-  constructor(options: Options, cause: string) {
+  constructor(options: RepaymentOptions, cause: string) {
     this.#options = options;
     this.#cause = cause;
   }

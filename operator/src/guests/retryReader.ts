@@ -1,19 +1,16 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type Controller, watch } from '../runtime/controller.ts';
-import type { World } from '../runtime/world.ts';
 import { forbidsRetries } from '../tasks/gangKinds/gangKind.ts';
 import { readJobOf } from '../tasks/jobTracking.ts';
 import { podSetKeysOf } from './guestBook.ts';
+import type { GuestTools } from './guestTools.ts';
 import { PodSetWorkloads } from './podSetWorkloads.ts';
 import { isLive } from './rules/members.ts';
 
-interface Options {
-  readonly world: Pick<World, 'pods'>;
-  readonly kube: Pick<KubeApi, 'get'>;
+interface Options extends GuestTools {
   readonly workloads: Pick<PodSetWorkloads, 'setNoRetries' | 'noteJob'>;
 }
 

@@ -1,14 +1,8 @@
 import { equalJson } from '../../../common/model/hash.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { World } from '../runtime/world.ts';
 import { isReplica } from '../tasks/ownerKinds.ts';
 import type { RolloutState } from './decideRolloutState.ts';
+import type { ReadTools } from './guestTools.ts';
 import { membersAmong } from './rules/members.ts';
-
-interface Options {
-  readonly world: Pick<World, 'pods'>;
-  readonly clock: Clock;
-}
 
 export interface RolloutEntry extends RolloutState {
   /** The result of `whyNoTurn` at the last update. */
@@ -17,13 +11,13 @@ export interface RolloutEntry extends RolloutState {
 
 /** The `RolloutState` of each service that rolls out, and whose turn it is in each role. */
 export class RolloutTurns {
-  readonly #options: Options;
+  readonly #options: ReadTools;
   /** By the key of the owner. */
   readonly #states = new Map<string, RolloutEntry>();
   /** By role. */
   readonly #pauses = new Map<RolloutState['role'], RolloutState['pause']>();
 
-  constructor(options: Options) {
+  constructor(options: ReadTools) {
     this.#options = options;
   }
 

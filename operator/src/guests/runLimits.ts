@@ -2,8 +2,7 @@ import { keyOf } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { KUEUE_LABEL } from '../../../common/model/queues.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -16,21 +15,13 @@ import {
 } from '../../../common/schema/queuedKinds.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
-import type { Recorder } from '../runtime/recorder.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
-import type { World } from '../runtime/world.ts';
 import { killRequestedMs, timeOf } from '../tasks/podTimes.ts';
 import { exitOf } from '../tasks/program.ts';
 import { decideRunSeconds, maxRunSecondsOf, type Run, runRecord } from './decideRunSeconds.ts';
+import type { GuestTools } from './guestTools.ts';
 import { isLive } from './rules/members.ts';
 import { enabledGangOwnerOf } from './rules/readings.ts';
-
-interface Options {
-  readonly world: Pick<World, 'pods' | 'namespaces' | 'gangsOf'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly recorder: Recorder;
-}
 
 interface Owner extends QueuedObject {
   readonly status?: { readonly conditions?: readonly { type: string; status: string }[] };
@@ -74,11 +65,11 @@ const isStopped = (object: Owner): boolean =>
 export class RunLimits implements Controller {
   readonly name = 'runLimit';
   readonly watches: readonly Watch[];
-  readonly #options: Options;
+  readonly #options: GuestTools;
   /** The runs that go on or are not recorded yet, by owner and by the uid of the Pod. */
   readonly #runs = new Map<string, Map<string, PodRun>>();
 
-  constructor(options: Options) {
+  constructor(options: GuestTools) {
     const { pods, namespaces } = options.world;
     this.#options = options;
     this.watches = [

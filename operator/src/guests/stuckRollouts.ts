@@ -1,14 +1,12 @@
 import type { PendingTask } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import { fits, sumOf } from '../../../common/model/resources.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideReplaceable } from '../placement/decideReplaceable.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
-import type { Recorder } from '../runtime/recorder.ts';
 import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { roomForUpdate } from '../scheduler/answers/roomForUpdate.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
@@ -30,14 +28,12 @@ import {
   type RolloutFacts,
 } from './decideRolloutStep.ts';
 import { type Rollout, replicaSetOf } from './decideSuccession.ts';
+import type { GuestTools } from './guestTools.ts';
 import { newPodSet, savePodSet } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 
-export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly recorder: Recorder;
+export interface RolloutOptions extends GuestTools, Omit<ClusterSources, 'nowMs'> {
   readonly successors: Pick<
     SuccessorHolds,
     'expect' | 'isDrained' | 'join' | 'release' | 'storedFor' | 'takenFrom'

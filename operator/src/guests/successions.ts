@@ -1,7 +1,6 @@
 import type { GuestOwner } from '../../../common/model/guest.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
@@ -21,12 +20,11 @@ import {
   type SuccessionPlan,
 } from './decideSuccession.ts';
 import { podSetKeysOf } from './guestBook.ts';
+import type { GuestTools } from './guestTools.ts';
 import { type Members, membersAmong } from './rules/members.ts';
 import { awaitsOwner } from './rules/readings.ts';
 
-export interface SuccessionOptions extends Pick<ClusterSources, 'world' | 'snapshot'> {
-  readonly clock: Clock;
-  readonly kube: KubeApi;
+export interface SuccessionOptions extends GuestTools, Pick<ClusterSources, 'snapshot'> {
   readonly successors: Pick<
     SuccessorHolds,
     'vacanciesOfOwner' | 'vacanciesOfPodSet' | 'release' | 'move' | 'noteRollout'

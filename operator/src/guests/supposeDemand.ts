@@ -1,31 +1,23 @@
 import { podSetKeyOf } from '../../../common/model/guest.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
-import type { World } from '../runtime/world.ts';
 import { type DemandFacts, decideDemand, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang } from './decideGuestGang.ts';
 import { decideTickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
+import type { ReadTools } from './guestTools.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
-
-interface Sources {
-  readonly world: World;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-}
 
 export const CONCURRENT_READS = 8;
 
 /** Reads the claims of Pods of one namespace, by shape. */
 export async function gatherSupposedClaims(
-  sources: Sources,
+  sources: ReadTools,
   pods: readonly GuestPod[],
 ): Promise<DemandFacts['claims']> {
   const claims = new Map<string, ClaimsVerdict | undefined>();
@@ -40,7 +32,7 @@ export async function gatherSupposedClaims(
 
 /** Returns the demand of a PodSet that has only these waiting Pods, and for which no room is held. */
 export function supposeDemand(
-  { world, clock }: Sources,
+  { world, clock }: ReadTools,
   pods: readonly GuestPod[],
   claims: DemandFacts['claims'],
 ): PodSetDemand {

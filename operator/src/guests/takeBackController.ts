@@ -1,8 +1,6 @@
 import { ABOVE_LIMIT } from '../../../common/model/guest.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
@@ -10,20 +8,18 @@ import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import { missingRight } from '../runtime/missingRight.ts';
-import type { Recorder } from '../runtime/recorder.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
-import type { World } from '../runtime/world.ts';
 import { hasNode, ignoredAgentOf } from '../tasks/agentOfPod.ts';
 import { untrack } from '../tasks/jobTracking.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { type Consumption, decideOverruns, fitsLimits } from './decideOverruns.ts';
+import { decideOverruns, fitsLimits } from './decideOverruns.ts';
 import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
-import { Repayment } from './repayment.ts';
+import { Repayment, type RepaymentOptions } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
 import { isIrreplaceable } from './rules/nominations.ts';
 import { awaitsOwner } from './rules/readings.ts';
@@ -36,17 +32,9 @@ import {
   isRelabelled,
 } from './rules/unchecked.ts';
 
-interface Options {
-  readonly world: World;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly recorder: Recorder;
+interface Options extends RepaymentOptions {
   readonly ownNamespace: string;
   readonly missed: MissedAgents;
-  readonly consumption: () => Consumption;
-  /** The Pods whose launch has no result yet. `consumption` counts them. */
-  readonly coming: () => readonly Pod[];
 }
 
 /** A Pod that has added to its role's use without a check. It is forgotten once it fits or has ended. */

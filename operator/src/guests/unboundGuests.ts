@@ -4,17 +4,13 @@ import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { add, amountOf, sumOf } from '../../../common/model/resources.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { pinUnplaced } from '../placement/gather/pinToPools.ts';
 import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
-import type { Recorder } from '../runtime/recorder.ts';
 import { tryEach } from '../runtime/tryEach.ts';
-import type { World } from '../runtime/world.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
 import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';
@@ -26,17 +22,14 @@ import { taskViewOf } from '../tasks/taskView.ts';
 import { AWAITS_QUOTA } from './decideDemand.ts';
 import { type Consumption, fitsLimits, isLimited } from './decideOverruns.ts';
 import { decideUnbound, type NodeFacts, type UnboundStep } from './decideUnbound.ts';
+import type { GuestTools } from './guestTools.ts';
 import { decideBindings } from './podGroups/decidePodGroup.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf, releasedPod } from './rules/needs.ts';
 import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
 
-export interface UnboundOptions {
-  readonly world: World;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly recorder: Recorder;
+export interface UnboundOptions extends GuestTools {
   readonly launcher: Pick<Launcher, 'launch' | 'assumed'>;
   readonly allocation: Pick<AllocationState, 'agent' | 'roles' | 'cluster'>;
   readonly holds: Pick<Holds, 'allRequests'>;

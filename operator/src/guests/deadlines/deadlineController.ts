@@ -1,11 +1,9 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { NAMESPACE_ADMIT, OWN_DEADLINE } from '../../../../common/model/guest.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import {
   ignoring,
   isKubeError,
-  type KubeApi,
   type KubeObject,
   type ListPage,
 } from '../../../../common/ports/kubeApi.ts';
@@ -13,20 +11,12 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Channel, type Controller, type Watch, watch } from '../../runtime/controller.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import type { World } from '../../runtime/world.ts';
 import type { OwnerObject } from '../../tasks/ownerKinds.ts';
+import type { GuestTools } from '../guestTools.ts';
 import { isLive } from '../rules/members.ts';
 import { decideDeadline, hasCredit, nearMsOf } from './decideDeadline.ts';
 import { FIELD_MANAGER } from './decideManagers.ts';
-
-interface Options {
-  readonly world: Pick<World, 'pods' | 'namespaces'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly recorder: Recorder;
-}
 
 /** Jobs are not watched. One is read again after as much time as it has been quiet, within these bounds. */
 const CHECK_MS = { min: 1_000, max: 240_000 };
@@ -50,12 +40,12 @@ function jobKeysOf(pod: Pod): readonly string[] {
 export class DeadlineController implements Controller {
   readonly name = 'jobDeadline';
   readonly watches: readonly Watch[];
-  readonly #options: Options;
+  readonly #options: GuestTools;
   readonly #found = new Channel();
   /** For each followed Job, when it was found or last lost a Pod. */
   readonly #quietSinceMs = new BoundedMap<string, number>(MAX_JOBS);
 
-  constructor(options: Options) {
+  constructor(options: GuestTools) {
     const { world, clock } = options;
     this.#options = options;
     this.watches = [

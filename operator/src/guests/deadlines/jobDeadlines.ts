@@ -1,8 +1,7 @@
 import { UNTRACKED_AT } from '../../../../common/model/guest.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
@@ -11,6 +10,7 @@ import { readJobOf } from '../../tasks/jobTracking.ts';
 import type { OwnerObject } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { FIRST_REPORT_MS } from '../explainGated.ts';
+import type { GuestTools } from '../guestTools.ts';
 import type { PodEvents } from '../podEvents.ts';
 import type { PodSetQueue } from '../podSetQueues.ts';
 import type { PodSetWorkloads } from '../podSetWorkloads.ts';
@@ -18,9 +18,7 @@ import type { GuestPod } from '../rules/members.ts';
 import type { DeadlineController } from './deadlineController.ts';
 import { endMsOf, nextCreditMs } from './decideDeadline.ts';
 
-export interface DeadlineOptions {
-  readonly kube: KubeApi;
-  readonly clock: Clock;
+export interface DeadlineOptions extends GuestTools {
   readonly workloads: Pick<PodSetWorkloads, 'noteJob'>;
   readonly deadlines: Pick<DeadlineController, 'credit'>;
 }

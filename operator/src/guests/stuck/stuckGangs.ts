@@ -1,16 +1,13 @@
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
+import type { GuestTools } from '../guestTools.ts';
 import type { PodEvents } from '../podEvents.ts';
 import { savePodSet } from '../podSetObjects.ts';
 import type { PodSetQueue } from '../podSetQueues.ts';
 import type { PodSetWorkloads } from '../podSetWorkloads.ts';
 
-interface Options {
-  readonly kube: KubeApi;
-  readonly clock: Clock;
+interface Options extends GuestTools {
   readonly workloads: Pick<PodSetWorkloads, 'objectOf'>;
 }
 

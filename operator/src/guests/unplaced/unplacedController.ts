@@ -2,9 +2,7 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { afterStart } from '../../capacity/quotaLedger.ts';
@@ -13,7 +11,6 @@ import { pinUnplaced } from '../../placement/gather/pinToPools.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
 import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { Holds } from '../../scheduler/holds/holds.ts';
 import { tasksBehind } from '../../scheduler/queue/backlogs.ts';
@@ -22,6 +19,7 @@ import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { releasePatch } from '../../tasks/releaseGuest.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { type Consumption, fitsLimits } from '../decideOverruns.ts';
+import type { GuestTools } from '../guestTools.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { releasedPod } from '../rules/needs.ts';
 import { type Candidate, GROUNDS, Grounds } from './decideGround.ts';
@@ -29,11 +27,7 @@ import { decideReleases, RELEASES_PER_ROUND, type Release } from './decideReleas
 import { gatherSites, type SiteSources } from './gatherSites.ts';
 import { UnplacedGuests } from './unplacedGuests.ts';
 
-interface Options extends SiteSources {
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly recorder: Recorder;
+interface Options extends GuestTools, SiteSources {
   readonly config: { readonly placeholders?: object | undefined };
   readonly allocation: AllocationState;
   readonly scheduler: Pick<WorkloadScheduler, 'front' | 'backlogs'>;
