@@ -84,14 +84,8 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
   return fault === undefined ? { pending: members, blocked } : blockAll(fault);
 }
 
-function ofSinglePods({
-  tickets,
-  gang,
-  claims,
-  missed,
-  policy,
-  bounds,
-}: DemandFacts): PodSetDemand {
+function ofSinglePods(facts: DemandFacts): PodSetDemand {
+  const { tickets, gang, claims, missed, policy, bounds } = facts;
   const blocked = new Map<GuestPod, JobFault>();
   const pending: GuestDemand[] = [];
   const keyOf = ({ pod }: Ticket) =>
@@ -189,19 +183,15 @@ function withExtraPods(
     .slice(Math.max(0, rollout.missing - needed.length))
     .concat(isDropped ? dropped : []);
   const neverPreempts = 'the rollout of its Deployment uses the room of its old Pods instead';
+  const hasPredecessor = ({ pod, task: { group } }: GuestDemand): boolean =>
+    rollout
+      .predecessorsOf(pod)
+      .some(
+        (old) => fitsIn(pod, old) && (old.pod.guest?.isWaiting || mayStartOn(old.agent, group)),
+      );
   const groups = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]
-      .filter(
-        ([group, [first]]) =>
-          first &&
-          rollout
-            .predecessorsOf(first.pod)
-            .some(
-              (old) =>
-                fitsIn(first.pod, old) &&
-                (old.pod.guest?.isWaiting || mayStartOn(old.agent, group)),
-            ),
-      )
+      .filter(([, [first]]) => first && hasPredecessor(first))
       .map(([group]) => [group, { ...group, neverPreempts }]),
   );
   const isExtra = new Set(extra);
@@ -249,11 +239,8 @@ function whyGangWaits(gang: GuestGangPlan, { pending, blocked }: PodSetDemand): 
   if (gang.isPreempted) return 'its gang is being preempted, and then waits as a whole';
   if (gang.incomplete?.isStopping) return 'its gang is being stopped, and then waits as a whole';
   const [first] = blocked;
-  const isShort =
-    countLacking(
-      gang,
-      pending.map(({ pod }) => pod),
-    ) > gang.expected;
+  const asking = pending.map(({ pod }) => pod);
+  const isShort = countLacking(gang, asking) > gang.expected;
   if (first === undefined || !gang.isForming || !isShort) return undefined;
   return `its gang waits for member ${first[0].metadata.name}: ${first[1].message}`;
 }

@@ -15,10 +15,9 @@ import { isServing } from '../placement/preemption/quorums.ts';
 import { MAX_ROLLOUT_MS } from '../scheduler/holds/successorRows.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import type { Preempted, Preemption } from '../scheduler/workload.ts';
-import { timeOf } from '../tasks/podTimes.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { decideRolloutSize, replicaSetOf, type SuccessionFacts } from './decideSuccession.ts';
-import type { GuestPod } from './rules/members.ts';
+import { createdMsOf, type GuestPod } from './rules/members.ts';
 
 export interface RolloutStateFacts extends Pick<SuccessionFacts, 'ofOwner' | 'owner'> {
   /** The preemptions for the Pods of the service, in all its PodSets. */
@@ -50,7 +49,7 @@ export interface RolloutState {
 const MAX_NAME_PREFIX = 58;
 
 const startOf = (pod: GuestPod): number => taskViewOf(pod).createdAtMs;
-const creationOf = ({ metadata }: GuestPod): number => timeOf(metadata.creationTimestamp) ?? 0;
+
 const isFor = (record: Preemption, replicaSet: string): boolean =>
   podNameOf(record).startsWith(`${replicaSet}-`.slice(0, MAX_NAME_PREFIX));
 
@@ -61,14 +60,16 @@ export function decideRolloutState(facts: RolloutStateFacts): RolloutState {
   if (size === 0) return { size };
   const { spec, current } = typeof facts.owner === 'object' ? facts.owner : {};
   const deadlineMs = Math.min(MAX_ROLLOUT_MS, 1000 * (spec?.progressDeadlineSeconds ?? Infinity));
-  const newest = [...staying, ...gated].reduce((a, b) => (creationOf(b) >= creationOf(a) ? b : a));
+  const newest = [...staying, ...gated].reduce((a, b) =>
+    createdMsOf(b) >= createdMsOf(a) ? b : a,
+  );
   const template = current ?? replicaSetOf(newest);
 
   // Readiness is not asked: a Pod that flaps, or that nobody promotes, replaces no old Pod either.
   const hasExtraPod = staying.length >= size && new Set(staying.map(replicaSetOf)).size > 1;
   const stallsAtMs = hasExtraPod ? Math.max(...staying.map(startOf)) + deadlineMs : Infinity;
   const last = staying.length <= size ? lastWithoutResult(facts, template, deadlineMs) : undefined;
-  const turn = last && judgeTurn(last, { staying, newest, deadlineMs });
+  const turn = last && judgeTurn(last, { staying, newest }, deadlineMs);
   const ended = turn && nowMs >= turn.endMs ? turn : undefined;
   const failure = last && isFor(last, template) ? ended?.failure : undefined;
 
@@ -89,16 +90,13 @@ export function decideRolloutState(facts: RolloutStateFacts): RolloutState {
 /** Returns when a turn without a result ends, and what follows. The pause is as long as the turn. */
 function judgeTurn(
   record: Preemption,
-  {
-    staying,
-    newest,
-    deadlineMs,
-  }: { staying: readonly GuestPod[]; newest: GuestPod; deadlineMs: number },
+  { staying, newest }: { staying: readonly GuestPod[]; newest: GuestPod },
+  deadlineMs: number,
 ) {
   const sinceMs = parseTime(record.finishedAt ?? record.startedAt);
   // If the Pod is gone, the newest Pod was created in its place.
   const isGone = staying.every((pod) => startOf(pod) < parseTime(record.startedAt));
-  const endMs = Math.min(sinceMs + deadlineMs, isGone ? creationOf(newest) : Infinity);
+  const endMs = Math.min(sinceMs + deadlineMs, isGone ? createdMsOf(newest) : Infinity);
   const untilMs = endMs + (endMs - sinceMs);
   const cause = `because Pod ${podNameOf(record)} got room by preemption and replaced no old Pod`;
   const why = `no rollout may exceed the fair share of role ${newest.guest.role} until ${isoTime(untilMs)}, ${cause}`;
@@ -126,7 +124,7 @@ function lastWithoutResult(
   const atMs = parseTime(last.startedAt);
   // The template is not to blame if its Pod waits again because it was not bound, or was evicted early.
   const isBack = gated.some(
-    (pod) => pod.metadata.name === podNameOf(last) && creationOf(pod) <= atMs,
+    (pod) => pod.metadata.name === podNameOf(last) && createdMsOf(pod) <= atMs,
   );
   const wasCutShort = preempted.some(
     ({ pod, at }) =>

@@ -1,10 +1,11 @@
 import { largestFirst } from '../../../common/model/gang.ts';
 import type { JobFault } from '../../../common/model/job.ts';
-import { fits, sumOf, times } from '../../../common/model/resources.ts';
+import { fits, sumOf } from '../../../common/model/resources.ts';
 import { isReplica } from '../tasks/ownerKinds.ts';
 import { PENDING, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
 import type { Tickets } from './decideTickets.ts';
+import { sizeOfPart } from './rules/gangParts.ts';
 import { needsOf } from './rules/needs.ts';
 
 interface StartingMembers extends PodSetDemand {
@@ -16,8 +17,7 @@ const AWAITS_SMALLER: JobFault = {
   message: 'its gang starts with its smallest Pods, and this Pod follows once the gang runs',
 };
 
-const sizeOf = ({ parts }: GuestGangPlan) =>
-  sumOf(parts.map(({ resources, minCount }) => times(resources, minCount)));
+const sizeOf = ({ parts }: GuestGangPlan) => sumOf(parts.map(sizeOfPart));
 
 /**
  * Decides which waiting Pods ask for room. Any Pods may make up a `gang-size`. Replicas are

@@ -20,9 +20,10 @@ import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { type GuestDemand, PENDING } from './decideDemand.ts';
 import { fitsIn, type Rollout, replicaSetOf } from './decideSuccession.ts';
+import { replicasOf } from './guestBook.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
-import { type GuestPod, membersAmong } from './rules/members.ts';
+import type { GuestPod } from './rules/members.ts';
 
 export interface ExplainSources extends ClusterSources {
   readonly preemption: PreemptionAnswers;
@@ -158,17 +159,15 @@ function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<stri
 }
 
 /** A Deployment that may stop no Pod before a new one runs needs room for both. */
-function rolloutNote({ pods, nodes }: World, waiting: GuestPod): readonly string[] {
+function rolloutNote(world: World, waiting: GuestPod): readonly string[] {
   if (waiting.guest.owner.kind !== 'Deployment' || !isReplica(waiting)) return [];
-  const { gated, staying, leaving } = membersAmong(
-    pods.byIndex('guestOwner', ownerKeyOfPod(waiting) ?? '').filter(isReplica),
-  );
+  const { gated, staying, leaving } = replicasOf(world, ownerKeyOfPod(waiting));
   // The waiting replicas of the old revision get the note too, because any of them may be shown.
   const running = new Set(staying.map(replicaSetOf));
   const pod = [waiting, ...gated].find((each) => !running.has(replicaSetOf(each)));
   if (pod === undefined) return [];
   const couldMakeRoom = (old: GuestPod): boolean => {
-    const node = nodes.get({ name: old.spec.nodeName ?? '' });
+    const node = world.nodes.get({ name: old.spec.nodeName ?? '' });
     const isOpen = node && nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined;
     return isOpen === true && fitsIn(pod, taskViewOf(old));
   };

@@ -33,12 +33,12 @@ import type { World } from '../runtime/world.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
-import { leavesRoom } from '../tasks/ownerKinds.ts';
+import { isReplica, leavesRoom } from '../tasks/ownerKinds.ts';
 import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest, type GuestFacts } from './decideGuest.ts';
-import { isLive } from './rules/members.ts';
+import { isLive, type Members, membersAmong } from './rules/members.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
 import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
@@ -52,6 +52,10 @@ type Sources = Pick<
 /** Returns the key of a guest's PodSet, or no key for any other Pod. */
 export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
   guest === undefined ? [] : [podSetKeyOf(metadata.namespace ?? '', guest.set)];
+
+/** Returns the replicas of the service with this owner key. They may be in several PodSets. */
+export const replicasOf = ({ pods }: Pick<World, 'pods'>, owner = ''): Members =>
+  membersAmong(pods.byIndex('guestOwner', owner).filter(isReplica));
 
 /** The name of an index, and its only key. */
 export const UNPLACED = 'unplaced';
@@ -101,15 +105,9 @@ function rolesNamedBy(namespace: KubeObject): readonly (string | undefined)[] {
   return [namespaceRole, ...parseQueues(queues).values()];
 }
 
-export const isInAdmittedNamespace = (
-  { namespaces }: Pick<Sources, 'namespaces'>,
-  { metadata }: Pod,
-): boolean => settingsOf(namespaces.get({ name: metadata.namespace ?? '' })).admits;
-
-export const isInProtectingNamespace = (
-  { namespaces }: Pick<Sources, 'namespaces'>,
-  { metadata }: Pod,
-): boolean => settingsOf(namespaces.get({ name: metadata.namespace ?? '' })).protectsStateful;
+/** Returns what the namespace of a Pod says about its guests. */
+export const namespaceSettingsOf = ({ namespaces }: Sources, { metadata }: Pod) =>
+  settingsOf(namespaces.get({ name: metadata.namespace ?? '' }));
 
 /**
  * Returns the Pod with a current `guest`, by which the rest of the operator treats it as a task.
@@ -140,7 +138,7 @@ function withTerms(
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
   const reading = (former ?? pod).guest?.reading;
   const guest = decideGuest(pod, {
-    ...settingsOf(world.namespaces.get({ name: namespace })),
+    ...namespaceSettingsOf(world, pod),
     roles: () => gatherRoles(world),
     parent: parentOf(world, pod, reading),
     ownsPods: ownsPods(world, pod),
@@ -173,7 +171,7 @@ function withProtection(world: Sources, pod: Pod): Pod {
 function protectionOf(world: Sources, pod: Pod): string | undefined {
   const { guest, metadata } = pod;
   if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod))) return 'its template';
-  if (guest !== undefined && isProtectedStateful(pod, isInProtectingNamespace(world, pod)))
+  if (guest && isProtectedStateful(pod, namespaceSettingsOf(world, pod).protectsStateful))
     return NAMESPACE_PROTECT_STATEFUL;
   if (agentOfPod(pod) === NO_AGENT) return 'the lack of a node';
   return protectingBudget(world, metadata.namespace ?? '', metadata.labels);

@@ -1,7 +1,7 @@
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { hasEnded } from '../capacity/ledger.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { gatherRoles } from '../capacity/namespaceRoles.ts';
 import { userLabelOf } from '../scheduler/queue/userUse.ts';
 import type { Workload } from '../scheduler/workload.ts';
 import { readOwnerLabels } from './gatherReadings.ts';
@@ -26,8 +26,8 @@ export class OwnerUsers {
     const { world, kube: api } = this.#options;
     const pod = world.pods.byIndex('podSet', podSet).findLast((each) => !hasEnded(each));
     if (pod?.guest === undefined) return undefined;
-    const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
-    const [key, uid] = [userLabelOf(roleOf.get(pod.guest.role)), controllerOf(pod)?.uid];
+    const role = gatherRoles(world).get(pod.guest.role);
+    const [key, uid] = [userLabelOf(role), controllerOf(pod)?.uid];
     if (!key || !uid || pod.metadata.labels?.[key] !== undefined) return undefined;
     const id = `${uid} ${key}`;
     if (this.#known.get(id) === undefined)

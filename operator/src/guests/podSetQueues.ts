@@ -26,12 +26,13 @@ import { decideTickets, type Tickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
 import { gatherRestartFault } from './gatherRestartFault.ts';
 import { podSetKeysOf } from './guestBook.ts';
+import type { ReadTools } from './guestTools.ts';
 import type { MissedAgents } from './missedAgents.ts';
 import { OwnerUsers } from './ownerUsers.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import type { RolloutEntry } from './rolloutTurns.ts';
-import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
+import { createdMsOf, type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
 import { decideStuckGang, type StuckPlan } from './stuck/decideStuckGang.ts';
 import {
@@ -70,7 +71,7 @@ const VACATED_MS = 120_000;
 const CLAIMS_MS = 5_000;
 /** Where each Pod has claims of its own, that time grows with their number. */
 const CLAIMS_MS_PER_SHAPE = 100;
-const CONCURRENT_READS = 8;
+export const CONCURRENT_READS = 8;
 const MAX_REMEMBERED = 10_000;
 
 /** Turns the Pods of each PodSet into the pending tasks of its workload. */
@@ -190,13 +191,8 @@ export class PodSetQueues {
   ): GuestGangFacts {
     const { world, clock, preempting } = this.#options;
     const nowMs = clock.nowMs();
-    const certain = promisedIn(
-      {
-        preemptions,
-        gathering: gathering?.phase === 'Starting' ? gathering : undefined,
-      },
-      moved,
-    );
+    const starting = gathering?.phase === 'Starting' ? gathering : undefined;
+    const certain = promisedIn({ preemptions, gathering: starting }, moved);
     for (const { guest } of members.staying) certain.delete(guest.instance);
     this.#firstUpdateMs ??= nowMs;
     return {
@@ -225,7 +221,6 @@ export class PodSetQueues {
       ...members.staying.map((member) => member.guest),
     ];
     const hasFault = [...blocked.values()].some(({ reason }) => reason !== PENDING);
-    const times = members.staying.map(({ metadata }) => timeOf(metadata.creationTimestamp) ?? 0);
     return (
       object && {
         object,
@@ -234,7 +229,7 @@ export class PodSetQueues {
         isBlocked: gang?.isForming && pending.length === 0 && hasFault,
         needed: new Set(needed.map(({ instance }) => instance)),
         deadlineMs: live.some(isService) ? undefined : this.#lastEndOf(key, live, gang),
-        createdAtMs: times.sort((left, right) => left - right)[0],
+        createdAtMs: members.staying.map(createdMsOf).sort((left, right) => left - right)[0],
       }
     );
   }
@@ -254,7 +249,8 @@ export class PodSetQueues {
     const verdicts = new Map<string, ClaimsVerdict | undefined>();
     const shapes = new Map(gated.map((pod) => [needsOf(pod).shape, pod]));
     const { namespace } = parseJobKey(key);
-    const read = async ([shape, { spec }]: readonly [string, GuestPod]): Promise<void> => {
+    const read = async ([shape, pod]: readonly [string, GuestPod]): Promise<void> => {
+      const { spec } = pod;
       // A Pod that was released since the last read may have taken a volume or a device.
       const users = spec.volumes?.map(
         ({ persistentVolumeClaim: claim }) =>
@@ -265,12 +261,7 @@ export class PodSetQueues {
       if (known?.verdict?.fault && this.#options.scheduler.blocked.isAwaited(key))
         known = undefined;
       if (known === undefined || (known.verdict?.replaced && known.staying !== staying.length)) {
-        const template = { podTemplate: { spec } } as unknown as RevisionSpec;
-        const verdict = await gatherClaims(
-          { ...this.#options, isGuest: true },
-          namespace,
-          template,
-        );
+        const verdict = await gatherClaimsOf(this.#options, pod);
         known = { verdict, staying: staying.length };
         this.#claims.set(id, known, Math.max(CLAIMS_MS, shapes.size * CLAIMS_MS_PER_SHAPE));
       }
@@ -281,10 +272,16 @@ export class PodSetQueues {
   }
 }
 
+/** Reads where the volumes and devices of a waiting Pod let it start. */
+export function gatherClaimsOf(tools: ReadTools, { metadata, spec }: GuestPod) {
+  const template = { podTemplate: { spec } } as unknown as RevisionSpec;
+  return gatherClaims({ ...tools, isGuest: true }, metadata.namespace ?? '', template);
+}
+
 /** Returns the task that keeps the place of a gated Pod while it is not pending. */
 export function placeOf(pod: GuestPod): PendingTask {
-  const { name: podName, creationTimestamp } = pod.metadata;
-  const [{ group }, sinceMs = 0] = [needsOf(pod), timeOf(creationTimestamp)];
+  const { name: podName } = pod.metadata;
+  const [{ group }, sinceMs] = [needsOf(pod), createdMsOf(pod)];
   return { group, instance: pod.guest.instance, generation: 0, podName, sinceMs };
 }
 

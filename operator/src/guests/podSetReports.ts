@@ -17,6 +17,7 @@ import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
+import { isService } from './rules/needs.ts';
 import { podGroupOf } from './rules/podGroups.ts';
 import { whyUnreadable } from './rules/readings.ts';
 import { whySizeIsUnclear } from './rules/unclearSize.ts';
@@ -113,21 +114,15 @@ export class PodSetReports {
     const nowMs = this.#options.clock.nowMs();
     const waitMs = nowMs - (timeOf(pod.metadata.creationTimestamp) ?? nowMs);
     const controller = controllerOf(pod);
-    const scales =
-      controller &&
-      (controller.kind === 'Job' || (pod.spec.restartPolicy ?? 'Always') === 'Always');
+    const scales = controller && (controller.kind === 'Job' || isService(pod));
     if (scales || waitMs < MIN_START_TIMEOUT_MS) return;
     const message = `the Pod was deleted after ${Math.round(waitMs / 1000)} s of waiting; if its creator gave up, raise its start timeout, or give role \`${pod.guest.role}\` a guarantee`;
     this.events.report(pod, { reason: 'DeletedWhileGated', message });
   }
 
   /** Reports what is wrong with the Pods that have no gate. */
-  reportUngated(queue: PodSetQueue, { gathering }: PodSetStatus): void {
+  reportUngated({ members: { staying }, gang }: PodSetQueue, { gathering }: PodSetStatus): void {
     const { world, clock } = this.#options;
-    const {
-      members: { staying },
-      gang,
-    } = queue;
     for (const pods of Map.groupBy(staying, ({ guest }) => guest.fault?.message).values()) {
       const { guest, metadata } = pods[0] as GuestPod;
       if (guest.fault === undefined) continue;

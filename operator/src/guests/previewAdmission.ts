@@ -13,8 +13,9 @@ import { readJobOf, whyJobWouldFail } from '../tasks/jobTracking.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { asIfAdmitted, podSetKeysOf } from './guestBook.ts';
 import type { ReadTools } from './guestTools.ts';
+import { CONCURRENT_READS } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
-import { CONCURRENT_READS, gatherSupposedClaims, supposeDemand } from './supposeDemand.ts';
+import { gatherSupposedClaims, supposeDemand } from './supposeDemand.ts';
 
 interface Sources extends ReadTools {
   readonly sliceMs?: number | undefined;

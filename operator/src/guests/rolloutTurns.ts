@@ -1,8 +1,7 @@
 import { equalJson } from '../../../common/model/hash.ts';
-import { isReplica } from '../tasks/ownerKinds.ts';
 import type { RolloutState } from './decideRolloutState.ts';
+import { replicasOf } from './guestBook.ts';
 import type { ReadTools } from './guestTools.ts';
-import { membersAmong } from './rules/members.ts';
 
 export interface RolloutEntry extends RolloutState {
   /** The result of `whyNoTurn` at the last update. */
@@ -58,8 +57,7 @@ export class RolloutTurns {
     this.#pauses.delete(role);
     for (const [key, { role: other, mayHaveTurn, size }] of this.#states) {
       if (other !== role || key === service || !mayHaveTurn) continue;
-      const { staying } = membersAmong(world.pods.byIndex('guestOwner', key).filter(isReplica));
-      if (staying.length === size)
+      if (replicasOf(world, key).staying.length === size)
         return `only one rollout at a time may exceed the fair share of role ${role}, and ${key} has the turn`;
     }
     return undefined;

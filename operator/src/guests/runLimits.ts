@@ -2,7 +2,7 @@ import { keyOf } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { KUEUE_LABEL } from '../../../common/model/queues.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import { isKubeError, type ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -21,6 +21,7 @@ import { exitOf } from '../tasks/program.ts';
 import { decideRunSeconds, maxRunSecondsOf, type Run, runRecord } from './decideRunSeconds.ts';
 import type { GuestTools } from './guestTools.ts';
 import { isLive } from './rules/members.ts';
+import { isService } from './rules/needs.ts';
 import { enabledGangOwnerOf } from './rules/readings.ts';
 
 interface Owner extends QueuedObject {
@@ -145,7 +146,7 @@ export class RunLimits implements Controller {
     let owner = controllerOf(pod);
     if (queuedKindOf(owner) === undefined) {
       // The replica of a service would only be replaced.
-      if (owner && (pod.spec.restartPolicy ?? 'Always') === 'Always') return undefined;
+      if (owner && isService(pod)) return undefined;
       const { metadata } = world.pods.get(pod.metadata) ?? pod;
       return metadata.uid === pod.metadata.uid ? limitOf(PODS, { metadata }) : undefined;
     }
@@ -153,14 +154,12 @@ export class RunLimits implements Controller {
     for (let depth = 0; owner && depth < MAX_OWNERS; depth += 1) {
       const ref = queuedKindOf(owner);
       if (ref === undefined) break;
-      try {
-        const object: Owner = await kube.get(ref, { ...keyOf(pod), name: owner.name });
-        found = limitOf(ref, object) ?? found;
-        owner = controllerOf(object);
-      } catch (error) {
-        if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
-        break;
-      }
+      const object: Owner | undefined = await kube
+        .get<Owner>(ref, { ...keyOf(pod), name: owner.name })
+        .catch(ignoring('notFound', 'forbidden'));
+      if (object === undefined) break;
+      found = limitOf(ref, object) ?? found;
+      owner = controllerOf(object);
     }
     return found;
   }

@@ -1,7 +1,7 @@
 import type { PendingTask } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import { fits, sumOf } from '../../../common/model/resources.ts';
-import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
@@ -14,7 +14,6 @@ import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
-import { isReplica } from '../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -28,10 +27,11 @@ import {
   type RolloutFacts,
 } from './decideRolloutStep.ts';
 import { type Rollout, replicaSetOf } from './decideSuccession.ts';
+import { replicasOf } from './guestBook.ts';
 import type { GuestTools } from './guestTools.ts';
 import { newPodSet, savePodSet } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
-import { type GuestPod, membersAmong } from './rules/members.ts';
+import type { GuestPod } from './rules/members.ts';
 
 export interface RolloutOptions extends GuestTools, Omit<ClusterSources, 'nowMs'> {
   readonly successors: Pick<
@@ -105,12 +105,11 @@ export class StuckRollouts {
   }
 
   #gather({ deployment, vacancies }: Rollout, pod: GuestPod): RolloutFacts {
-    const pods = this.#options.world.pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '');
     return {
       deployment,
       hasVacancy: vacancies.some(({ isUnusable }) => !isUnusable),
       taken: this.#options.successors.takenFrom(ownerKeyOfPod(pod) ?? ''),
-      ofOwner: membersAmong(pods.filter(isReplica)),
+      ofOwner: replicasOf(this.#options.world, ownerKeyOfPod(pod)),
       current: replicaSetOf(pod),
       beforeEviction: this.#beforeEviction.get(attemptOf(deployment)),
     };
@@ -131,15 +130,10 @@ export class StuckRollouts {
       return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the room that was made for it`;
     const { group, sinceMs } = demand.task;
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
+    const findFor = (wanted: typeof group) =>
+      this.#findPredecessor(step.candidates, { group: wanted, sinceMs }, rollout);
     // The pools that `fallbackSeconds` leaves open come first.
-    const found =
-      (wait &&
-        this.#findPredecessor(
-          step.candidates,
-          { group: withPoolWait(group, wait), sinceMs },
-          rollout,
-        )) ??
-      this.#findPredecessor(step.candidates, demand.task, rollout);
+    const found = (wait && findFor(withPoolWait(group, wait))) ?? findFor(group);
     return found && (await this.#evict(rollout, demand, found));
   }
 
@@ -202,11 +196,8 @@ export class StuckRollouts {
   async #storeVacancies(key: string, old: GuestPod): Promise<void> {
     const { world, kube, successors } = this.#options;
     const object = world.podSets.get(parseJobKey(key)) ?? newPodSet(key, old);
-    await savePodSet(kube, object, { successors: successors.storedFor(key) }).catch(
-      (error: unknown) => {
-        if (!isKubeError(error, 'forbidden', 'notFound')) throw error;
-      },
-    );
+    const status = { successors: successors.storedFor(key) };
+    await savePodSet(kube, object, status).catch(ignoring('forbidden', 'notFound'));
   }
 
   /**

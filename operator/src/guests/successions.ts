@@ -1,7 +1,7 @@
 import type { GuestOwner } from '../../../common/model/guest.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { hasFairShare } from '../allocator/sharingAt.ts';
@@ -63,10 +63,7 @@ async function readCurrent(kube: KubeApi, { metadata }: OwnerObject, { gated, st
   for (const name of new Set([...gated, ...staying].map(replicaSetOf))) {
     const replicaSet = await kube
       .get<OwnerObject>(REPLICA_SETS, { namespace, name })
-      .catch((error: unknown) => {
-        if (!isKubeError(error)) throw error;
-        return undefined;
-      });
+      .catch(ignoring());
     if (replicaSet && replicaSet.metadata.annotations?.[REVISION] === annotations?.[REVISION])
       return name;
   }

@@ -1,8 +1,6 @@
 import { podSetKeyOf } from '../../../common/model/guest.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
-import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
-import type { RevisionSpec } from '../jobs/shared/revision.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import { type DemandFacts, decideDemand, type PodSetDemand } from './decideDemand.ts';
@@ -10,10 +8,9 @@ import { decideGuestGang } from './decideGuestGang.ts';
 import { decideTickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
 import type { ReadTools } from './guestTools.ts';
+import { CONCURRENT_READS, gatherClaimsOf } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
-
-export const CONCURRENT_READS = 8;
 
 /** Reads the claims of Pods of one namespace, by shape. */
 export async function gatherSupposedClaims(
@@ -21,10 +18,8 @@ export async function gatherSupposedClaims(
   pods: readonly GuestPod[],
 ): Promise<DemandFacts['claims']> {
   const claims = new Map<string, ClaimsVerdict | undefined>();
-  const read = async ([shape, { metadata, spec }]: readonly [string, GuestPod]): Promise<void> => {
-    const template = { podTemplate: { spec } } as unknown as RevisionSpec;
-    const { namespace = '' } = metadata;
-    claims.set(shape, await gatherClaims({ ...sources, isGuest: true }, namespace, template));
+  const read = async ([shape, pod]: readonly [string, GuestPod]): Promise<void> => {
+    claims.set(shape, await gatherClaimsOf(sources, pod));
   };
   await tryEach(new Map(pods.map((pod) => [needsOf(pod).shape, pod])), read, CONCURRENT_READS);
   return claims;

@@ -12,15 +12,14 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { hasNode, ignoredAgentOf } from '../tasks/agentOfPod.ts';
 import { untrack } from '../tasks/jobTracking.ts';
-import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { decideOverruns, fitsLimits } from './decideOverruns.ts';
-import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
+import { namespaceSettingsOf } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment, type RepaymentOptions } from './repayment.ts';
-import { type GuestPod, isGuestPod } from './rules/members.ts';
+import { createdMsOf, type GuestPod, isGuestPod } from './rules/members.ts';
 import { isIrreplaceable } from './rules/nominations.ts';
 import { awaitsOwner } from './rules/readings.ts';
 import {
@@ -167,7 +166,7 @@ export class TakeBackController implements Controller {
     const { world, ownNamespace } = this.#options;
     const pod = world.pods.get(metadata);
     if (pod === undefined || pod.metadata.uid !== metadata.uid) return undefined;
-    const admits = metadata.namespace !== ownNamespace && isInAdmittedNamespace(world, pod);
+    const admits = metadata.namespace !== ownNamespace && namespaceSettingsOf(world, pod).admits;
     return isHeldToLimits(pod, admits) ? liveTaskOf(pod) : undefined;
   }
 
@@ -176,7 +175,7 @@ export class TakeBackController implements Controller {
     if (pod.guest === undefined || tier === 'revocable') return false;
     if (cause === BOUND_ELSEWHERE && isIrreplaceable(pod as GuestPod)) return true;
     if (cause !== RESIZED) return pod.guest.isProtected === true;
-    return isProtectedStateful(pod, isInProtectingNamespace(this.#options.world, pod));
+    return isProtectedStateful(pod, namespaceSettingsOf(this.#options.world, pod).protectsStateful);
   }
 
   async #takeBack(suspect: Suspect, task: TaskView, overrun: string): Promise<void> {
@@ -212,7 +211,7 @@ export class TakeBackController implements Controller {
       await this.#refusals.hold(refusal, isNeeded);
       return 0;
     }
-    const lateMs = (timeOf(pod.metadata.creationTimestamp) ?? 0) - sinceMs;
+    const lateMs = createdMsOf(pod) - sinceMs;
     return lateMs > WITHOUT_POLICY.afterMs ? clock.nowMs() + WITHOUT_POLICY.pauseMs : 0;
   }
 

@@ -3,7 +3,7 @@ import { queuedKindOf } from '../../../../common/schema/queuedKinds.ts';
 import type { OwnerObject } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { maxRunSecondsOf } from '../decideRunSeconds.ts';
-import type { GuestPod } from '../rules/members.ts';
+import { createdMsOf, type GuestPod } from '../rules/members.ts';
 import { deadlineOf, maxAheadMs } from './decideDeadline.ts';
 
 /** What a Job says about the run time of its Pods. */
@@ -32,8 +32,6 @@ interface Facts {
   readonly minCount: number;
   readonly nowMs: number;
 }
-
-const createdMsOf = ({ metadata }: GuestPod): number => timeOf(metadata.creationTimestamp) ?? 0;
 
 /** Returns `Workload.deadlineMs` of Pods that end by themselves. The first limit of each Pod counts. */
 export function decideLastEnd(facts: Facts): (startMs: number) => number {

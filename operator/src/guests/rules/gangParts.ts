@@ -8,9 +8,8 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resourcesToKube } from '../../../../common/schema/quantity.ts';
 import { partNameOf } from '../../placement/gangParts.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import type { GuestPod, Members } from './members.ts';
+import { createdMsOf, type GuestPod, type Members } from './members.ts';
 import { needsOf } from './needs.ts';
 import { readSettings } from './settings.ts';
 
@@ -28,6 +27,9 @@ export interface GuestPart extends GangPart {
 export const countIn = (pods: readonly Pod[], part: string): number =>
   pods.filter((pod) => partNameOf(pod) === part).length;
 
+/** Returns what the minimum of a part needs together. */
+export const sizeOfPart = ({ resources, minCount }: GangPart) => times(resources, minCount);
+
 /** Returns the parts of a gang, the one with the largest minimum first. */
 export function decideParts(
   head: GuestPod,
@@ -35,10 +37,9 @@ export function decideParts(
   members: Members,
 ): readonly GuestPart[] {
   const parts = gang.parts ? declaredParts(head, gang.parts, members) : shapes(head, gang, members);
-  const sizeOf = ({ resources, minCount }: GuestPart) => times(resources, minCount);
   return parts.sort(
     (left, right) =>
-      largestFirst(sizeOf(left), sizeOf(right)) || comparePaths(left.name, right.name),
+      largestFirst(sizeOfPart(left), sizeOfPart(right)) || comparePaths(left.name, right.name),
   );
 }
 
@@ -137,10 +138,7 @@ function hasSucceeded(pod: Pod): boolean {
 function finishedOf({ gated, staying, ended }: Members): readonly GuestPod[] {
   const live = [...gated, ...staying];
   const controllers = new Set(live.flatMap((pod) => controllerOf(pod)?.uid ?? []));
-  const firstMs = live.reduce(
-    (ms, pod) => Math.min(ms, timeOf(pod.metadata.creationTimestamp) ?? 0),
-    Number.POSITIVE_INFINITY,
-  );
+  const firstMs = live.reduce((ms, pod) => Math.min(ms, createdMsOf(pod)), Infinity);
   return ended.filter((pod) => {
     const { terminalAtMs = 0 } = taskViewOf(pod);
     const isOfRun = controllers.has(controllerOf(pod)?.uid ?? '') || terminalAtMs > firstMs;

@@ -1,6 +1,8 @@
 import type { Guest } from '../../../../common/model/guest.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 
 export type GuestPod = Pod & { readonly guest: Guest };
 
@@ -13,6 +15,9 @@ export const isGuestPod = (pod: Pod): pod is GuestPod => pod.guest !== undefined
 
 export const isLive = (pod: Pod): boolean =>
   !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
+
+export const createdMsOf = ({ metadata }: KubeObject): number =>
+  timeOf(metadata.creationTimestamp) ?? 0;
 
 export function stateOf(pod: GuestPod): keyof Members {
   if (hasEnded(pod)) return 'ended';

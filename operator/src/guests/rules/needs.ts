@@ -8,6 +8,7 @@ import {
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { controllerOf, parentNameOf } from '../../../../common/schema/guestOwner.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
@@ -28,13 +29,7 @@ interface Needs {
   readonly group: TaskGroup;
 }
 
-const known = new WeakMap<Pod, Needs>();
-
-export function needsOf(pod: GuestPod): Needs {
-  const needs = known.get(pod) ?? readNeeds(pod);
-  known.set(pod, needs);
-  return needs;
-}
+export const needsOf = memoize(readNeeds);
 
 /** True for a Pod that never ends by itself. */
 export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Always') === 'Always';
@@ -113,13 +108,10 @@ const namedPriorityOf = (pod: Pod): number | undefined =>
 /** Returns the guest as it will be after its release, except for its agent. */
 export function releasedPod(
   pod: GuestPod,
-  {
-    instance,
-    group,
-    unplaced,
-  }: Pick<PendingTask, 'instance' | 'group'> & Pick<AdmittedAs, 'unplaced'>,
+  task: Pick<PendingTask, 'instance' | 'group'> & Pick<AdmittedAs, 'unplaced'>,
   nowMs: number,
 ): Pod {
+  const { instance, group, unplaced } = task;
   const { role, tier, set } = pod.guest;
   // The value of a PriorityClass needs no record, because it cannot change.
   const priority = namedPriorityOf(pod) ?? 0;

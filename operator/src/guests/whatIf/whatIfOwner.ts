@@ -15,7 +15,7 @@ import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasClaims } from '../../tasks/hasClaims.ts';
 import { decideMembership } from '../decideMembership.ts';
 import { gatherReadings } from '../gatherReadings.ts';
-import { asIfAdmitted, isInAdmittedNamespace } from '../guestBook.ts';
+import { asIfAdmitted, namespaceSettingsOf } from '../guestBook.ts';
 import { gatherPodGroups } from '../podGroups/gatherPodGroups.ts';
 import { type GuestPod, isGuestPod, membersAmong } from '../rules/members.ts';
 import { givesWay } from '../rules/needs.ts';
@@ -218,7 +218,7 @@ function notesOn(world: World, object: WrittenOwner, head: GuestPod): string[] {
     !isResumed &&
       resumingPatchOf(object.spec) !== undefined &&
       'it is suspended, so this applies only once it is resumed',
-    !isInAdmittedNamespace(world, head) &&
+    !namespaceSettingsOf(world, head).admits &&
       `this applies only once namespace ${name} is admitted; until then, kube-scheduler starts its Pods without shares, quotas or gangs`,
   ].filter((text) => text !== false);
 }
