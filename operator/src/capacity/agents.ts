@@ -146,7 +146,7 @@ function splitReservations(
 }
 
 /** Returns a function that gives the unused part of one of the reservations. */
-function idleIn(reservations: readonly AgentReservation[], tasks: readonly TaskView[]) {
+export function idleIn(reservations: readonly AgentReservation[], tasks: readonly TaskView[]) {
   const idle = new Map(reservations.map((each) => [each.reservationId, each.resources]));
   const idleOf = ({ reservationId }: AgentReservation) => idle.get(reservationId) ?? NO_RESOURCES;
   for (const { reservedParts } of chargeReservations({ reservations }, tasks.map(taskAllocation)))

@@ -103,20 +103,15 @@ function sumsAfter(
   );
   const more = totalsAdded(changes, roles);
   const terms = <T>(partOf: (of: ClusterTotals) => T) => [totals, less, more].map(partOf);
+  const amounts = (partOf: (of: ClusterTotals) => Resources) => exchange(terms(partOf)) ?? {};
+  const ofRoles = (partOf: (of: ClusterTotals) => ReadonlyMap<string, Resources> | undefined) =>
+    byRole(terms(partOf), exchange);
   const { preemptible, tierUse } = more.consumption;
   return {
     consumption: {
       roles,
-      consumed: byRole(
-        terms((of) => of.consumption.consumed),
-        exchange,
-      ),
-      ...(preemptible && {
-        preemptible: byRole(
-          terms((of) => of.consumption.preemptible),
-          exchange,
-        ),
-      }),
+      consumed: ofRoles((of) => of.consumption.consumed),
+      ...(preemptible && { preemptible: ofRoles((of) => of.consumption.preemptible) }),
       ...(tierUse && {
         tierUse: byRole(
           terms((of) => of.consumption.tierUse),
@@ -125,15 +120,12 @@ function sumsAfter(
       }),
     },
     free: {
-      untainted: exchange(terms((of) => of.free.untainted)) ?? {},
-      tainted: exchange(terms((of) => of.free.tainted)) ?? {},
+      untainted: amounts((of) => of.free.untainted),
+      tainted: amounts((of) => of.free.tainted),
     },
-    total: exchange(terms((of) => of.total)) ?? {},
-    liveCapacity: exchange(terms((of) => of.liveCapacity)) ?? {},
-    reserved: byRole(
-      terms((of) => of.reserved),
-      exchange,
-    ),
+    total: amounts((of) => of.total),
+    liveCapacity: amounts((of) => of.liveCapacity),
+    reserved: ofRoles((of) => of.reserved),
   };
 }
 

@@ -25,6 +25,13 @@ export function roomFor(
 ): Room {
   const free = subtract(agent.total, sumOf(allocations.map(({ resources }) => resources)));
   if (agent.reservations.length === 0) return { resources: free, reserved: NO_RESOURCES };
+  const { reserved, unreserved } = freeParts(agent, role, allocations);
+  const resources = min(free, add(reserved, unreserved));
+  return { resources, reserved: min(reserved, resources) };
+}
+
+/** Returns what is unused in the reservations that `role` may use, and outside all reservations. */
+export function freeParts(agent: AllocatorAgent, role: string, allocations: readonly Allocation[]) {
   const charged = chargeReservations(agent, allocations);
   const usable = agent.reservations.filter(
     (reservation) => reservation.volume === undefined && isAllocatableTo(reservation.role, role),
@@ -40,8 +47,7 @@ export function roomFor(
     subtract(agent.total, sumOf(agent.reservations.map(({ resources }) => resources))),
     sumOf(charged.map((allocation) => allocation.unreserved)),
   );
-  const resources = min(free, add(reserved, unreserved));
-  return { resources, reserved: min(reserved, resources) };
+  return { reserved, unreserved };
 }
 
 /** Returns the agent's capacity, with the reserved room that returns once the role has quota for it. */

@@ -1,4 +1,3 @@
-import { equalJson } from '../../../common/model/hash.ts';
 import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import { type Pool, poolOf } from '../../../common/model/pools.ts';
@@ -9,6 +8,7 @@ import type { AgentFacts, AllocatorSnapshot, PlannedOffer } from '../allocator/t
 import type { Hold } from '../capacity/hold.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import { atOnce } from '../runtime/inSlices.ts';
+import { changedAgents } from './agents/agentCache.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideRescinds, mayShiftShares, newestFirst, type Rescind } from './decideRescinds.ts';
 import type { LedgerChanges } from './ledgerUpdater.ts';
@@ -121,7 +121,7 @@ export class AllocationCycle {
     agentCache.updateHolds();
     const { holds } = agentCache;
     if (holds !== former)
-      atOnce(updater.updateAgents(new Set(changedKeys(former, holds) as AgentId[]), changes));
+      atOnce(updater.updateAgents(new Set(changedAgents(former, holds)), changes));
     return holds;
   }
 
@@ -152,7 +152,7 @@ export class AllocationCycle {
     unavailable: ReadonlyMap<string, Unavailability>,
   ): Generator<void, void> {
     const { outstanding, updater, options } = this.#parts;
-    const rewindowed = changedKeys(this.#unavailable, unavailable) as Iterable<AgentId>;
+    const rewindowed = changedAgents(this.#unavailable, unavailable);
     this.#unavailable = new Map(unavailable);
     if (outstanding.size === 0) return;
     const { mode } = options.allocate;
@@ -182,7 +182,7 @@ export class AllocationCycle {
       const offers = outstanding.all();
       yield* this.#rescind(decideRescinds({ snapshot, before, offers, unavailable, mode }));
     }
-    const over = updater.overLimits();
+    const over = updater.allocator.overLimits();
     if (over.length === 0) return;
     const offers = offersToMeetLimits(
       over,
@@ -217,8 +217,8 @@ export class AllocationCycle {
 
   /** Whether a change of policies needs the rules that read every task of the cluster. */
   #mayRescindAfter(formerSpecs: AllocatorSnapshot['roles']): boolean {
-    const parts = this.#parts;
-    return parts.updater.overLimits().length > 0 || mayShiftShares(formerSpecs, parts.roles());
+    const { allocator } = this.#parts.updater;
+    return allocator.overLimits().length > 0 || mayShiftShares(formerSpecs, this.#parts.roles());
   }
 
   #formerOf(agent: AgentId, changes: LedgerChanges): AgentFacts | undefined {
@@ -308,13 +308,4 @@ export class AllocationCycle {
 function isStillHeld({ agent, role, fromHold }: PlannedOffer, holds: readonly Hold[]): boolean {
   const here = holds.filter((hold) => hold.agent === agent && hold.role === role);
   return fits(fromHold, sumOf(here.map(({ resources }) => resources)));
-}
-
-function changedKeys<T>(
-  before: ReadonlyMap<string, T>,
-  now: ReadonlyMap<string, T>,
-): readonly string[] {
-  return [...new Set([...before.keys(), ...now.keys()])].filter(
-    (key) => !equalJson(before.get(key), now.get(key)),
-  );
 }

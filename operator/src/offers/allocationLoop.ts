@@ -23,15 +23,13 @@ export class AllocationLoop {
   readonly #pacer: CyclePacer;
 
   constructor(options: SchedulingOptions) {
-    const { clock, batchMs, sliceMs, metrics, mayAct } = options;
+    const { metrics, mayAct } = options;
     this.#parts = new CycleParts(options, () => this.trigger());
     this.scheduling = new FrameworkCalls(this.#parts, this);
     this.state = new AllocationState(this.#parts);
     this.#cycle = new AllocationCycle(this.#parts);
     this.#pacer = new CyclePacer({
-      clock,
-      batchMs,
-      sliceMs,
+      ...options,
       begin: (startedMs) => (mayAct() ? this.#cycle.run(startedMs) : undefined),
       onDone: (busyMs) => metrics.allocationCycle(busyMs, this.#cycle.offered),
       untilNextMs: () => this.#untilNextExpiry(),
@@ -92,7 +90,7 @@ export class AllocationLoop {
     const untilMs = Math.min(
       safetyNetMs,
       isKeeping || scheduler?.hasWork(this.#cycle.count + 1) ? RECHECK_MS : safetyNetMs,
-      (updater.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
+      (updater.allocator.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
       this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
       this.#parts.inverse.nextChangeMs() - monotonicMs,
       this.#parts.outstanding.oldestAtMs() + offerTimeoutMs - monotonicMs,

@@ -161,7 +161,7 @@ export class AllocationState {
 
   /** The shares by which the last cycle ordered the roles, including the offers that it made. */
   shareTree(pool?: string): ShareTree {
-    return this.#parts.updater.shareTree(pool);
+    return this.#parts.updater.allocator.shareTree(pool);
   }
 
   /** The resources that each job holds, and has held recently. */
@@ -176,7 +176,7 @@ export class AllocationState {
 
   /** The plan of the last cycle; undefined before the first. */
   lastPlan(): AllocationPlan | undefined {
-    return this.#parts.updater.plan();
+    return this.#parts.updater.allocator.plan();
   }
 
   /**
@@ -191,16 +191,17 @@ export class AllocationState {
       );
       return [...new Set([...running, ...(this.#parts.scheduler?.roles() ?? [])])].map(ownReasons);
     }
-    const known = this.#parts.connected.rolesFor(framework);
+    const { connected, updater, backOffs, options } = this.#parts;
+    const known = connected.rolesFor(framework);
     if (known === undefined) return undefined;
-    const nowMs = this.#parts.options.clock.nowMs();
+    const nowMs = options.clock.nowMs();
     return decideOfferReasons({
       ...known,
       framework,
-      heldBack: this.#parts.updater.whyNot(framework),
+      heldBack: updater.allocator.whyNot(framework),
       offers: this.offers(),
-      backOffMs: this.#parts.backOffs.leftMs(framework, this.#parts.nowMs()),
-      filterMs: (role) => (this.#parts.updater.lastExpiryMs(framework, role) ?? 0) - nowMs,
+      backOffMs: backOffs.leftMs(framework, this.#parts.nowMs()),
+      filterMs: (role) => (updater.allocator.lastExpiryMs(framework, role) ?? 0) - nowMs,
     });
   }
 

@@ -49,19 +49,14 @@ export class CycleParts {
 
   constructor(options: SchedulingOptions, trigger: () => void) {
     const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher, metrics } = options;
-    const { holds, reservations, frameworkReservations, inMaintenance, suspects } = options;
     const { connected } = this;
     this.options = options;
     this.backOffs = new OfferBackOffs(timeoutMs);
     this.#watchBudgets(trigger);
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
-    const capacity = { world, launcher, reservations, inMaintenance, suspects };
     this.operations = new Operations({
-      ...capacity,
-      frameworkReservations,
-      metrics,
+      ...options,
       connected,
-      priorityClasses: options.priorityClasses,
       whyOverTier: (task) => this.admitted.whyOverTier(task),
       judge: (...asked) => this.admitted.judge(...asked),
       holdsOn: (agent) => this.agentCache.holds.get(agent) ?? [],
@@ -75,9 +70,7 @@ export class CycleParts {
       onEnd: (agent) => this.agentCache.invalidateOffers(agent),
     });
     this.agentCache = new AgentCache({
-      ...capacity,
-      clock,
-      holds,
+      ...options,
       returnedOn: (agent) => this.suspensions.on(agent),
       offersOn: (agent) => this.outstanding.onAgent(agent),
     });

@@ -1,21 +1,19 @@
 import {
-  add,
   amountOf,
   isEmpty,
   min,
   type Resources,
   shortfall,
   subtract,
-  sumOf,
 } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
-import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import { taintText, untolerated } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
-import { chargeReservations } from '../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
+import { isTaken } from '../capacity/agentRoom.ts';
 import type { Overrun } from '../capacity/limits.ts';
+import { freeParts } from '../capacity/roomFor.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
 import { selectsNode } from '../placement/podRules/nodeSelector.ts';
 import { readPlacement } from '../placement/podRules/placementOf.ts';
@@ -59,22 +57,10 @@ export interface AdditionInput {
  */
 export function decideAddition(input: AdditionInput): Result<Resources, LaunchFailure> {
   const { task, added, agent, allocations } = input;
-  const held = allocations.filter(({ kind }) => kind !== 'offer');
-  const charged = chargeReservations(agent, held);
-  const reserved = agent.reservations.map(({ resources }) => resources);
-  const taken = sumOf([...reserved, ...charged.map(({ unreserved }) => unreserved)]);
-  const free = subtract(agent.total, taken);
-  const own = agent.reservations.filter(
-    ({ role, volume }) => volume === undefined && isAllocatableTo(role, task.role),
-  );
-  const ownUsed = charged
-    .flatMap(({ reservedParts }) => reservedParts)
-    .filter(({ reservation }) => own.includes(reservation))
-    .reduce<Resources>((sum, { amount }) => add(sum, amount), {});
-  const ownFree = subtract(sumOf(own.map(({ resources }) => resources)), ownUsed);
-  if (unreservedFault(input, added, free) === undefined) return ok({});
-  const fromReserved = isEmpty(task.reserved) ? {} : min(added, ownFree);
-  const fault = unreservedFault(input, subtract(added, fromReserved), free);
+  const free = freeParts(agent, task.role, allocations.filter(isTaken));
+  if (unreservedFault(input, added, free.unreserved) === undefined) return ok({});
+  const fromReserved = isEmpty(task.reserved) ? {} : min(added, free.reserved);
+  const fault = unreservedFault(input, subtract(added, fromReserved), free.unreserved);
   return fault === undefined ? ok(fromReserved) : refuse(fault);
 }
 

@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity, parseQuantity } from '../../../common/schema/quantity.ts';
 import type { Ledger } from '../capacity/ledger.ts';
@@ -50,9 +51,7 @@ export function* driftOfAgents(
 ): Generator<void, readonly Drift[]> {
   const byAgent = new Map<string | undefined, Pod[]>();
   for (const pod of pods) {
-    const here = byAgent.get(agentOfPod(pod)) ?? [];
-    here.push(pod);
-    byAgent.set(agentOfPod(pod), here);
+    entryOf(byAgent, agentOfPod(pod), () => []).push(pod);
     yield;
   }
   const drifts: Drift[] = [];
@@ -96,16 +95,7 @@ export function confirmedDrifts(former: readonly Drift[], now: readonly Drift[])
   return now.filter((drift) => seen.has(idOf(drift)));
 }
 
-function idOf(drift: Drift): string {
-  switch (drift.kind) {
-    case 'amounts':
-      return `amounts ${drift.agent} ${drift.message}`;
-    case 'ledger':
-      return `ledger ${drift.message}`;
-    default:
-      return `${drift.kind} ${drift.pod} ${drift.version}`;
-  }
-}
+const idOf = (drift: Drift): string => JSON.stringify(drift);
 
 const keyOf = ({ metadata }: Pod): string =>
   `${metadata.namespace ?? ''}/${metadata.name} ${metadata.uid ?? ''}`;
@@ -234,9 +224,8 @@ const unitsOf = (name: string, amount: number): number =>
   name === REVOCABLE_CPU || name === REVOCABLE_MEMORY ? amount / 1000 : amount;
 
 function credit(sums: Sums, agent: string, name: string, amount: number): void {
-  const row = sums.get(agent) ?? new Map<string, number>();
+  const row = entryOf(sums, agent, () => new Map());
   row.set(name, (row.get(name) ?? 0) + amount);
-  sums.set(agent, row);
 }
 
 function differenceOn(

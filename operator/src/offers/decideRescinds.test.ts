@@ -113,7 +113,7 @@ function snapshotOf(given: Cluster, offers: readonly OutstandingOffer[]): Alloca
 const rescinded = (given: Situation, mode: 'mezzo' | 'mesos' = 'mezzo'): string[] =>
   decideRescinds({
     snapshot: snapshotOf(given, given.offers),
-    before: given.before === undefined ? undefined : snapshotOf(given.before, given.offers),
+    before: snapshotOf(given.before ?? given, given.offers),
     offers: given.offers,
     unavailable: new Map(Object.entries(given.away ?? {})),
     mode,

@@ -15,6 +15,7 @@ import {
   exceedingAgents,
   exceedingLimits,
   exceedingReservations,
+  type Offers,
   onClosedAgents,
 } from './rescindRules.ts';
 
@@ -34,9 +35,9 @@ export type RescindReason = (typeof RESCIND_REASONS)[number];
 
 export interface RescindInput {
   readonly snapshot: AllocatorSnapshot;
-  /** Input of the previous cycle; undefined in the first cycle. */
-  readonly before: AllocatorSnapshot | undefined;
-  readonly offers: readonly OutstandingOffer[];
+  /** The snapshot before the change. */
+  readonly before: AllocatorSnapshot;
+  readonly offers: Offers;
   /** When agents will be unavailable, by name. */
   readonly unavailable: ReadonlyMap<string, Unavailability>;
   readonly mode: AllocateOptions['mode'];
@@ -51,10 +52,7 @@ export interface Rescind {
  * Returns the offers that a rule rescinds. `offers` is sorted newest first and excludes offers that
  * an earlier rule rescinded.
  */
-type Rule = (
-  input: RescindInput,
-  offers: readonly OutstandingOffer[],
-) => readonly OutstandingOffer[];
+type Rule = (input: RescindInput, offers: Offers) => Offers;
 
 /**
  * The rules for rescinding offers after a change. Mesos rescinds every offer that the change may
@@ -98,7 +96,7 @@ export function decideRescinds(input: RescindInput): readonly Rescind[] {
  * Assumes: all offers are for this agent.
  */
 export function decideOverdrawn(
-  accepted: readonly OutstandingOffer[],
+  accepted: Offers,
   { agent, allocations }: AgentFacts,
 ): readonly Rescind[] {
   const agents = agent === undefined ? [] : [agent];
@@ -115,18 +113,14 @@ export function decideOverdrawn(
 }
 
 /** The order in which offers are rescinded. */
-export function newestFirst(offers: readonly OutstandingOffer[]): readonly OutstandingOffer[] {
+export function newestFirst(offers: Offers): Offers {
   return offers.toSorted(
     (left, right) => right.issuedAtMs - left.issuedAtMs || (left.id < right.id ? 1 : -1),
   );
 }
 
 /** An offer names its agent's pool, and was cut to the quotas of that pool. */
-function withChangedPool(
-  { snapshot, before }: RescindInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
-  if (before === undefined) return [];
+function withChangedPool({ snapshot, before }: RescindInput, offers: Offers): Offers {
   const [former, now] = [poolsByAgent(before), poolsByAgent(snapshot)];
   return offers.filter(({ agent }) => former.has(agent) && former.get(agent) !== now.get(agent));
 }
@@ -134,10 +128,7 @@ function withChangedPool(
 const poolsByAgent = ({ agents }: AllocatorSnapshot) =>
   new Map(agents.map(({ id, pool }) => [id, pool?.name]));
 
-function withChangedUnavailability(
-  { unavailable }: RescindInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+function withChangedUnavailability({ unavailable }: RescindInput, offers: Offers): Offers {
   return offers.filter((offer) => {
     const now = unavailable.get(offer.agent);
     return (
@@ -147,11 +138,7 @@ function withChangedUnavailability(
   });
 }
 
-function withChangedEstimate(
-  { snapshot, before }: RescindInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
-  if (before === undefined) return [];
+function withChangedEstimate({ snapshot, before }: RescindInput, offers: Offers): Offers {
   const former = new Map(before.agents.map((agent) => [agent.id, agent.revocable]));
   const changed = new Set(
     snapshot.agents
@@ -167,12 +154,8 @@ function withChangedEstimate(
  * Rescinds offers only after a guarantee was raised. In all other cases the allocator has already
  * held back enough resources.
  */
-function blockingRaisedGuarantees(
-  input: RescindInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+function blockingRaisedGuarantees(input: RescindInput, offers: Offers): Offers {
   const { snapshot, before } = input;
-  if (before === undefined) return [];
   const gone = new Set(
     poolsWithRaise(before.roles, snapshot.roles).flatMap((pool) => {
       const part = partIn(pool, snapshot, offers);
@@ -200,11 +183,8 @@ export const mayShiftShares = (before: readonly RoleSpec[], now: readonly RoleSp
   poolsWithRaise(before, now).length > 0 ||
   reweighted(before, now).length > 0;
 
-function allAfterWeightChange(
-  input: RescindInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
-  const changed = changedWeights(input);
+function allAfterWeightChange(input: RescindInput, offers: Offers): Offers {
+  const changed = reweighted(input.before.roles, input.snapshot.roles);
   return changed.some((path) => isActive(input.snapshot, path)) ? offers : [];
 }
 
@@ -212,12 +192,9 @@ function allAfterWeightChange(
  * Returns the offers of roles that have lost weight relative to their siblings, directly or through
  * an ancestor. Applies only if a role that gained weight can use the freed resources.
  */
-function ofRolesWithLessWeight(
-  input: RescindInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
-  const changed = changedWeights(input);
-  if (input.before === undefined || changed.length === 0) return [];
+function ofRolesWithLessWeight(input: RescindInput, offers: Offers): Offers {
+  const changed = reweighted(input.before.roles, input.snapshot.roles);
+  if (changed.length === 0) return [];
   const now = weightsOf(input.snapshot.roles);
   const former = weightsOf(input.before.roles);
   const groups = new Set(changed.map(groupOf));
@@ -261,10 +238,6 @@ function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<str
 }
 
 const groupOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
-
-function changedWeights({ snapshot, before }: RescindInput): readonly string[] {
-  return before === undefined ? [] : reweighted(before.roles, snapshot.roles);
-}
 
 function reweighted(before: readonly RoleSpec[], after: readonly RoleSpec[]): readonly string[] {
   const now = weightsOf(after);

@@ -1,4 +1,3 @@
-import type { AgentId } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
@@ -24,16 +23,13 @@ interface LaunchRoomOptions {
 export class LaunchRoom {
   /** The remaining resources of the offers. */
   readonly accepted: AcceptedResources;
-  readonly #agent: AgentId;
-  readonly #whyOverTier: LaunchRoomOptions['whyOverTier'];
-  readonly #podSlots: PodSlots;
+  readonly #options: LaunchRoomOptions;
 
-  constructor({ offers, whyOverTier, podSlots, reservations }: LaunchRoomOptions) {
-    const { agent } = offers[0] as OutstandingOffer;
-    this.accepted = new AcceptedResources(offers, () => partKindsIn(reservations()));
-    this.#agent = agent;
-    this.#whyOverTier = whyOverTier;
-    this.#podSlots = podSlots;
+  constructor(options: LaunchRoomOptions) {
+    this.#options = options;
+    this.accepted = new AcceptedResources(options.offers, () =>
+      partKindsIn(options.reservations()),
+    );
   }
 
   /**
@@ -42,7 +38,8 @@ export class LaunchRoom {
    */
   take(launch: LaunchRequest): Result<Resources, RefusedLaunch> {
     const { task } = launch;
-    const [agent, podSlots] = [this.#agent, this.#podSlots];
+    const { offers, podSlots, whyOverTier } = this.#options;
+    const { agent } = offers[0] as OutstandingOffer;
     if (this.accepted.missingVolume(launch) !== undefined || !this.accepted.holds(launch)) {
       const message = `task ${task} asks for more than is left of the accepted offers on ${agent}`;
       return refuse({ kind: 'refused', task, reason: 'NotEnoughOffered', message });
@@ -53,7 +50,7 @@ export class LaunchRoom {
       const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
-    const overTier = this.#whyOverTier(taskViewOf(launch.pod));
+    const overTier = whyOverTier(taskViewOf(launch.pod));
     if (overTier !== undefined)
       return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
     if (takesSlot) podSlots.take(agent);

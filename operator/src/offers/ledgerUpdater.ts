@@ -1,22 +1,14 @@
 import { type AgentId, type FrameworkId, type RolePath } from '../../../common/model/ids.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
-import {
-  type AllocationRun,
-  IncrementalAllocator,
-  type OverLimit,
-} from '../allocator/incrementalAllocator.ts';
+import { type AllocationRun, IncrementalAllocator } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { Rooms } from '../allocator/rooms.ts';
-import type { ShareTree } from '../allocator/shareTree.ts';
 import type {
   AgentFacts,
   AgentReservation,
   AllocateOptions,
   Allocation,
-  AllocationPlan,
   AllocatorFramework,
   AverageUse,
-  HeldBack,
   OfferFilter,
   PlannedOffer,
   RoleSpec,
@@ -45,13 +37,10 @@ interface LedgerUpdaterOptions {
 /** Entering the past use sorts all roles again, so its interval grows by this per role. */
 const PAST_USE_MS_PER_ROLE = 2;
 
-type RefusalStep =
-  | { readonly kind: 'refuse'; readonly filter: OfferFilter }
-  | {
-      readonly kind: 'clear';
-      readonly framework: FrameworkId;
-      readonly roles?: ReadonlySet<RolePath>;
-    };
+type AllocatorQuestions = Pick<
+  IncrementalAllocator,
+  'rooms' | 'plan' | 'whyNot' | 'shareTree' | 'overLimits' | 'nextExpiryMs' | 'lastExpiryMs'
+>;
 
 /** Changes applied to the ledger before one run. */
 export interface LedgerChanges {
@@ -71,7 +60,8 @@ export interface LedgerChanges {
 export class LedgerUpdater {
   readonly #options: LedgerUpdaterOptions;
   #allocator: IncrementalAllocator;
-  #waiting: RefusalStep[] = [];
+  /** The changes of decline filters since the last update, in their order. */
+  readonly #waiting: (() => void)[] = [];
   /** Agents that must be reloaded into the ledger, because a run changed their ledger entries. */
   readonly #stale = new Set<AgentId>();
   #specs: readonly RoleSpec[] | undefined;
@@ -84,12 +74,17 @@ export class LedgerUpdater {
     this.#allocator = new IncrementalAllocator(options.allocate);
   }
 
+  /** The questions that the allocator answers. Do not keep the result: an audit may replace it. */
+  get allocator(): AllocatorQuestions {
+    return this.#allocator;
+  }
+
   refuse(filter: OfferFilter): void {
-    this.#waiting.push({ kind: 'refuse', filter });
+    this.#waiting.push(() => this.#allocator.refuse(filter));
   }
 
   clearRefusals(framework: FrameworkId, roles?: ReadonlySet<RolePath>): void {
-    this.#waiting.push({ kind: 'clear', framework, ...(roles === undefined ? {} : { roles }) });
+    this.#waiting.push(() => this.#allocator.clearRefusals(framework, roles));
   }
 
   /**
@@ -153,18 +148,14 @@ export class LedgerUpdater {
     this.#isWrong = false;
     this.#specs = undefined;
     this.#allocator = new IncrementalAllocator(allocate);
-    this.#waiting.unshift(...refusals.map((filter) => ({ kind: 'refuse' as const, filter })));
+    this.#waiting.unshift(...refusals.map((filter) => () => this.#allocator.refuse(filter)));
     for (const agent of agentCache.ids()) this.#stale.add(agent);
     return allFrameworks();
   }
 
   /** Refusals name agents, so the agents must be up to date first. */
   #updateRefusals(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const step of waiting)
-      if (step.kind === 'refuse') this.#allocator.refuse(step.filter);
-      else this.#allocator.clearRefusals(step.framework, step.roles);
+    for (const change of this.#waiting.splice(0)) change();
     const { holdWatch, agentCache } = this.#options;
     for (const { framework, role, agent } of holdWatch.takeDue(agentCache.holds))
       if (framework !== undefined) this.#allocator.clearRefusalsOn({ framework, role, agent });
@@ -194,10 +185,6 @@ export class LedgerUpdater {
   begin(run: RunOptions): AllocationRun {
     this.#maybeEnterPastUse(run);
     return this.#allocator.begin(run);
-  }
-
-  rooms(pending: ReadonlySet<RolePath>): Rooms {
-    return this.#allocator.rooms(pending);
   }
 
   takeTurns(turns: TurnOptions): boolean {
@@ -246,32 +233,6 @@ export class LedgerUpdater {
       if (now === undefined) this.#stale.add(agent);
       else this.#allocator.noteOffers(agent, now);
     }
-  }
-
-  plan(): AllocationPlan | undefined {
-    return this.#allocator.plan();
-  }
-
-  /** Returns the reasons why agents are not offered to a framework. Visits every agent. */
-  whyNot(framework: FrameworkId): readonly HeldBack[] {
-    return this.#allocator.whyNot(framework);
-  }
-
-  /** Returns the wall-clock time at which a framework's last filter in a role expires. */
-  lastExpiryMs(framework: FrameworkId, role: RolePath): number | undefined {
-    return this.#allocator.lastExpiryMs(framework, role);
-  }
-
-  shareTree(pool?: string): ShareTree {
-    return this.#allocator.shareTree(pool);
-  }
-
-  overLimits(): readonly OverLimit[] {
-    return this.#allocator.overLimits();
-  }
-
-  nextExpiryMs(): number | undefined {
-    return this.#allocator.nextExpiryMs();
   }
 }
 

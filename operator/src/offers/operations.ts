@@ -1,21 +1,16 @@
 import { type AgentId, type FrameworkId } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import { NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
-import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { Inherited } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { PodSlots } from '../capacity/podSlots.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
-import type {
-  FrameworkReservations,
-  OperationResult,
-} from '../reservations/frameworkReservations.ts';
+import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import { planOperation, type ReservationOperation } from '../reservations/planOperation.ts';
 import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservations/planVolume.ts';
-import type { World } from '../runtime/world.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
-import type { Launch, Launcher, LaunchResult } from '../tasks/launcher.ts';
+import type { Launch, LaunchResult } from '../tasks/launcher.ts';
 import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { AcceptedResources } from './acceptedResources.ts';
 import type { AdmittedFit } from './admittedFit.ts';
@@ -25,19 +20,11 @@ import { placedPod } from './placedPod.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 import type { AcceptedLaunch, LaunchRequest, OfferOperation, OperationVerdict } from './types.ts';
 
-interface OperationsOptions
-  extends Pick<
-    SchedulingOptions,
-    'inMaintenance' | 'suspects' | 'reservations' | 'priorityClasses'
-  > {
-  readonly world: Pick<World, 'nodes' | 'pods' | 'agents'>;
+interface OperationsOptions extends SchedulingOptions {
   readonly whyOverTier: AdmittedFit['whyOverTier'];
-  readonly launcher: Launcher;
   /** The holds on an agent, as of the last cycle. */
   readonly holdsOn: (agent: AgentId) => readonly Hold[];
   readonly judge: AdmittedFit['judge'];
-  readonly frameworkReservations: FrameworkReservations;
-  readonly metrics: Pick<Metrics, 'launch'>;
   readonly connected: ConnectedFrameworks;
   /** Called when an operation ends. The resources that the operation did not use are then free. */
   readonly onDone: () => void;

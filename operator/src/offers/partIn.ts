@@ -1,15 +1,11 @@
 import { poolOf } from '../../../common/model/pools.ts';
 import { backingOf } from '../allocator/backing.ts';
-import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { rolesIn } from '../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
+import type { Offers } from './rescindRules.ts';
 
 /** Returns one pool as a cluster of its own, in which tainted agents keep guarantees like others. */
-export function partIn(
-  pool: string,
-  snapshot: AllocatorSnapshot,
-  offers: readonly OutstandingOffer[],
-): { readonly snapshot: AllocatorSnapshot; readonly offers: readonly OutstandingOffer[] } {
+export function partIn(pool: string, snapshot: AllocatorSnapshot, offers: Offers) {
   const byId = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
   const isInPool = (id: AllocatorAgent['id']): boolean => poolOf(byId.get(id)).name === pool;
   return {

@@ -34,14 +34,13 @@ import { roomFor } from '../capacity/roomFor.ts';
  * Source: Mesos rescinds on agent loss, quota change, operator reservations and new revocable
  * estimates.
  */
+export type Offers = readonly OutstandingOffer[];
+
 interface RuleInput {
   readonly snapshot: AllocatorSnapshot;
 }
 
-export function onClosedAgents(
-  { snapshot }: RuleInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+export function onClosedAgents({ snapshot }: RuleInput, offers: Offers): Offers {
   const agents = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
   const isOpen = ({ agent, framework }: OutstandingOffer): boolean => {
     const { schedulable = false, taints } = agents.get(agent) ?? {};
@@ -56,10 +55,7 @@ export function onClosedAgents(
  * Finds offers that no longer fit on their agent. This happens when the agent shrinks, when tasks
  * grow into offered resources, or when revocable resources are needed again.
  */
-export function exceedingAgents(
-  { snapshot }: RuleInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+export function exceedingAgents({ snapshot }: RuleInput, offers: Offers): Offers {
   const tasks = tasksByAgent(snapshot);
   const offersOf = offersByAgent(offers);
   const gone: OutstandingOffer[] = [];
@@ -93,10 +89,7 @@ export function exceedingAgents(
  * reservation is for the offer's own role, because the accepted offer would count in addition to
  * the reservation.
  */
-export function exceedingReservations(
-  { snapshot }: RuleInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+export function exceedingReservations({ snapshot }: RuleInput, offers: Offers): Offers {
   const offersOf = offersByAgent(offers);
   const gone = new Set<OutstandingOffer>();
   for (const agent of snapshot.agents) {
@@ -140,10 +133,7 @@ function isUsedUp(
 }
 
 /** Finds offers to rescind because a role's limit in the cluster is below its consumption. */
-export function exceedingLimits(
-  { snapshot }: RuleInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+export function exceedingLimits({ snapshot }: RuleInput, offers: Offers): Offers {
   if (snapshot.roles.every((role) => Object.keys(role.limits).length === 0)) return [];
   const consumed = consumedWith(snapshot, offers);
   const over = snapshot.roles.map(({ path, limits }) => {
@@ -159,9 +149,9 @@ export function exceedingLimits(
  */
 export function offersToMeetLimits(
   limited: readonly OverLimit[],
-  offers: readonly OutstandingOffer[],
+  offers: Offers,
   poolOfOffer?: (offer: OutstandingOffer) => string,
-): readonly OutstandingOffer[] {
+): Offers {
   const gone = new Set<OutstandingOffer>();
   for (const { path, pool, over } of limited) {
     if (isEmpty(over)) continue;
@@ -175,7 +165,7 @@ export function offersToMeetLimits(
 }
 
 /** Yields offers in their order, until their unreserved parts free `amounts`. Skips those that do not help. */
-function* firstToFree(amounts: Resources, offers: readonly OutstandingOffer[]) {
+function* firstToFree(amounts: Resources, offers: Offers) {
   let over = amounts;
   for (const offer of offers) {
     if (isEmpty(over)) return;
@@ -189,10 +179,7 @@ function* firstToFree(amounts: Resources, offers: readonly OutstandingOffer[]) {
  * Finds offers that block the unmet guarantees of other roles, if the rest of the cluster cannot
  * meet those guarantees.
  */
-export function blockingGuarantees(
-  { snapshot }: RuleInput,
-  offers: readonly OutstandingOffer[],
-): readonly OutstandingOffer[] {
+export function blockingGuarantees({ snapshot }: RuleInput, offers: Offers): Offers {
   const consumed = consumedWith(snapshot, offers);
   const unmet = unmetGuarantees(snapshot.roles, consumed);
   const specs = specsByPath(snapshot.roles);
@@ -237,10 +224,7 @@ function isOwed(
   );
 }
 
-function freeUnreserved(
-  snapshot: AllocatorSnapshot,
-  offers: readonly OutstandingOffer[],
-): Resources {
+function freeUnreserved(snapshot: AllocatorSnapshot, offers: Offers): Resources {
   const taken = Map.groupBy(
     [...snapshot.allocations.filter(isTaken), ...offers],
     (entry) => entry.agent,
@@ -263,10 +247,7 @@ function freeUnreserved(
  * unreserved resources. After a reservation shrinks, its allocations may exceed it. That excess is
  * not counted, so that a single pass is enough.
  */
-function consumedWith(
-  snapshot: AllocatorSnapshot,
-  offers: readonly OutstandingOffer[],
-): ReadonlyMap<string, Resources> {
+function consumedWith(snapshot: AllocatorSnapshot, offers: Offers): ReadonlyMap<string, Resources> {
   const sums = new RoleSums();
   for (const { reservations } of snapshot.agents)
     for (const { role, resources } of reservations) sums.add(role, resources);
@@ -279,7 +260,7 @@ function consumedWith(
 /** True if tasks plus offers exceed the total for any offered resource. */
 function exceeds(
   used: Resources,
-  offers: readonly OutstandingOffer[],
+  offers: Offers,
   part: 'resources' | 'revocable',
   total: Resources,
 ): boolean {
@@ -296,9 +277,7 @@ function exceeds(
  * Groups offers by agent. The result is cached, because a rule that finds nothing passes the same
  * list to the next rule.
  */
-const offersByAgent = memoize((offers: readonly OutstandingOffer[]) =>
-  Map.groupBy(offers, ({ agent }) => agent),
-);
+const offersByAgent = memoize((offers: Offers) => Map.groupBy(offers, ({ agent }) => agent));
 
 interface TaskSums {
   readonly resources: { [name: string]: number };

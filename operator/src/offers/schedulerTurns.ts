@@ -25,7 +25,8 @@ export class SchedulerTurns {
     const changed = new Set([...this.#read, ...entered]);
     this.#read.clear();
     const { scheduler, updater, agentCache } = this.#parts;
-    scheduler?.wake({ rooms: updater.rooms(scheduler.roles()), changed, holds: agentCache.holds });
+    const { holds } = agentCache;
+    scheduler?.wake({ rooms: updater.allocator.rooms(scheduler.roles()), changed, holds });
   }
 
   /** Runs one round. Returns the offers of the frameworks that had a turn; they are not sent yet. */
@@ -48,7 +49,7 @@ export class SchedulerTurns {
     let hasPlaced = false;
     const isComplete = scheduler?.place({
       cycle: number,
-      rooms: updater.rooms(scheduler.roles()),
+      rooms: updater.allocator.rooms(scheduler.roles()),
       holds: [...agentCache.holds.values()].flat(),
       limits,
       ledger: () => updater.promised,

@@ -1,12 +1,12 @@
 import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../common/model/ids.ts';
 import type { FrameworkTier } from '../../../common/model/job.ts';
-import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { AllocatorFramework } from '../allocator/types.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
@@ -22,24 +22,10 @@ import type { LaunchFailure } from '../tasks/launchFailure.ts';
 export type Offer = OutstandingOffer;
 
 /** The data with which a framework registers with the allocation cycle. */
-export interface FrameworkRegistration {
-  readonly id: FrameworkId;
-  readonly roles: readonly RolePath[];
-  readonly suppressedRoles: readonly RolePath[];
-  readonly capabilities: {
-    readonly revocable: boolean;
-    readonly gpu: boolean;
-    /** Whether the framework is offered shared volumes. Defaults to false. */
-    readonly shared?: boolean;
-  };
-  /**
-   * Minimum offer sizes per role; an empty list accepts any size. Defaults to the allocation
-   * cycle's minimum.
-   */
-  readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
-  /** Per-role constraints that limit which agents may be offered. */
-  readonly constraints?: Readonly<Record<string, RoleConstraints>>;
-}
+export type FrameworkRegistration = Pick<
+  AllocatorFramework,
+  'id' | 'roles' | 'suppressedRoles' | 'capabilities' | 'minAllocatableByRole' | 'constraints'
+>;
 
 /**
  * Callbacks invoked by the allocation cycle. They must not throw, block or call back synchronously
@@ -71,8 +57,7 @@ export type FitCheck = (pod: Pod, starting: () => readonly Pod[]) => string | un
  * One task to start on accepted resources. The Pod is complete except for `spec.nodeName` and the
  * epoch annotation.
  */
-export interface LaunchRequest {
-  readonly task: TaskId;
+export interface LaunchRequest extends Pick<Launch, 'task' | 'withOverhead'> {
   readonly resources: Resources;
   readonly revocable: Resources;
   readonly pod: Pod;
@@ -89,7 +74,6 @@ export interface LaunchRequest {
   readonly isOnlyHere?: boolean;
   /** Reads the rules of a template, which the framework did not know when it chose the agent. */
   readonly readFit?: () => Promise<FitCheck>;
-  readonly withOverhead?: Launch['withOverhead'];
   /**
    * User to impersonate when creating the Pod. Defaults to the operator itself, as for Mezzo's own
    * jobs.

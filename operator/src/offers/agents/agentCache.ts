@@ -23,22 +23,20 @@ import type { Hold } from '../../capacity/hold.ts';
 import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
-import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import type { SchedulingOptions } from '../schedulingOptions.ts';
 
-export interface AgentCacheSources {
-  readonly world: World;
+export interface AgentCacheSources
+  extends Pick<
+    SchedulingOptions,
+    'world' | 'holds' | 'reservations' | 'inMaintenance' | 'suspects'
+  > {
   readonly launcher: Pick<Launcher, 'assumed'>;
   readonly clock: Pick<Clock, 'nowMs'>;
-  readonly holds: () => readonly Hold[];
-  readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   /** The source must invalidate an agent whose entry changes. */
   readonly returnedOn?: (agent: AgentId) => AgentInput['returned'];
-  readonly inMaintenance: () => ReadonlySet<string>;
-  /** Returns the agents whose nodes may be down. Default: none. */
-  readonly suspects?: (() => ReadonlySet<string>) | undefined;
   readonly offersOn: (agent: AgentId) => Iterable<OutstandingOffer>;
 }
 
@@ -375,14 +373,14 @@ export class AgentCache {
     const { world, holds } = this.#sources;
     const open = openHoldsNow(world, this.#assumed.values(), holds());
     const now = new Map(Map.groupBy(open, (hold): string => hold.agent));
-    this.#invalidateDifferences(this.#holds, now);
+    for (const name of changedAgents(now, this.#holds)) this.#invalidateName(name);
     this.#holds = now;
     this.#areHoldsOld = false;
   }
 
   #compareReservations(): void {
     const now = new Map(this.#sources.reservations());
-    this.#invalidateDifferences(this.#reservations, now);
+    for (const name of changedAgents(now, this.#reservations)) this.#invalidateName(name);
     this.#reservations = now;
   }
 
@@ -391,12 +389,6 @@ export class AgentCache {
     for (const name of now) if (!before.has(name)) this.#invalidateName(name);
     for (const name of before) if (!now.has(name)) this.#invalidateName(name);
     return new Set(now);
-  }
-
-  #invalidateDifferences<T>(before: ReadonlyMap<string, T>, now: ReadonlyMap<string, T>): void {
-    for (const [name, value] of now)
-      if (!equalJson(before.get(name), value)) this.#invalidateName(name);
-    for (const name of before.keys()) if (!now.has(name)) this.#invalidateName(name);
   }
 
   /** True for a heartbeat that only renews a valid estimate. It leaves the record as it is. */
@@ -439,6 +431,15 @@ export class AgentCache {
       isRecent(observedMs, nowMs) !== isRecent(observedMs, this.#checkedAtMs)
     );
   }
+}
+
+/** Returns the agents whose entries differ in two maps, those of `first` before the others. */
+export function changedAgents<T>(first: ReadonlyMap<string, T>, second: ReadonlyMap<string, T>) {
+  const changed: AgentId[] = [];
+  for (const [key, value] of first)
+    if (!equalJson(second.get(key), value)) changed.push(agentId(key));
+  for (const key of second.keys()) if (!first.has(key)) changed.push(agentId(key));
+  return changed;
 }
 
 const withoutTimes = ({ spec, status }: AgentObject): object => ({
