@@ -99,11 +99,13 @@ const noRoom = (
 const podOf = ({ priorityClasses }: AdmissionSources, workload: Workload, demand: Demand): Pod =>
   withPriorityClass(workload.buildPod(demand), priorityClasses);
 
-/** Returns those Pods of the instances that do not exist yet. */
+/** Returns those Pods of the instances that do not exist yet. A framework's are not known. */
 const podsToCome = (sources: AdmissionSources, workload: Workload, instances: Set<number>) =>
   workload.pending
     .filter(({ task }) => instances.has(task.instance) && task.gatedUid === undefined)
-    .map((demand) => demand.expectedPod ?? podOf(sources, workload, demand));
+    .flatMap(
+      (each) => each.expectedPod ?? (workload.framework ? [] : podOf(sources, workload, each)),
+    );
 
 /**
  * Returns the Pods that other workloads in the same namespace will create when their preemptions
