@@ -53,9 +53,9 @@ export const SCHEDULING_REASONS = [
       GatheringRoom: 'Room for a large task or a gang is held as other tasks end.',
       GatheringMoved: 'That room stopped growing and was released. Other agents are tried.',
       BurstStarted:
-        "Work that is larger than its role's share has started, and is safe from fair shares until the time in the message.",
+        "Work that is larger than its role's share has started, and is safe from the roles that were ahead until the time in the message.",
       BurstEnded:
-        'That time is over, the work has stopped, or the room for such work was lost or did not come free in time.',
+        'That time is over, the work has stopped, a role that was not ahead took the room, or the room for such work was lost or did not come free in time.',
       NodesRequested: 'Placeholder Pods ask the node autoscaler for room.',
       NodesOverdue:
         "No task has started since then, so other work may ask first. The command in the message shows the autoscaler's answer.",
