@@ -7,6 +7,7 @@ import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema
 import { type ConditionValue, withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
+import { keepsRoom } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { GuestPod } from './rules/members.ts';
 
@@ -39,17 +40,8 @@ export async function savePodSet(
 
 /** Returns until when a status has something to say; infinity while anything is open. */
 export function neededUntilMs(status: PodSetStatus): number {
-  const {
-    pending,
-    gathering,
-    burst,
-    gang,
-    stuck,
-    successors,
-    preemptions = [],
-    preempted = [],
-  } = status;
-  if (pending || gathering || burst || gang || stuck || successors || preemptions.some(isOpen))
+  const { pending, gang, stuck, successors, preemptions = [], preempted = [] } = status;
+  if (pending || keepsRoom(status) || gang || stuck || successors || preemptions.some(isOpen))
     return Number.POSITIVE_INFINITY;
   if (status.notices?.unsent !== undefined) return Number.POSITIVE_INFINITY;
   const times = [

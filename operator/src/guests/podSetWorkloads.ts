@@ -10,7 +10,12 @@ import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.t
 import { Channel } from '../runtime/controller.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
-import type { Workload, WorkloadSource } from '../scheduler/workload.ts';
+import {
+  keepsRoom,
+  roomRecordsOf,
+  type Workload,
+  type WorkloadSource,
+} from '../scheduler/workload.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
 import { type JobLimits, jobLimitsOf } from './deadlines/decideLastEnd.ts';
 import type { GuestDemand } from './decideDemand.ts';
@@ -50,8 +55,7 @@ const serviceOf = ({ metadata: { namespace = '' }, spec: { owner } }: PodSetObje
 });
 
 const preemptingAmong = filterOnce(isPreempting);
-const gatheringAmong = filterOnce(({ status }: PodSetObject) => status?.gathering !== undefined);
-const burstingAmong = filterOnce(({ status }: PodSetObject) => status?.burst !== undefined);
+const keepingRoomAmong = filterOnce(({ status }: PodSetObject) => keepsRoom(status));
 
 /** Presents PodSets to the scheduler. */
 export class PodSetWorkloads implements WorkloadSource {
@@ -143,13 +147,8 @@ export class PodSetWorkloads implements WorkloadSource {
     return podSets.map((podSet) => this.#workloadOf(podSet));
   }
 
-  gathering(): readonly Workload[] {
-    const podSets = gatheringAmong(this.#options.world.podSets.list());
-    return podSets.map((podSet) => this.#workloadOf(podSet));
-  }
-
-  bursting(): readonly Workload[] {
-    const podSets = burstingAmong(this.#options.world.podSets.list());
+  keepingRoom(): readonly Workload[] {
+    const podSets = keepingRoomAmong(this.#options.world.podSets.list());
     return podSets.map((podSet) => this.#workloadOf(podSet));
   }
 
@@ -165,7 +164,7 @@ export class PodSetWorkloads implements WorkloadSource {
     const view = this.#views.get(key);
     const { role, tier, priority } = (view?.object ?? object).spec;
     const service = serviceOf(view?.object ?? object);
-    const { preemptions = [], preempted = [], gathering, burst, moves } = object.status ?? {};
+    const { preemptions = [], preempted = [], moves } = object.status ?? {};
     return {
       key,
       titleOf: (instance) => titleOf(object, view, instance),
@@ -191,7 +190,7 @@ export class PodSetWorkloads implements WorkloadSource {
       buildPod: ({ pod, task }) => releasedPod(pod, task, clock.nowMs()),
       requestReport: () => this.changes.send(key),
       needs: (instance) => view?.needed.has(instance) ?? true,
-      records: { preemptions, preempted, gathering, burst, moves },
+      records: { preemptions, preempted, moves, ...roomRecordsOf(object.status) },
       saveRecords: (records) => savePodSet(kube, object, records),
     };
   }

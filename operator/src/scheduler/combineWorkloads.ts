@@ -7,11 +7,12 @@ import type { WorkloadSource, Workloads } from './workload.ts';
  */
 export function combineWorkloads(sources: readonly WorkloadSource[]): Workloads {
   const byKind = new Map(sources.flatMap((source) => source.kinds.map((kind) => [kind, source])));
+  const keepingRoom = () => sources.flatMap((source) => source.keepingRoom());
   return {
     get: (key) => byKind.get(key.slice(0, key.indexOf('/')))?.get(key),
     preempting: () => sources.flatMap((source) => source.preempting()),
-    bursting: () => sources.flatMap((source) => source.bursting()),
-    gathering: () => sources.flatMap((source) => source.gathering()),
+    keepingRoom,
+    gathering: () => keepingRoom().filter(({ records }) => records.gathering !== undefined),
     get version() {
       return sources.reduce((sum, source) => sum + source.version, 0);
     },

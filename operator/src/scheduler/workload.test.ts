@@ -115,7 +115,7 @@ const workloads: Workloads = {
   get: (key) => notebooks.get(key),
   version: 0,
   gathering: () => [],
-  bursting: () => [],
+  keepingRoom: () => [],
   preempting: () =>
     [...notebooks.values()].filter(({ records }) => records.preemptions.some(isOpen)),
 };

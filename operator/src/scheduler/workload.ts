@@ -3,7 +3,7 @@ import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.t
 import type { PendingTask, TaskGroup, Tier } from '../../../common/model/job.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/crd/common.ts';
-import type { BurstRecord, GatheringRecord } from '../../../common/schema/crd/gathering.ts';
+import type { Burst, GatheringRecord } from '../../../common/schema/crd/gathering.ts';
 import type { RecentMoveRecord, TaskMoveRecord } from '../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
@@ -184,8 +184,8 @@ export interface Workloads {
    * method, so it must be cheap.
    */
   gathering(): readonly Workload[];
-  /** Returns the workloads that have a burst. Every pass calls this method, so it must be cheap. */
-  bursting(): readonly Workload[];
+  /** Returns the workloads that have `RoomRecords`. This method must be cheap too. */
+  keepingRoom(): readonly Workload[];
   /**
    * A counter that changes whenever the tier, priority, rules or `OwnerTerms` of any workload may have
    * changed.
@@ -194,7 +194,7 @@ export interface Workloads {
 }
 
 /** Provides the workloads of the kinds in `kinds`. `combineWorkloads` joins several sources. */
-export interface WorkloadSource extends Workloads {
+export interface WorkloadSource extends Omit<Workloads, 'gathering'> {
   /**
    * The kinds of workload that this source provides, such as `PodSet`. A workload's key begins
    * with its kind.
@@ -231,12 +231,25 @@ export interface Demand {
 
 export type Preemption = z.infer<typeof PreemptionRecord>;
 export type Gathering = z.infer<typeof GatheringRecord>;
-export type StoredBurst = z.infer<typeof BurstRecord>;
 export type TaskMove = z.infer<typeof TaskMoveRecord>;
 export type RecentMove = z.infer<typeof RecentMoveRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;
 
-export interface PreemptionRecords {
+/** The room that a large task or a gang gathers, or keeps beyond its role's share. */
+export interface RoomRecords {
+  readonly gathering?: Gathering | undefined;
+  readonly burst?: Burst | undefined;
+}
+
+export const roomRecordsOf = ({ gathering, burst }: RoomRecords = {}) => ({
+  ...(gathering && { gathering }),
+  ...(burst && { burst }),
+});
+
+export const keepsRoom = (status: RoomRecords = {}): boolean =>
+  (status.gathering ?? status.burst) !== undefined;
+
+export interface PreemptionRecords extends RoomRecords {
   /**
    * The preemptions that make room for the workload's tasks. A new leader resumes the unfinished
    * ones.
@@ -246,6 +259,4 @@ export interface PreemptionRecords {
   readonly preempted: Preempted[];
   /** The moves of the workload's own tasks. */
   readonly moves?: RecentMove[] | undefined;
-  readonly gathering?: Gathering | undefined;
-  readonly burst?: StoredBurst | undefined;
 }

@@ -21,7 +21,13 @@ import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
-import type { Demand, Workload, WorkloadSource } from '../../scheduler/workload.ts';
+import {
+  type Demand,
+  keepsRoom,
+  roomRecordsOf,
+  type Workload,
+  type WorkloadSource,
+} from '../../scheduler/workload.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
@@ -70,8 +76,7 @@ const preemptingAmong = filtersBy(
   ({ status }: JobObject) => status?.preemptions?.some(isOpen) === true,
 );
 
-const gatheringAmong = filtersBy(({ status }: JobObject) => status?.gathering !== undefined);
-const burstingAmong = filtersBy(({ status }: JobObject) => status?.burst !== undefined);
+const keepingRoomAmong = filtersBy(({ status }: JobObject) => keepsRoom(status));
 
 const JOB_KINDS = Object.keys(KINDS) as readonly JobKind[];
 const isJobKind = (kind: string): kind is JobKind => Object.hasOwn(KINDS, kind);
@@ -139,12 +144,8 @@ export class JobWorkloads implements WorkloadSource {
     return this.#select(preemptingAmong);
   }
 
-  gathering(): readonly Workload[] {
-    return this.#select(gatheringAmong);
-  }
-
-  bursting(): readonly Workload[] {
-    return this.#select(burstingAmong);
+  keepingRoom(): readonly Workload[] {
+    return this.#select(keepingRoomAmong);
   }
 
   #select(among: ReturnType<typeof filtersBy>): readonly Workload[] {
@@ -193,8 +194,7 @@ export class JobWorkloads implements WorkloadSource {
       records: {
         preemptions: status?.preemptions ?? [],
         preempted: status?.preempted ?? [],
-        gathering: status?.gathering,
-        burst: status?.burst,
+        ...roomRecordsOf(status),
         moves: status?.moves,
       },
       async saveRecords(records, reclaimed) {
@@ -202,8 +202,7 @@ export class JobWorkloads implements WorkloadSource {
         await writeStatus<JobObject>(kube, KINDS[kind].ref, job, {
           ...rest,
           ...(reclaimed && withoutQuotaOf(world, job, reclaimed)),
-          ...(gathering && { gathering }),
-          ...(burst && { burst }),
+          ...roomRecordsOf({ gathering, burst }),
         });
       },
     };

@@ -13,6 +13,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { Candidates } from '../../placement/preemption/candidates.ts';
+import { combineWorkloads } from '../../scheduler/combineWorkloads.ts';
 import { Holds } from '../../scheduler/holds/holds.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
@@ -52,7 +53,7 @@ const job = (name: string): ServiceJobObject =>
 const records = (name = 'vip') => job(name).status?.preemptions ?? [];
 const holds = () => {
   const { world, kube } = all;
-  const workloads = new JobWorkloads({ world, kube, enqueue: () => undefined });
+  const workloads = combineWorkloads([new JobWorkloads({ world, kube, enqueue: () => undefined })]);
   return new Holds({ world, clock, workloads, allocation: () => operator.set.loop.state }).list();
 };
 const podsOf = (name: string): Pod[] =>

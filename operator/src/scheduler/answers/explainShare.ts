@@ -19,13 +19,13 @@ import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll } from '../obstacles/simulate.ts';
 import type { Bursts } from '../passes/gathering/bursts.ts';
 import { describeBurst } from '../passes/gathering/decideBurstStep.ts';
+import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { helpfulLabel } from './helpfulLabel.ts';
 
 interface Findings {
   readonly figures: Figures;
   readonly noPlan: NoPlan | undefined;
-  readonly shares: () => ShareBooks;
-  readonly bursts: Bursts;
+  readonly preemption: Pick<PreemptionAnswers, 'shares' | 'bursts'>;
 }
 
 /**
@@ -35,10 +35,10 @@ interface Findings {
 export function explainShare(
   sources: ClusterSources,
   group: TaskGroup,
-  { figures, noPlan, shares, bursts }: Findings,
+  { figures, noPlan, preemption }: Findings,
 ): string | undefined {
   if (!needsReclaim(group)) return undefined;
-  const books = shares();
+  const [books, { bursts }] = [preemption.shares(), preemption];
   const burst = explainBurst(bursts, books, group);
   if (burst !== undefined) return burst;
   for (const pool of noPlan?.kind === 'noVictims' ? [] : books.poolsOf(group)) {

@@ -111,12 +111,7 @@ function explainFrom(
   const owed =
     isServed || isHindered
       ? undefined
-      : explainShare(sources, group, {
-          figures,
-          noPlan,
-          shares: () => preemption.shares(),
-          bursts: preemption.bursts,
-        });
+      : explainShare(sources, group, { figures, noPlan, preemption });
   const first = report.fits ? undefined : report.summary;
   const sentences = [
     first,

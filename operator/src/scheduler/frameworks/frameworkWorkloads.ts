@@ -20,7 +20,13 @@ import { isOfFramework } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
-import type { Demand, Workload, WorkloadSource } from '../workload.ts';
+import {
+  type Demand,
+  keepsRoom,
+  roomRecordsOf,
+  type Workload,
+  type WorkloadSource,
+} from '../workload.ts';
 import { FrameworkDemand } from './frameworkDemand.ts';
 import type { FrameworkSources } from './gatherAssumed.ts';
 import { runningOf } from './gatherAssumed.ts';
@@ -45,12 +51,7 @@ const NOT_KNOWN: readonly Demand[] = [];
 
 const isPreempting = (object: FrameworkObject): boolean => storedPreemptions(object).some(isOpen);
 const preemptingAmong = filterOnce(isPreempting);
-const gatheringAmong = filterOnce(
-  ({ status }: FrameworkObject) => status?.reclaim?.gathering !== undefined,
-);
-const burstingAmong = filterOnce(
-  ({ status }: FrameworkObject) => status?.reclaim?.burst !== undefined,
-);
+const keepingRoomAmong = filterOnce(({ status }: FrameworkObject) => keepsRoom(status?.reclaim));
 const byId = memoize(
   (objects: readonly FrameworkObject[]) =>
     new Map(objects.map((object) => [subscriberId(object), object])),
@@ -129,12 +130,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     return preemptingAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
   }
 
-  gathering(): readonly Workload[] {
-    return gatheringAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
-  }
-
-  bursting(): readonly Workload[] {
-    return burstingAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
+  keepingRoom(): readonly Workload[] {
+    return keepingRoomAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
   }
 
   /** Returns a watch that enqueues a changed framework if it has an unfinished preemption. */
@@ -285,8 +282,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       records: {
         preemptions: storedPreemptions(object),
         preempted: [],
-        gathering: status.reclaim?.gathering,
-        burst: status.reclaim?.burst,
+        ...roomRecordsOf(status.reclaim),
       },
       saveRecords: async (records) => {
         const backOffs =

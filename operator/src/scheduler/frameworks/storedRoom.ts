@@ -10,7 +10,7 @@ import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
-import type { PreemptionRecords } from '../workload.ts';
+import { type PreemptionRecords, roomRecordsOf } from '../workload.ts';
 import type { RoomBackOff } from './decideBackOff.ts';
 import { frameworkTierOf, type Need } from './needs.ts';
 
@@ -59,7 +59,7 @@ export function reclaimStatus(
   }: { readonly roleOf: (instance: number) => RolePath; readonly backOffs: readonly RoomBackOff[] },
 ): Reclaim {
   const given = records.preemptions ?? storedPreemptions(object);
-  const { gathering, burst, lastTasks } = { ...object.status?.reclaim, ...records };
+  const { gathering, lastTasks, ...others } = { ...object.status?.reclaim, ...records };
   const preemptions = given.map((record) => ({ role: roleOf(record.instance), ...record }));
   const gathered = gathering && {
     ...gathering,
@@ -73,8 +73,8 @@ export function reclaimStatus(
     ...(preemptions.length > MAX_FIRST_RECORDS && {
       morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
     }),
+    ...roomRecordsOf(others),
     ...(gathered && { gathering: gathered }),
-    ...(burst && { burst }),
     ...(lastTasks && { lastTasks }),
     backOffs: backOffs
       .filter(

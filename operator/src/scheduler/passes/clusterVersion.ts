@@ -51,8 +51,7 @@ export class VersionWatch {
       ...workloads.preempting().flatMap(({ framework, object }) => (framework ? object : [])),
       refusedEvictions,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
-      ...workloads.bursting().map(({ key, records }) => `${key} ${records.burst?.phase}`),
-      ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),
+      ...workloads.keepingRoom().flatMap(({ object, pending }) => [object, pending.length]),
     ];
     if (!isSameList(inputs, this.#inputs)) this.#version += 1;
     this.#inputs = inputs;

@@ -120,7 +120,7 @@ function forecastOf(
     index,
     possibleAgents,
     ...sharing,
-    keepingRoom: workloads.bursting(),
+    keepingRoom: workloads.keepingRoom(),
     quota: quotaOfTasks(index, gathered, roles, requests),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),

@@ -118,7 +118,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
       version: 0,
       preempting: () => [],
       gathering: () => [],
-      bursting: () => [],
+      keepingRoom: () => [],
     },
     clock,
     log: silentLog,

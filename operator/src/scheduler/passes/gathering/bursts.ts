@@ -93,7 +93,7 @@ export class Bursts {
 
   /** Returns the bursts in a pool and a branch. Default: in all. */
   within(pool?: string, path?: string): readonly { workload: Workload; record: Burst }[] {
-    return this.#tools.workloads.bursting().flatMap((workload) => {
+    return this.#tools.workloads.keepingRoom().flatMap((workload) => {
       const record = workload.records.burst;
       if (record === undefined || !sharesPool(record, pool)) return [];
       return path === undefined || isWithin(ownPath(record.role), path) ? { workload, record } : [];
@@ -182,7 +182,7 @@ export class Bursts {
   async review(): Promise<void> {
     const all = this.within();
     if (all.length > 0) this.#tools.shares.refresh();
-    const cover = new BurstCover(this.#tools.workloads.bursting(), this.#tools);
+    const cover = new BurstCover(this.#tools.workloads.keepingRoom(), this.#tools);
     const steps = all.map((each) => ({
       ...each,
       step: this.#stepOf(each.workload, each.record, cover),
