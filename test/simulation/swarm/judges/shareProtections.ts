@@ -72,7 +72,7 @@ const hasBurstAgainst = (rest: Rest, owner: SharedJob, job: SharedJob): boolean 
 function burstProtection(rest: Rest, job: SharedJob): Protection {
   const { scene } = rest;
   const owners = scene.jobs.filter(
-    (owner) => hasBurstAgainst(rest, owner, job) && !passesBursts(scene, job),
+    (owner) => hasBurstAgainst(rest, owner, job) && !passesBursts(scene, job, owner),
   );
   return {
     name: 'a burst, against a role that was ahead',
