@@ -11,6 +11,8 @@ import type { PodOwner } from './podOwner.ts';
 
 interface JobFields {
   readonly movable?: boolean;
+  /** Of a batch Job. */
+  readonly activeDeadlineSeconds?: number;
   readonly gang?: { readonly minCount: number; readonly timeoutSeconds: number };
 }
 
@@ -58,7 +60,7 @@ export class StoryGuests {
 
   #start(plan: JobPlan): PodOwner {
     const { name, instances: replicas, isAdhoc } = plan;
-    const { gang, movable }: JobFields = plan.spec ?? {};
+    const { gang, movable, activeDeadlineSeconds }: JobFields = plan.spec ?? {};
     const annotations = gang && {
       'mezzo.dev/gang-size': String(gang.minCount),
       'mezzo.dev/gang-timeout-seconds': String(gang.timeoutSeconds),
@@ -75,7 +77,7 @@ export class StoryGuests {
         isStep: true,
       });
     if (plan.owner) return new CustomOwner(options, plan.owner);
-    if (isAdhoc) return new BatchJob(options);
+    if (isAdhoc) return Object.assign(new BatchJob(options), { activeDeadlineSeconds });
     const deployment = new Deployment(options);
     if (plan.surges) deployment.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
     if (plan.staysWhole) deployment.strategy = { maxSurge: 1, maxUnavailable: 0 };

@@ -1,3 +1,5 @@
+import { appOf } from '../../training/story/gangController.ts';
+import { RACK } from '../../training/story/gangPlan.ts';
 import type { Change, JobPlan } from '../../untidy/changes.ts';
 import type { Action, Story } from '../story.ts';
 import { type Author, REST, wait } from './author.ts';
@@ -121,6 +123,29 @@ const shortages: Addition = (author, story) => {
   return from < 0 ? story : inserting(author, story, [wait(4), shortage], from);
 };
 
+/** The batch Jobs have a deadline, which Mezzo extends while their Pods wait. No story lasts until then. */
+const deadlines: Addition = (_author, story) => ({
+  ...story,
+  actions: story.actions.map((action) =>
+    isJob(action) && action.isGuest && action.isAdhoc
+      ? { ...action, spec: { ...action.spec, activeDeadlineSeconds: 14_400 } }
+      : action,
+  ),
+});
+
+/** A gang with parts first runs in room of its own. Then one member enters a crash loop. */
+const stuckGang: Addition = (author, story) => {
+  const gang = story.actions.find((action) => action.kind === 'gang');
+  if (gang === undefined) return story;
+  const { plan } = gang;
+  const stick: Action = { kind: 'stick', app: appOf(plan, author.pick([plan.head, plan.worker])) };
+  const labels = { [MODEL]: MODELS[0], [RACK]: 'r1' };
+  const gpus = plan.worker.gpus && { gpus: 16 };
+  const node: Action = { kind: 'node', name: 'node-gang', cpus: 16, labels, ...gpus };
+  const added = [node, wait(15), stick, wait(author.pick([5, 45])), REST];
+  return { ...story, actions: story.actions.toSpliced(lastRestIn(story) + 1, 0, ...added) };
+};
+
 const placeholders: Addition = (_author, story) => ({ ...story, hasPlaceholders: true });
 
 /** Nothing happens for a long time. A short lease or half-life would make each second of it expensive. */
@@ -139,6 +164,8 @@ const ADDITIONS = {
   brokenRollouts,
   questions,
   shortages,
+  deadlines,
+  stuckGang,
   placeholders,
   longWait,
 } satisfies { readonly [Name in Feature]?: Addition };

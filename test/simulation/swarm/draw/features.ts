@@ -7,7 +7,7 @@ export const LATE_FEATURES = {
   standoff: 0.07,
   // Additions. Only a small story gets its long wait, and only one with borrowers its shortage.
   defaultRole: 0.12, perAgent: 0.12, crowd: 0.06, brokenRollouts: 0.12, longWait: 0.12,
-  questions: 0.2, shortages: 0, placeholders: 0.1,
+  questions: 0.2, shortages: 0, placeholders: 0.1, deadlines: 0.25, stuckGang: 0.2,
 };
 
 /** The chance with which each feature is on in a story of the scenario `swarm`. */
