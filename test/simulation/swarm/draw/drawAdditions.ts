@@ -1,3 +1,4 @@
+import { objectName } from '../../storyAuthor.ts';
 import { appOf } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
 import type { Change, JobPlan } from '../../untidy/changes.ts';
@@ -20,12 +21,20 @@ const isJob = (action: Action): action is Job => action.kind === 'job';
 const lastRestIn = ({ actions }: Story): number =>
   actions.findLastIndex(({ kind }) => kind === 'rest');
 
-/** Inserts the actions somewhere after the action at `from`, by default the first job, and before the last rest. */
+/** Returns the index of the first job, or of a later action that creates the role of an added job. */
+function earliestFor(added: readonly Action[], { actions }: Story): number {
+  const roles = added.filter(isJob).map(({ role }) => objectName(role));
+  const createsRole = (action: Action): boolean =>
+    action.kind === 'create' && action.of === 'role' && roles.includes(action.name);
+  return Math.max(actions.findIndex(isJob), actions.findLastIndex(createsRole));
+}
+
+/** Inserts the actions somewhere after the action at `from`, and before the last rest. */
 function inserting(
   author: Author,
   story: Story,
   added: readonly Action[],
-  from = story.actions.findIndex(isJob),
+  from = earliestFor(added, story),
 ): Story {
   const at = from + 1 + author.rng.int(Math.max(1, lastRestIn(story) - from));
   return { ...story, actions: story.actions.toSpliced(at, 0, ...added) };
