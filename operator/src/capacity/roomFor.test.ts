@@ -33,5 +33,12 @@ test('sub-roles share the reservation of their parent', () => {
 });
 
 test('a reservation has no room that other tasks occupy', () => {
-  expect(roomFor(agent, 'ops', [task('dev', 3500)]).resources).toEqual({ cpus: 500 });
+  expect(roomFor(agent, 'eng', [task('dev', 3500)]).resources).toEqual({ cpus: 500 });
+});
+
+test.each([
+  ['eng', 1000],
+  ['ops', 1500],
+])('if the reservations lack room, the last one gives way: %s has %d', (role, cpus) => {
+  expect(roomFor(agent, role, [task('dev', 1500)]).resources).toEqual({ cpus });
 });

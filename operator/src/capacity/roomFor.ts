@@ -30,23 +30,27 @@ export function roomFor(
   return { resources, reserved: min(reserved, resources) };
 }
 
-/** Returns what is unused in the reservations that `role` may use, and outside all reservations. */
+/**
+ * Returns what is unused in the reservations that `role` may use, and outside all reservations.
+ * Other Pods may leave less free than is reserved. The reservations then get it in their order, as
+ * they do in the allocator.
+ */
 export function freeParts(agent: AllocatorAgent, role: string, allocations: readonly Allocation[]) {
   const charged = chargeReservations(agent, allocations);
-  const usable = agent.reservations.filter(
-    (reservation) => reservation.volume === undefined && isAllocatableTo(reservation.role, role),
-  );
-  const used = charged
+  const parts = charged
     .flatMap(({ reservedParts }) => reservedParts)
-    .filter(({ reservation }) => usable.includes(reservation));
-  const reserved = subtract(
-    sumOf(usable.map(({ resources }) => resources)),
-    sumOf(used.map(({ amount }) => amount)),
-  );
-  const unreserved = subtract(
-    subtract(agent.total, sumOf(agent.reservations.map(({ resources }) => resources))),
-    sumOf(charged.map((allocation) => allocation.unreserved)),
-  );
+    .filter(({ reservation }) => reservation.volume?.shared !== true);
+  let unreserved = subtract(agent.total, sumOf(charged.map(({ resources }) => resources)));
+  let reserved = NO_RESOURCES;
+  for (const each of agent.reservations) {
+    const used = parts
+      .filter(({ reservation }) => reservation === each)
+      .map(({ amount }) => amount);
+    const unused = min(unreserved, subtract(each.resources, sumOf(used)));
+    unreserved = subtract(unreserved, unused);
+    if (each.volume === undefined && isAllocatableTo(each.role, role))
+      reserved = add(reserved, unused);
+  }
   return { reserved, unreserved };
 }
 
