@@ -201,6 +201,25 @@ test.each([1, 3])(
   },
 );
 
+test.each([
+  ['is cordoned', (fleet: Fleet) => fleet.cordon('node-2')],
+  ['no longer matches', (fleet: Fleet) => fleet.labelNode('node-2', { skip: 'yes' })],
+])('a run holds no room on a node that %s, and runs there if it returns', async (_how, close) => {
+  const fleet = new Fleet(2);
+  const phases = () => fleet.sweep.status?.preemptions?.map(({ phase }) => phase) ?? [];
+  await fleet.fill('node-1');
+  await fleet.fill('node-2', 'preemptible');
+  const constraints = [{ attribute: 'skip', operator: 'NotIn', values: ['yes'] }];
+  fleet.make(ADHOC_JOBS, 'sweep', { ...SPEC, tier: 'production', constraints });
+  await waitFor(fleet.clock, () => phases().includes('Evicting'), 60_000);
+  close(fleet);
+  await fleet.clock.advance(10_000);
+  expect([phases(), fleet.starts]).toEqual([['Abandoned'], []]);
+  fleet.cordon('node-2', false);
+  fleet.labelNode('node-2', { skip: 'no' });
+  await fleet.until('the task', () => fleet.starts.includes(2));
+});
+
 test('a run that matches no node fails, and a repair chooses again', async () => {
   const fleet = new Fleet();
   await fleet.begin({ constraints: [{ attribute: 'disk', operator: 'Exists' }] });

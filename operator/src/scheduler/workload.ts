@@ -92,8 +92,8 @@ export interface Workload<Task extends Demand = Demand> {
   requestReport(): void;
 
   /**
-   * Returns false if the workload no longer wants to run this instance. The answer must come from
-   * stored state, because a new leader resumes preemptions before it knows the pending tasks.
+   * Returns false if the workload no longer wants to run this instance. A new leader resumes
+   * preemptions before it knows the pending tasks, so until then only stored state may answer.
    */
   needs(instance: number): boolean;
   readonly records: PreemptionRecords;

@@ -1,4 +1,4 @@
-import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
+import { desiredInstances, isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
@@ -163,6 +163,12 @@ export class JobWorkloads implements WorkloadSource {
     const key = jobKeyOf(kind, metadata.namespace ?? '', metadata.name);
     const pending = this.#pending.get(key) ?? [];
     const { successors = [], blockedTask } = this.#others.get(key) ?? {};
+    // The instances of a run with `perAgent` are pending only while their agents are open to them.
+    const isSkipped = (instance: number): boolean =>
+      kind === 'AdhocJob' &&
+      isPerAgent(job) &&
+      this.#reconciled.has(key) &&
+      !pending.some(({ task }) => task.instance === instance);
     return {
       key,
       uid: metadata.uid ?? '',
@@ -190,7 +196,7 @@ export class JobWorkloads implements WorkloadSource {
           task.group,
         ),
       requestReport: () => enqueue(key),
-      needs: (instance) => needsInstance(job, instance),
+      needs: (instance) => needsInstance(job, instance) && !isSkipped(instance),
       records: {
         preemptions: status?.preemptions ?? [],
         preempted: status?.preempted ?? [],
