@@ -6,11 +6,17 @@ import { nodeFaults } from '../../untidy/reference.ts';
 
 // Source: docs/guide/placement.md, "Run one instance per agent", and docs/guide/batch.md.
 
+interface Stored {
+  readonly uid: string | undefined;
+  /** The nodes on which the task of a batch job has failed for good. */
+  readonly failedOn: readonly string[];
+}
+
 /**
  * Presents a job with `perAgent` as an ordinary one. It has an instance for each of its Pods, and one
  * for each open node that it matches and where it still has work. A label marks these nodes.
  */
-export function withPerAgentJob(facts: Facts, scene: Scene, job: SharedJob, uid = ''): Scene {
+export function withPerAgentJob(facts: Facts, scene: Scene, job: SharedJob, { uid = '', failedOn }: Stored): Scene {
   const pods = facts.podsOf(uid);
   const createdMs = facts.edits.find(({ object }) => object.metadata.uid === uid)?.atMs ?? 0;
   const present = pods.filter((pod) => pod.endedMs === undefined && !facts.isLost(pod));
@@ -19,6 +25,7 @@ export function withPerAgentJob(facts: Facts, scene: Scene, job: SharedJob, uid 
   const hasWork = ({ name }: Agent): boolean =>
     !job.isAdhoc ||
     (job.instances > 0 &&
+      !failedOn.includes(name) &&
       !facts.edits.some(({ object, atMs }) => object.metadata.name === name && atMs >= createdMs) &&
       !pods.some((pod) => pod.node === name && hasFinished(pod)));
   const lacking = scene.agents.filter(

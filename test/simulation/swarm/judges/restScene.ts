@@ -165,10 +165,16 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
     ),
   };
   const withNodes = (before: Scene, job: SharedJob): Scene =>
-    isPerAgent(run, job)
-      ? withPerAgentJob(facts, before, job, objectOf(facts, job)?.metadata.uid)
-      : before;
+    isPerAgent(run, job) ? withPerAgentJob(facts, before, job, readAgents(facts, job)) : before;
   return { run, facts, scene: scene.jobs.reduce(withNodes, scene) };
+}
+
+/** As in `readJob`, a failure on a node counts only if there was a cause. */
+function readAgents(facts: Facts, job: Job) {
+  const { metadata, status } = (objectOf(facts, job) ?? {}) as Partial<AdhocJobObject>;
+  const harmedOn = historyOf(facts, job).flatMap((record) => (isHarmed(record) ? record.node : []));
+  const failedOn = (status?.agents?.failed?.names ?? []).filter((name) => harmedOn.includes(name));
+  return { uid: metadata?.uid, failedOn };
 }
 
 const isPerAgent = ({ plans }: Run, { name }: Job): boolean =>
