@@ -16,7 +16,12 @@ interface Stored {
  * Presents a job with `perAgent` as an ordinary one. It has an instance for each of its Pods, and one
  * for each open node that it matches and where it still has work. A label marks these nodes.
  */
-export function withPerAgentJob(facts: Facts, scene: Scene, job: SharedJob, { uid = '', failedOn }: Stored): Scene {
+export function withPerAgentJob(
+  facts: Facts,
+  scene: Scene,
+  job: SharedJob,
+  { uid = '', failedOn }: Stored,
+): Scene {
   const pods = facts.podsOf(uid);
   const createdMs = facts.edits.find(({ object }) => object.metadata.uid === uid)?.atMs ?? 0;
   const present = pods.filter((pod) => pod.endedMs === undefined && !facts.isLost(pod));
