@@ -1,4 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { asJobCommit } from '../../frameworkJobs.ts';
 import { isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { copiesIn, namesIn } from '../../safety/facts/amounts.ts';
 import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
@@ -29,6 +31,7 @@ import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
+import { recordsOf } from './judgeStops.ts';
 import { withExtremeFactors } from './pastUse.ts';
 import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from './restScene.ts';
 
@@ -209,12 +212,22 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   );
 }
 
-function judgeEviction(rest: Rest, { pod, owner = '' }: PodRecord): void {
+/** When a Pod began to run, and when a record last chose it as a victim. */
+interface VictimTimes {
+  runningMs?: number;
+  chosenMs?: number;
+}
+
+function judgeEviction(rest: Rest, { pod, owner = '' }: PodRecord, times: VictimTimes): void {
   const { run, facts, scene } = rest;
-  const state = pod.status?.phase === 'Running' ? 'running' : 'starting';
-  const victim: LivePod = { ...readPod(pod, facts.api), state };
-  const pods = scene.pods.map((other) => (other.uid === victim.uid ? victim : other));
+  const faultIf = (state: LivePod['state']) => {
+    const victim: LivePod = { ...readPod(pod, facts.api), state };
+    const pods = scene.pods.map((other) => (other.uid === victim.uid ? victim : other));
+    return faultOfEviction({ ...rest, scene: { ...scene, pods } }, victim);
+  };
   const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS);
+  const { runningMs = -Infinity, chosenMs = Infinity } = times;
+  const wasSeenStarting = runningMs >= Math.max(sinceMs, chosenMs - facts.lagMs);
   const hasChanged =
     facts.edits.some(
       ({ atMs, plural, type }) =>
@@ -224,9 +237,11 @@ function judgeEviction(rest: Rest, { pod, owner = '' }: PodRecord): void {
       .podsOf(owner)
       .some((other) => isHarmed(other) && (other.stopped?.atMs ?? other.endedMs ?? 0) >= sinceMs);
   pronounce(run, 'essential victims', 'essential', {
-    subject: victim.name,
-    fault: faultOfEviction({ ...rest, scene: { ...scene, pods } }, victim),
-    excuse: hasChanged && 'a spec has just changed, or another instance was just lost',
+    subject: pod.metadata.name,
+    fault: faultIf(pod.status?.phase === 'Running' ? 'running' : 'starting'),
+    excuse: hasChanged
+      ? 'a spec has just changed, or another instance was just lost'
+      : wasSeenStarting && !faultIf('starting') && 'the victim became ready after it was chosen',
   });
 }
 
@@ -379,11 +394,20 @@ export function watchEssential(run: Run, read: () => Rest): void {
     facts.nowMs - endedMs < VACANCY_MS &&
     (facts.leader?.sinceMs ?? 0) < stop.atMs &&
     facts.podsOf(owner).every(({ placed }) => (placed?.atMs ?? 0) < stop.atMs);
-  api.onCommit(({ change }) => {
+  const times = new Map<string | undefined, VictimTimes>();
+  const timesOf = (uid: string | undefined) => entryOf(times, uid, (): VictimTimes => ({}));
+  api.onCommit((commit) => {
+    const { change } = commit;
+    const { object, previous } = asJobCommit(commit).change;
+    for (const { id, victims } of recordsOf(object))
+      if (recordsOf(previous).every((old) => old.id !== id))
+        for (const { uid } of victims) timesOf(uid).chosenMs = facts.nowMs;
     const record = facts.recordOf(change.object);
     if (record === undefined) return;
+    const own = timesOf(record.pod.metadata.uid);
+    if (record.pod.status?.phase === 'Running') own.runningMs ??= facts.nowMs;
     if (stopIntent(record) === 'preempt' && stopped.size < stopped.add(record.stopped).size)
-      judgeEviction(read(), record);
+      judgeEviction(read(), record, own);
     if (!isLaunch(change) || record.tier !== 'preemptible') return;
     if (facts.hasHad(DECISION_MS, run.editedMs)) judgeStart(read(), record);
     for (const lost of facts.pods.filter(isVacant)) judgeVacancy(read(), record, lost);

@@ -212,7 +212,7 @@ function isReplacedNow({ stage: { api } }: Run, { metadata }: KubeObject): boole
 
 const tierOf = (owner: KubeObject) => (owner as ServiceJobObject).spec.tier;
 
-const recordsOf = (object: unknown) =>
+export const recordsOf = (object: unknown) =>
   (object as ServiceJobObject | undefined)?.status?.preemptions ?? [];
 
 /** No task is stopped in vain, again and again, or below the minimum of its service. */
