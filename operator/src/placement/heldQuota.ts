@@ -9,15 +9,16 @@ interface Claimant extends Omit<Rank, 'priority'> {
 }
 
 /**
- * Returns the entries whose quota a task must leave. It may use the promises to its own job, except
- * the holds of other instances. It may also use those to a job that it could preempt, unless they
- * are holds. Otherwise preempting that job would not help, as its rollback would get the freed quota.
+ * Returns the entries whose quota a task must leave. Of the promises to its own job, it must leave
+ * those to other instances: its start would not end them, so the quota would count twice.
+ * It may use the promises to a job that it could preempt, unless they are holds.
+ * Otherwise preempting that job would not help, as its rollback would get the freed quota.
  */
 export function keptFrom(ledger: QuotaLedger, task: Claimant, instance?: number): QuotaLedger {
   const own = { ...task, priority: task.priority ?? 0 };
-  return ledger.filter(({ kind, jobKey, rank, instance: other }) =>
+  return ledger.filter(({ jobKey, rank, instance: other }) =>
     jobKey === task.jobKey
-      ? kind === 'hold' && (instance ?? other) !== other
+      ? other !== undefined && (instance ?? other) !== other
       : rank === undefined || ruleFor(own, rank) === undefined,
   );
 }

@@ -96,20 +96,20 @@ export class Matcher {
   readonly served = new Set<Hold>();
   /** The holds whose task has its room, but must wait for quota or for other holders. */
   readonly early = new Set<Hold>();
+  readonly limits: RoundLimits;
   readonly #input: MatchInput;
   /** The holds that the allocator includes in the rooms of their role, by agent. */
   readonly #held: Map<AgentId, readonly Hold[]>;
   /** The tasks of a group share a sample, unless they have a hold. */
   readonly #rankings = new Map<TaskGroup, JobPlaces<Room>>();
   readonly #checks = lazy(() => checksOf(this.#input));
-  readonly #limits: RoundLimits;
   /** The agents that have got their trial in this round. */
   readonly #tried = new Set<AgentId>();
 
   /** `mayStart` says which of the holders will be tried. */
   constructor(input: MatchInput, mayStart: (holder: PendingTask) => boolean) {
     this.#input = input;
-    this.#limits = new RoundLimits(input, this.served);
+    this.limits = new RoundLimits(input, this.served);
     const own = input.holds.filter(({ framework }) => framework === undefined);
     this.#held = Map.groupBy(own, ({ agent }) => agent);
     for (const [task, hold] of input.holders) {
@@ -288,7 +288,7 @@ export class Matcher {
     const hold = this.#input.holders.get(task);
     const isGuard = (other: Hold): boolean => isGuarded(other, task.group, charge.pool);
     if (hold === undefined && this.#checks().guards.some(isGuard)) return false;
-    const hasQuota = this.#limits.allows(task, charge, { hold, isOnHeldAgent });
+    const hasQuota = this.limits.allows(task, charge, { hold, isOnHeldAgent });
     if (hold && isOnHeldAgent && !hasQuota) this.early.add(hold);
     return hasQuota;
   }
@@ -328,7 +328,7 @@ export class Matcher {
     if (hold === undefined) guarantees?.charge(group, host);
     else this.#held.set(agent, this.#held.get(agent)?.filter((other) => other !== hold) ?? []);
     for (const each of [simulation, withoutHolders]) each?.place(group, { ...host });
-    this.#limits.placed.push(charge);
+    this.limits.placed.push(charge);
     if (isTrial(host, group)) this.#tried.add(agent);
     this.#input.charge(placement);
     for (const [other, ranking] of this.#rankings) {

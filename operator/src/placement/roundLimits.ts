@@ -14,6 +14,9 @@ export class RoundLimits {
   readonly #use: LimitUse;
   readonly #ledger: () => QuotaLedger;
   readonly #served: () => ReadonlySet<string>;
+  readonly #promised = lazy(
+    () => new Set(this.#ledger().map(({ jobKey, instance = -1 }) => holdKey({ jobKey, instance }))),
+  );
 
   /** `served` are the holds in which a task can start now. */
   constructor(
@@ -27,6 +30,10 @@ export class RoundLimits {
       used: (limit) => add(limits.used(limit), totalChargeOf(this.placed, limit)),
       isOverCommitted: (limit) => limits.isOverCommitted(limit),
     };
+  }
+
+  hasPromise({ group: { jobKey }, instance }: PendingTask): boolean {
+    return this.#promised().has(holdKey({ jobKey, instance }));
   }
 
   /**

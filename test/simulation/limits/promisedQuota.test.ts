@@ -6,7 +6,11 @@
  */
 
 import { describe, expect, test } from '@jest/globals';
+import { keyOf } from '../../../common/model/keys.ts';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
+import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { onNode } from '../jobs.ts';
 import {
   type LimitKind,
@@ -288,3 +292,32 @@ describe.each(['role', 'tier', 'pool'] as const)(
     });
   },
 );
+
+describe('quota that a drained instance keeps', () => {
+  /** Instance 0 of `shop` waits for quota. Then instance 1 is evicted from a closed node. */
+  async function drainBesideWaitingSibling() {
+    const world = await startWithLimit('role', 2, { nodes: [1, 1] });
+    await world.serve('shop', WEB, 2);
+    const [first, second] = world.runningTasks('shop').toSorted(byName) as [Pod, Pod];
+    await world.serve('urgent', WEB, 1, { priority: 1, spec: onNode(first.spec.nodeName ?? '') });
+    world.apply({ kind: 'node', name: 'node-3', cpus: 4 });
+    world.api.patch(NODES, { name: second.spec.nodeName ?? '' }, 'merge', CORDON);
+    evictPod(world.api, keyOf(second), { by: 'drain' });
+    await world.until(() => world.runningTasks('shop').some(isOnNewNode));
+    return { world, drained: second.metadata.name };
+  }
+  const CORDON = { spec: { unschedulable: true } };
+  const byName = (left: Pod, right: Pod) => left.metadata.name.localeCompare(right.metadata.name);
+  const isOnNewNode = ({ spec }: Pod) => spec.nodeName === 'node-3';
+
+  test('goes to that instance, and so is not promised and used at once', async () => {
+    const { world, drained } = await drainBesideWaitingSibling();
+    expect(world.runningTasks('shop').map(({ metadata }) => metadata.name)).toEqual([drained]);
+  });
+
+  test('delays its sibling only until the limit is raised', async () => {
+    const { world } = await drainBesideWaitingSibling();
+    setLimit(world, 'role', 3);
+    await world.until(() => runningCpus(world, 'shop') === 2, 5);
+  });
+});

@@ -61,8 +61,8 @@ class Placing {
   readonly #matcher: Matcher;
   readonly #placed = new Map<Demand, Placement>();
   readonly #misses = new Map<Line, Miss[]>();
-  /** The lines in which a task without a hold has found no place. Its equals need not be tried. */
-  readonly #blocked = new Set<Line>();
+  /** The last task of each line that has no hold and found no place. Its equals need not be tried. */
+  readonly #blocked = new Map<Line, PendingTask>();
   /** The resources of the placed tasks, by the uid of their job. */
   readonly #added = new Map<string, Resources>();
   /** The number of placed tasks, by their service. */
@@ -269,7 +269,7 @@ class Placing {
     if (found.kind === 'missed') {
       if (this.#isRepeat(line)) this.#rescanned += this.#matcher.scanned - scanned;
       this.#noteMiss(line, found);
-      if (!this.#holders.has(task)) this.#blocked.add(line);
+      if (!this.#holders.has(task)) this.#blocked.set(line, task);
       return found.kind;
     }
     this.#hasProgress = true;
@@ -289,12 +289,10 @@ class Placing {
   /** Finds the line's next task to try, starting at `from`. Without one, the line goes to sleep. */
   #cursorOf(line: Line, from: number): readonly Cursor[] {
     const { lines, isReady, cycle } = this.#input;
-    const isBlocked = this.#blocked.has(line);
     for (let at = from; at < line.demands.length; at++) {
       const demand = line.demands[at] as Demand;
       const { task } = demand;
-      if ((isBlocked && !this.#holders.has(task)) || this.#servedHoldOf(task) || !isReady(demand))
-        continue;
+      if (this.#isBlocked(line, task) || this.#servedHoldOf(task) || !isReady(demand)) continue;
       if (this.#mayStart(task)) return [{ ...this.#turnOf(task), line, at }];
       // A member waits for the holds of its gang, or for the Pods of the other members.
       this.#noteMiss(line, { kind: 'missed', isRuled: true });
@@ -302,6 +300,13 @@ class Placing {
     this.#hasProgress ||= line.among === undefined && !this.#isRepeat(line);
     lines.sleep(line, this.#misses.get(line) ?? [], cycle);
     return [];
+  }
+
+  /** A task with a hold or with promised quota may start where one without it could not. */
+  #isBlocked(line: Line, task: PendingTask): boolean {
+    const [missed, { limits }] = [this.#blocked.get(line), this.#matcher];
+    if (missed === undefined || this.#holders.has(task)) return false;
+    return limits.hasPromise(missed) || !limits.hasPromise(task);
   }
 
   #isRepeat({ among, searchedIn }: Line): boolean {
