@@ -2,6 +2,7 @@ import { amountOf } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { AgentReservation } from '../allocator/types.ts';
+import { shortList } from './rolePermissions.ts';
 
 /** The Reservations that count against one limit of a role. */
 export interface ReservedShare {
@@ -36,12 +37,11 @@ export function describeReserved(
   if (parts.length === 0) return undefined;
   const reserved = parts.reduce((sum, part) => sum + amountOf(part.resources, resource), 0);
   const names = [...new Set(parts.map(({ reservationId }) => reservationId))].toSorted();
-  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
   const isAboveLimit = reserved > limit;
   const where = pool === undefined ? '' : ` in pool ${pool}`;
   const effect = isAboveLimit
     ? `is above its limit of ${formatQuantity(resource, limit)}: they stay in effect, but the role gets no further ${resource}${where} outside them until you raise its Quota or shrink them`
     : 'counts as consumed even when idle, so shrink those that it does not need';
-  const message = `Reservations (${names.slice(0, MAX_NAMED).join(', ')}${more}) keep ${formatQuantity(resource, reserved)} ${resource}${where} for role ${role} and its sub-roles, which ${effect}`;
+  const message = `Reservations (${shortList(names, MAX_NAMED)}) keep ${formatQuantity(resource, reserved)} ${resource}${where} for role ${role} and its sub-roles, which ${effect}`;
   return { reservations: names, isAboveLimit, message };
 }

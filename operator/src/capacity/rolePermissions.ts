@@ -6,9 +6,9 @@ import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 const MAX_LISTED = 8;
 
 /** Joins the first names for a message, and counts the others. */
-export function shortList(names: readonly string[]): string {
-  const others = names.length - MAX_LISTED;
-  return names.slice(0, MAX_LISTED).join(', ') + (others > 0 ? ` and ${others} more` : '');
+export function shortList(names: readonly string[], most = MAX_LISTED): string {
+  const others = names.length - most;
+  return names.slice(0, most).join(', ') + (others > 0 ? ` and ${others} more` : '');
 }
 
 /** Returns why work of a namespace may not use the role. */

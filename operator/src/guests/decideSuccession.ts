@@ -1,16 +1,17 @@
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { isServing } from '../placement/preemption/quorums.ts';
 import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
+import type { GangKind } from '../tasks/gangKinds/gangKind.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestPod, Members } from './rules/members.ts';
-import { followsMember, wantedVacancies } from './rules/memberVacancies.ts';
 import { ordinalOf } from './rules/owners.ts';
 
 export interface SuccessionFacts {
@@ -133,6 +134,31 @@ function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly 
   const first = owner.spec?.ordinals?.start ?? 0;
   return vacancies.filter(({ instance }) => instance >= first && instance < first + wanted);
 }
+
+/** Returns the vacancies of an owner of gangs that its parts still need. */
+function wantedVacancies(
+  vacancies: readonly Vacancy[],
+  staying: readonly GuestPod[],
+  { kind, owner }: { readonly kind: GangKind; readonly owner: KubeObject },
+): readonly Vacancy[] {
+  if (kind.isStopped(owner)) return [];
+  const ofPart = Map.groupBy(staying, ({ guest }) => `${guest.set} ${guest.gang?.part}`);
+  const filled = new Map([...ofPart].map(([key, pods]) => [key, pods.length]));
+  return vacancies.filter(({ old: { pod } }) => {
+    const gang = kind.gangOf(owner, pod.metadata);
+    const part = gang?.parts.find(({ name }) => name === gang.part);
+    // A stored vacancy lacks the labels that name its part, and stays until its hold expires.
+    if (gang === undefined || part === undefined) return true;
+    const key = `${pod.guest?.set} ${part.name}`;
+    const count = (filled.get(key) ?? 0) + 1;
+    filled.set(key, count);
+    return !gang.isUnwanted && count <= part.count;
+  });
+}
+
+/** The room of a member stays in its gang and part. */
+const followsMember = ({ guest }: GuestPod, { pod: old }: Vacancy['old']): boolean =>
+  guest.set === old.guest?.set && guest.gang?.part === old.guest.gang?.part;
 
 /** The owner's status also shows a rollout whose new Pods cannot even be created. */
 function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts): boolean {

@@ -6,6 +6,7 @@ import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { errorFields } from '../../../common/system/errors.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { RESTRICTED_CONTAINER, RESTRICTED_POD } from '../tasks/buildTaskPod.ts';
 
 /** `inconclusive`: the Pod was refused for a reason other than the gate, such as a ResourceQuota. */
 export type GateProbeResult = NonNullable<SelfChecks['gate']>;
@@ -110,12 +111,7 @@ export class GateProbe {
 /** The Pod meets the level `restricted`, and a ResourceQuota that demands requests and limits. */
 function probePod(namespace: string, image: string): Pod {
   const nothing = { cpu: '0', memory: '0' };
-  const securityContext = {
-    runAsNonRoot: true,
-    allowPrivilegeEscalation: false,
-    capabilities: { drop: ['ALL'] },
-    seccompProfile: { type: 'RuntimeDefault' },
-  };
+  const securityContext = { ...RESTRICTED_POD.securityContext, ...RESTRICTED_CONTAINER };
   const resources = { requests: nothing, limits: nothing };
   return {
     metadata: { name: PROBE_NAME, namespace },

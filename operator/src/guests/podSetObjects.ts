@@ -2,7 +2,7 @@ import type { JobFault } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import type { Reason } from '../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { type ConditionValue, withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
@@ -96,7 +96,7 @@ export const isBeingCreated = ({ metadata, status }: PodSetObject, nowMs: number
 export async function deletePodSet(kube: KubeApi, object: PodSetObject): Promise<void> {
   const { uid, resourceVersion } = object.metadata;
   if (uid === undefined || resourceVersion === undefined) return;
-  await kube.delete(POD_SETS, keyOf(object), { uid, resourceVersion }).catch((error: unknown) => {
-    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
-  });
+  await kube
+    .delete(POD_SETS, keyOf(object), { uid, resourceVersion })
+    .catch(ignoring('notFound', 'conflict'));
 }

@@ -1,8 +1,9 @@
 import { ADMISSION_GATE, GUEST_SETTING, NO_AGENT } from '../../../common/model/guest.ts';
 import { roundedPosition } from '../../../common/model/queuePosition.ts';
+import { KUEUE_SETTING } from '../../../common/model/queues.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
-import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
+import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
@@ -20,7 +21,6 @@ import type { GuestPod } from './rules/members.ts';
 import { isService } from './rules/needs.ts';
 import { podGroupOf } from './rules/podGroups.ts';
 import { whyUnreadable } from './rules/readings.ts';
-import { whySizeIsUnclear } from './rules/unclearSize.ts';
 
 export interface ReportOptions
   extends GuestTools,
@@ -146,6 +146,24 @@ export class PodSetReports {
       this.events.report(gang.head, { reason: 'GangHoldExpired', message }, 'gang');
     }
   }
+}
+
+/** Returns a warning if the Pods of a PodSet name several sizes of their gang, or lack Kueue's. */
+function whySizeIsUnclear(pods: readonly GuestPod[]): string | undefined {
+  const gangs = pods.flatMap(({ guest }) => guest.gang ?? []);
+  // The Pods of a PodGroup name no size, and may have been read at different times.
+  if (pods.some(({ guest }) => guest.reading?.group?.kind === 'read')) return undefined;
+  const lacksSize = (pod: GuestPod) =>
+    settingOf(pod, KUEUE_SETTING.group) !== undefined &&
+    settingOf(pod, KUEUE_SETTING.groupSize) === undefined;
+  if (gangs.length === 0 && pods.some(lacksSize))
+    return `the Pods start one by one, because they have ${KUEUE_SETTING.group} but no size; set ${KUEUE_SETTING.groupSize}`;
+  const sizes = new Set(
+    gangs.flatMap(({ size, parts, childResources }) => (parts || childResources ? [] : size)),
+  );
+  if (sizes.size < 2) return undefined;
+  const list = [...sizes].sort((left, right) => left - right).join(', ');
+  return `the members of the gang name different sizes (${list}), so too few may start; give all the same size`;
 }
 
 function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {

@@ -143,20 +143,18 @@ export class PodSetWorkloads implements WorkloadSource {
   }
 
   preempting(): readonly Workload[] {
-    const podSets = preemptingAmong(this.#options.world.podSets.list());
-    return podSets.map((podSet) => this.#workloadOf(podSet));
+    return preemptingAmong(this.#options.world.podSets.list()).map(this.#workloadOf);
   }
 
   keepingRoom(): readonly Workload[] {
-    const podSets = keepingRoomAmong(this.#options.world.podSets.list());
-    return podSets.map((podSet) => this.#workloadOf(podSet));
+    return keepingRoomAmong(this.#options.world.podSets.list()).map(this.#workloadOf);
   }
 
-  #workloadOf(object: PodSetObject): Workload {
+  readonly #workloadOf = (object: PodSetObject): Workload => {
     const workload = this.#workloads.get(object) ?? this.#newWorkload(object);
     this.#workloads.set(object, workload);
     return workload;
-  }
+  };
 
   #newWorkload(object: PodSetObject): Workload<GuestDemand> {
     const { kube, clock } = this.#options;

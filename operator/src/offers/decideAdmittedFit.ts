@@ -9,12 +9,13 @@ import {
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import { taintText, untolerated } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
-import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
 import { isTaken } from '../capacity/agentRoom.ts';
 import type { Overrun } from '../capacity/limits.ts';
 import { freeParts } from '../capacity/roomFor.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
+import { amountsText } from '../placement/decidePendingReport.ts';
 import { selectsNode } from '../placement/podRules/nodeSelector.ts';
 import { readPlacement } from '../placement/podRules/placementOf.ts';
 import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
@@ -85,11 +86,6 @@ function unreservedFault(
 }
 
 export const unfit = (message: string): LaunchFailure => ({ reason: 'AgentUnfit', message });
-
-const amountsText = (amounts: Resources): string =>
-  Object.entries(formatResources(amounts))
-    .map(([name, text]) => `${text} ${name}`)
-    .join(', ');
 
 export const additionText = (added: Resources): string =>
   `admission (a webhook or a default of the namespace) adds ${amountsText(added)} to the task's Pod`;

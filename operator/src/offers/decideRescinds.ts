@@ -1,15 +1,17 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { equal, fits } from '../../../common/model/resources.ts';
-import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { isWithin, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { backingOf } from '../allocator/backing.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import { poolsWithQuota, rolesIn } from '../allocator/poolRoles.ts';
 import type {
   AgentFacts,
   AllocateOptions,
+  AllocatorAgent,
   AllocatorSnapshot,
   RoleSpec,
 } from '../allocator/types.ts';
-import { partIn } from './partIn.ts';
 import {
   blockingGuarantees,
   exceedingAgents,
@@ -19,19 +21,8 @@ import {
   onClosedAgents,
 } from './rescindRules.ts';
 
-/** Why an offer is rescinded, in the order in which the rules are checked. */
-const RESCIND_REASONS = [
-  'AgentClosed',
-  'PoolChanged',
-  'UnavailabilityChanged',
-  'RevocableChanged',
-  'AgentOverdrawn',
-  'ReservationsChanged',
-  'LimitExceeded',
-  'GuaranteeRaised',
-  'WeightsChanged',
-] as const;
-export type RescindReason = (typeof RESCIND_REASONS)[number];
+/** Why an offer is rescinded. */
+export type RescindReason = keyof typeof RESCIND_RULES;
 
 export interface RescindInput {
   readonly snapshot: AllocatorSnapshot;
@@ -55,9 +46,9 @@ export interface Rescind {
 type Rule = (input: RescindInput, offers: Offers) => Offers;
 
 /**
- * The rules for rescinding offers after a change. Mesos rescinds every offer that the change may
- * affect. Mezzo rescinds only offers that could do harm, newest first, so that frameworks do not
- * lose offers needlessly.
+ * The rules for rescinding offers after a change, in the order in which they are checked. Mesos
+ * rescinds every offer that the change may affect. Mezzo rescinds only offers that could do harm,
+ * newest first, so that frameworks do not lose offers needlessly.
  * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`,
  * `Master::updateSlave`, `Master::updateUnavailability`.
  */
@@ -75,13 +66,13 @@ const RESCIND_RULES = {
   GuaranteeRaised: blockingRaisedGuarantees,
   WeightsChanged: (input, offers) =>
     (input.mode === 'mesos' ? allAfterWeightChange : ofRolesWithLessWeight)(input, offers),
-} as const satisfies Record<RescindReason, Rule>;
+} as const satisfies Record<string, Rule>;
 
 /** The offers to rescind, each once, with the first reason that applies. */
 export function decideRescinds(input: RescindInput): readonly Rescind[] {
   const rescinds: Rescind[] = [];
   let left = newestFirst(input.offers);
-  for (const reason of RESCIND_REASONS) {
+  for (const reason of Object.keys(RESCIND_RULES) as RescindReason[]) {
     if (left.length === 0) break;
     const gone = new Set(RESCIND_RULES[reason](input, left));
     for (const offer of gone) rescinds.push({ offer, reason });
@@ -167,6 +158,24 @@ function blockingRaisedGuarantees(input: RescindInput, offers: Offers): Offers {
   return [...gone, ...blockingGuarantees(input, left)];
 }
 
+/** Returns one pool as a cluster of its own, in which tainted agents keep guarantees like others. */
+function partIn(pool: string, snapshot: AllocatorSnapshot, offers: Offers) {
+  const byId = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
+  const isInPool = (id: AllocatorAgent['id']): boolean => poolOf(byId.get(id)).name === pool;
+  return {
+    snapshot: {
+      ...snapshot,
+      roles: rolesIn(snapshot.roles, pool),
+      agents: snapshot.agents.filter(({ id }) => isInPool(id)).map(ignoringTaints),
+      allocations: snapshot.allocations.filter(({ agent }) => isInPool(agent)),
+    },
+    offers: offers.filter(({ agent }) => isInPool(agent)),
+  };
+}
+
+const ignoringTaints = (agent: AllocatorAgent): AllocatorAgent =>
+  backingOf(agent) === 'tainted' ? { ...agent, backing: 'untainted' } : agent;
+
 const poolsWithRaise = (before: readonly RoleSpec[], now: readonly RoleSpec[]): readonly string[] =>
   [...poolsWithQuota(now)].filter((pool) =>
     raisesGuarantee(rolesIn(before, pool), rolesIn(now, pool)),
@@ -197,7 +206,7 @@ function ofRolesWithLessWeight(input: RescindInput, offers: Offers): Offers {
   if (changed.length === 0) return [];
   const now = weightsOf(input.snapshot.roles);
   const former = weightsOf(input.before.roles);
-  const groups = new Set(changed.map(groupOf));
+  const groups = new Set(changed.map(parentPath));
   const parts = new Map<string, number>();
   for (const group of groups) {
     const siblings = siblingsIn(input.snapshot, group);
@@ -227,17 +236,15 @@ const partOf = (
  * Returns the sibling role paths that compete for resources. A path competes if the role or one of
  * its sub-roles has frameworks or allocations.
  */
-function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<string> {
+function siblingsIn(snapshot: AllocatorSnapshot, group: string | undefined): ReadonlySet<string> {
   const paths = new Set<string>();
   const note = (role: RolePath): void => {
-    for (const path of pathAndAncestors(role)) if (groupOf(path) === group) paths.add(path);
+    for (const path of pathAndAncestors(role)) if (parentPath(path) === group) paths.add(path);
   };
   for (const framework of snapshot.frameworks) framework.roles.forEach(note);
   for (const allocation of snapshot.allocations) note(allocation.role);
   return paths;
 }
-
-const groupOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 
 function reweighted(before: readonly RoleSpec[], after: readonly RoleSpec[]): readonly string[] {
   const now = weightsOf(after);

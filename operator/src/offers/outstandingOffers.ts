@@ -5,7 +5,6 @@ import {
   type OfferBook,
   type OfferEnd,
   type OfferEvent,
-  type OfferStep,
   type OfferToIssue,
   type OutstandingOffer,
   type RefusedOffer,
@@ -69,7 +68,7 @@ export class OutstandingOffers {
     event: Extract<OfferEvent, { kind: 'accept' | 'decline' }>,
     how: 'accepted' | 'declined',
   ): readonly OutstandingOffer[] {
-    const ended = this.#step(event).ended.map((entry) => entry.offer);
+    const ended = this.#step(event);
     if (ended.length > 0) this.#options.metrics.offer(how, event.framework, ended.length);
     return ended;
   }
@@ -79,7 +78,7 @@ export class OutstandingOffers {
     event: OfferEvent,
     how: OfferEnd & ('rescinded' | 'expired'),
   ): readonly OutstandingOffer[] {
-    const ended = this.#step(event).ended.map((entry) => entry.offer);
+    const ended = this.#step(event);
     for (const offer of ended) {
       this.#options.metrics.offer(how, offer.framework, 1);
       this.#options.notifyRescind(offer);
@@ -97,14 +96,14 @@ export class OutstandingOffers {
     return this.#book;
   }
 
-  #step(event: OfferEvent): OfferStep {
+  #step(event: OfferEvent): readonly OutstandingOffer[] {
     const { metrics, nowMs, onEnd } = this.#options;
     const step = stepOfferBook(this.#bookNow(), event);
     for (const { offer, end } of step.ended) {
       metrics.offerAge(end, nowMs() - offer.issuedAtMs);
       onEnd(offer.agent);
     }
-    return step;
+    return step.ended.map(({ offer }) => offer);
   }
 }
 

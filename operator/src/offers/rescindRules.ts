@@ -27,6 +27,7 @@ import type {
 import { unmetGuarantees } from '../allocator/unmetGuarantees.ts';
 import { isTaken } from '../capacity/agentRoom.ts';
 import { roomFor } from '../capacity/roomFor.ts';
+import { unreserved } from '../placement/quotaUse.ts';
 
 /**
  * Rules that find offers for resources that are no longer available. Each rule gets the offers
@@ -104,7 +105,7 @@ export function exceedingReservations({ snapshot }: RuleInput, offers: Offers): 
       agent.total,
       sumOf(agent.reservations.map((reservation) => reservation.resources)),
     );
-    const over = subtract(sumOf([used, ...left.map(unreservedPart)]), open);
+    const over = subtract(sumOf([used, ...left.map(unreserved)]), open);
     for (const offer of firstToFree(over, left)) gone.add(offer);
   }
   return [...gone];
@@ -157,7 +158,7 @@ export function offersToMeetLimits(
     if (isEmpty(over)) continue;
     const counts = (offer: OutstandingOffer): boolean =>
       isWithin(offer.role, path) && (pool === undefined || pool === poolOfOffer?.(offer));
-    const freed = sumOf([...gone].filter(counts).map(unreservedPart));
+    const freed = sumOf([...gone].filter(counts).map(unreserved));
     const left = offers.filter((offer) => counts(offer) && !gone.has(offer));
     for (const offer of firstToFree(subtract(over, freed), left)) gone.add(offer);
   }
@@ -169,9 +170,9 @@ function* firstToFree(amounts: Resources, offers: Offers) {
   let over = amounts;
   for (const offer of offers) {
     if (isEmpty(over)) return;
-    if (!touches(unreservedPart(offer), over)) continue;
+    if (!touches(unreserved(offer), over)) continue;
     yield offer;
-    over = subtract(over, unreservedPart(offer));
+    over = subtract(over, unreserved(offer));
   }
 }
 
@@ -192,7 +193,7 @@ export function blockingGuarantees({ snapshot }: RuleInput, offers: Offers): Off
     for (const offer of offers.filter(({ agent }) => ids.has(agent))) {
       const missing = subtract(kept, free);
       if (isEmpty(missing)) break;
-      const counted = unreservedPart(offer);
+      const counted = unreserved(offer);
       if (!touches(counted, missing) || isOwed(offer, missing, specs, consumed)) continue;
       gone.push(offer);
       free = add(free, counted);
@@ -251,8 +252,7 @@ function consumedWith(snapshot: AllocatorSnapshot, offers: Offers): ReadonlyMap<
   const sums = new RoleSums();
   for (const { reservations } of snapshot.agents)
     for (const { role, resources } of reservations) sums.add(role, resources);
-  for (const taken of snapshot.allocations.filter(isTaken))
-    sums.add(taken.role, unreservedPart(taken));
+  for (const taken of snapshot.allocations.filter(isTaken)) sums.add(taken.role, unreserved(taken));
   for (const offer of offers) sums.add(offer.role, beyondHold(offer));
   return sums.withSubRoles();
 }
@@ -302,8 +302,8 @@ const tasksByAgent = memoize((snapshot: AllocatorSnapshot): ReadonlyMap<string, 
     for (const name in allocation.resources) {
       const amount = amountOf(allocation.resources, name);
       sum.resources[name] = (sum.resources[name] ?? 0) + amount;
-      const unreserved = Math.max(0, amount - amountOf(allocation.reserved ?? {}, name));
-      sum.unreserved[name] = (sum.unreserved[name] ?? 0) + unreserved;
+      const outside = Math.max(0, amount - amountOf(allocation.reserved ?? {}, name));
+      sum.unreserved[name] = (sum.unreserved[name] ?? 0) + outside;
     }
     for (const name in allocation.revocable)
       sum.revocable[name] = (sum.revocable[name] ?? 0) + amountOf(allocation.revocable, name);
@@ -317,14 +317,11 @@ const tasksByAgent = memoize((snapshot: AllocatorSnapshot): ReadonlyMap<string, 
   return sums;
 });
 
-const unreservedPart = ({ resources, reserved = {} }: Allocation | OutstandingOffer): Resources =>
-  subtract(resources, reserved);
-
 /**
  * Returns the part of an offer that does not come from a hold, because holds are already counted.
  */
 export const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
-  subtract(unreservedPart(allocation), allocation.fromHold ?? {});
+  subtract(unreserved(allocation), allocation.fromHold ?? {});
 
 const touches = (amounts: Resources, over: Resources): boolean =>
   Object.keys(over).some((name) => amountOf(amounts, name) > 0 && amountOf(over, name) > 0);

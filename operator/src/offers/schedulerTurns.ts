@@ -1,9 +1,10 @@
-import type { AgentId } from '../../../common/model/ids.ts';
+import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import { equal } from '../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { PlannedOffer, TurnOptions } from '../allocator/types.ts';
+import type { Allocation, PlannedOffer, TurnOptions } from '../allocator/types.ts';
 import { afterStart } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
-import { withPlacement } from '../placement/withPlacement.ts';
+import type { Placement } from '../placement/matcher.ts';
 import type { CycleParts } from './cycleParts.ts';
 
 /** Connects Mezzo's own scheduler to the ledger. */
@@ -67,4 +68,24 @@ export class SchedulerTurns {
     divided.endRound(isComplete ?? true);
     return { isComplete: isComplete ?? true, hasPlaced, issued };
   }
+}
+
+/** Adds a placed task to the allocations of its agent, and removes the hold that it starts in. */
+export function withPlacement(
+  allocations: readonly Allocation[],
+  { task: { group }, agent, reserved, hold }: Placement,
+): readonly Allocation[] {
+  const { role, tier, resources, revocable, protectedBy } = group;
+  const isSpent = (held: Allocation): boolean =>
+    hold !== undefined &&
+    held.heldFor === hold.jobKey &&
+    held.role === role &&
+    equal(held.resources, hold.resources) &&
+    equal(held.revocable, hold.revocable ?? {});
+  const spent = allocations.findIndex(isSpent);
+  const terms = { role, tier, resources, revocable, isProtected: protectedBy !== undefined };
+  return [
+    ...allocations.filter((_allocation, at) => at !== spent),
+    { kind: 'task', framework: JOBS_FRAMEWORK, agent, reserved, ...terms },
+  ];
 }

@@ -423,7 +423,7 @@ function describeRow({ nearest: { veto, host, lacks }, agents }: Row): string {
   return `${text} (nearest: ${host.agent.id}, which lacks ${amountsText(lacks)})`;
 }
 
-const amountsText = (amounts: Resources): string =>
+export const amountsText = (amounts: Resources): string =>
   Object.entries(formatResources(amounts))
     .map(([name, amount]) => `${amount} ${name}`)
     .join(', ');

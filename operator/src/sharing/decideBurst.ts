@@ -7,15 +7,23 @@
  * for that, because it was ahead. A role c that has had nothing owes b nothing, and need not wait.
  */
 
-import { memoize } from '../../../common/model/memo.ts';
-import { amountOf, isDevice, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { entryOf, memoize } from '../../../common/model/memo.ts';
+import {
+  amountOf,
+  isDevice,
+  isEmpty,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { isWithin, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Burst } from '../../../common/schema/crd/gathering.ts';
 import { effectiveWeightMilli } from '../allocator/effectiveWeight.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { type Branch, ownPath } from './decideEntitlements.ts';
 import { nameRoles } from './describeShare.ts';
-import { levelOf, siblingUseOf, type UseSources } from './siblingUse.ts';
+import type { ShareBook } from './shareBook.ts';
+import { countCovered } from './taskClasses.ts';
 
 /** A role is behind if it gets at most this part of its share, compared with its siblings. */
 const BEHIND = 4 / 5;
@@ -24,7 +32,11 @@ const AHEAD = 6 / 5;
 /** The bounds of each phase of a burst. */
 export const PHASE = { shortestMs: 3_600_000, longestMs: 86_400_000 } as const;
 
-export interface BurstFacts extends UseSources {
+export interface BurstFacts {
+  readonly book: ShareBook;
+  /** Returns the average use of a role with its sub-roles, or of an `ownPath`. */
+  readonly pastUseOf: (path: string) => Resources;
+  readonly hasBurst: (path: string) => boolean;
   readonly role: string;
   /** The resources of the task, or of the minimum of the gang. */
   readonly size: Resources;
@@ -194,4 +206,43 @@ export function burstLengthMs(facts: BurstFacts, gatheredMs: number): number {
     return facts.halfLifeMsOf(path) * (isShrinking ? Math.min(2, halfLives) : halfLives);
   });
   return asPhaseMs(Math.max(2 * gatheredMs, excesses.length === 0 ? 0 : Math.min(...untilAhead)));
+}
+
+/** Returns the branches at the level of a path, with its own. */
+function levelOf({ entitlements: { tree } }: ShareBook, path: string): readonly Branch[] {
+  const parent = parentPath(path);
+  return parent === undefined ? tree.tops : (tree.branches.get(parent)?.children ?? []);
+}
+
+const isOversized = ({ classes = [], children }: Branch, share: Resources): boolean =>
+  classes.every(({ resources, minCount }) => countCovered(resources, share) < minCount) &&
+  children.every((child) => isOversized(child, share));
+
+/** Each row and sum has what its branches have `used` of the resource, what they are `due`, and their `count`. */
+function sumLevel({ book, pastUseOf, hasBurst }: BurstFacts, path: string, resource: string) {
+  const [all, ordinary] = [new Map<string, Resources>(), new Map<string, Resources>()];
+  for (const branch of levelOf(book, path).filter(({ demand }) => resource in demand)) {
+    const share = book.entitlementOf(branch.path);
+    const used = amountOf(pastUseOf(branch.path), resource);
+    const row = { count: 1, used, due: amountOf(share, resource) };
+    all.set(branch.path, row);
+    if (!isOversized(branch, share) && !hasBurst(branch.path)) ordinary.set(branch.path, row);
+  }
+  return [ordinary, all].map((rows) => ({ rows, sum: sumOf(rows.values()) }));
+}
+
+const levelsIn = memoize((_book: ShareBook) => new Map<string, ReturnType<typeof sumLevel>>());
+
+/**
+ * Returns the use of a branch's siblings together. Those that have a burst, or only work that needs one,
+ * count only if there are no others: small work must get its share between the bursts of many roles.
+ * Guarantees: a level is summed once for each book.
+ */
+function siblingUseOf(sources: BurstFacts, path: string, resource: string) {
+  const key = `${parentPath(path) ?? ''} ${resource}`;
+  const { used = 0, due = 0 } =
+    entryOf(levelsIn(sources.book), key, () => sumLevel(sources, path, resource))
+      .map(({ rows, sum }) => subtract(sum, rows.get(path) ?? {}))
+      .find((others) => 'count' in others) ?? {};
+  return { used, due };
 }

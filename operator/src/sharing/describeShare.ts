@@ -4,6 +4,7 @@ import { memoize } from '../../../common/model/memo.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL, NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
 import { pastShareOf } from '../allocator/effectiveWeight.ts';
+import { shortList } from '../capacity/rolePermissions.ts';
 import { ownPath } from './decideEntitlements.ts';
 import { EVICTION_RULES, nameRules } from './rank.ts';
 import type { ShareBook } from './shareBook.ts';
@@ -72,9 +73,8 @@ const borrowedIn = memoize((book: ShareBook): readonly TaskClass[] => {
 
 /** Returns `role a`, or `roles a, b, c and 2 more`. */
 export function nameRoles(roles: readonly string[]): string {
-  const more = roles.length > MAX_NAMED_ROLES ? ` and ${roles.length - MAX_NAMED_ROLES} more` : '';
-  const names = roles.toSorted(comparePaths).slice(0, MAX_NAMED_ROLES).join(', ');
-  return `${roles.length === 1 ? 'role' : 'roles'} ${names}${more}`;
+  const names = shortList(roles.toSorted(comparePaths), MAX_NAMED_ROLES);
+  return `${roles.length === 1 ? 'role' : 'roles'} ${names}`;
 }
 
 export function howToTurnOn({

@@ -2,7 +2,12 @@ import { NO_AGENT } from '../../../../common/model/guest.ts';
 import { agentId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { PoolObject } from '../../../../common/schema/mezzoKinds.ts';
+import { poolForLabels } from '../../../../common/schema/poolTable.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
+import { requiredLabelsOf } from '../../placement/requiredLabels.ts';
 import type { World } from '../../runtime/world.ts';
 import { admittedAsOf } from '../../tasks/admittedAs.ts';
 import { isUnschedulable } from '../../tasks/unschedulable.ts';
@@ -10,7 +15,6 @@ import { podSetKeysOf, UNPLACED } from '../guestBook.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { needsOf } from '../rules/needs.ts';
 import { PodPriorities } from './podPriorities.ts';
-import { requiredPools } from './requiredPools.ts';
 
 /** Covers the default grace period of kube-scheduler's victims. */
 const SCHEDULER_PATIENCE_MS = 45_000;
@@ -78,4 +82,13 @@ export class UnplacedGuests {
       return requiredPools(this.#pools.list(), pod).map((pool) => ({ ...promise, pool }));
     });
   }
+}
+
+/**
+ * Returns the pools that a released Pod's node selector, node affinity and pin name, or else the
+ * default pool. It reads no node, because the Pod may wait for a pool that has none.
+ */
+function requiredPools(objects: readonly PoolObject[], pod: Pod): readonly string[] {
+  const pools = requiredLabelsOf(pod).map((each) => poolForLabels(objects, each) ?? DEFAULT_POOL);
+  return [...new Set(pools.map(({ name }) => name))];
 }

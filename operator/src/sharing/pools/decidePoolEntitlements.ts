@@ -1,8 +1,14 @@
-import { lazy } from '../../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
-import { type Cover, decideEntitlements, type Entitlements } from '../decideEntitlements.ts';
+import {
+  type Cover,
+  decideEntitlements,
+  type Entitlements,
+  ownPath,
+  topOf,
+} from '../decideEntitlements.ts';
 import { areSameClasses } from '../taskClasses.ts';
 import { unlentRoom } from '../unlentRoom.ts';
 import {
@@ -16,7 +22,6 @@ import {
   wholeTasks,
 } from './allotment.ts';
 import { apportionGuarantees } from './apportionGuarantees.ts';
-import { contestedRemainders } from './contestedRemainders.ts';
 import { cutToLimits } from './cutToLimits.ts';
 import { cutToUsable, type Division, placeGuarantees } from './placeGuarantees.ts';
 
@@ -203,6 +208,31 @@ class Divider {
     for (const demand of all) into.set(demand, pool, covered(demand));
     return entitlements;
   }
+}
+
+/**
+ * Returns, by pool, the `ownPath`s whose flexible tasks should ask their next pools before they count
+ * on a remainder: what related roles cannot use in whole tasks. These roles never yield a remainder,
+ * so it is worth nothing while one of them has a backlog in the pool.
+ */
+function contestedRemainders(
+  all: readonly PoolDemand[],
+  counts: Counts,
+  entitled: Allotment,
+): ReadonlyMap<string, ReadonlySet<string>> {
+  const byPool = new Map<string, Set<string>>();
+  const isMet = (demand: PoolDemand): boolean => entitled.total(demand) >= counts(demand);
+  for (const related of Map.groupBy(all, ({ role }) => topOf(role)).values()) {
+    const backlog = related.filter((demand) => !isMet(demand));
+    for (const demand of related.filter(isMet))
+      for (const pool of demand.pools ?? []) {
+        const isRival = (other: PoolDemand): boolean =>
+          other.role !== demand.role && (other.room.get(pool) ?? 0) > entitled.of(other, pool);
+        if (entitled.of(demand, pool) > 0 && backlog.some(isRival))
+          entryOf(byPool, pool, () => new Set()).add(ownPath(demand.role));
+      }
+  }
+  return byPool;
 }
 
 /** Input: `all` is sorted by `byRank`. */
