@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../common/schema/mezzoKinds.ts';
-import { templatePlacement } from '../../operator/src/placement/templatePlacement.ts';
+import { templatePlacement } from '../../operator/src/scheduler/frameworks/needs.ts';
 import { type ExampleWorld, plainWorld } from '../simulation/exampleWorld.ts';
 import { taskInfo } from '../support/frameworkHarness.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';

@@ -1,6 +1,6 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import type { Tier } from '../../../common/model/job.ts';
-import { type Resources } from '../../../common/model/resources.ts';
+import type { PendingTask, Tier } from '../../../common/model/job.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import type { HeldInstance, Inherited } from '../allocator/types.ts';
 
 /**
@@ -106,6 +106,10 @@ export const PURPOSES = {
 /** Identifies the instance for which room is held. */
 export const holdKey = ({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): string =>
   `${jobKey}#${instance}`;
+
+/** Returns the `holdKey` of a waiting task. */
+export const holdKeyFor = ({ group, instance }: Pick<PendingTask, 'group' | 'instance'>): string =>
+  holdKey({ jobKey: group.jobKey, instance });
 
 export const isUsable = ({ state }: Hold): boolean => state === 'usable';
 

@@ -224,7 +224,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const frameworks = new FrameworkWorkloads({ ...options, ...readers });
   // Frameworks preempt like other workloads, but the scheduler launches no tasks for them.
   const takers = combineWorkloads([...ownSources, frameworks]);
-  const warnings = new EvictionWarnings(options, takers);
+  const warnings = new EvictionWarnings({ world, clock, workloads: takers });
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const storedDrains = () => gatherStoredDrains(world);
   const holds = new Holds({ ...options, ...sources, storedDrains }, [new VolumeHolds(sources)]);

@@ -25,7 +25,7 @@ import type { TaskView } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideOfferReasons, ownReasons, type RoleReasons } from './decideOfferReasons.ts';
-import { LimitSums } from './limitSums.ts';
+import type { LimitSums } from './limitSums.ts';
 import type { Offer } from './types.ts';
 
 /**
@@ -46,7 +46,8 @@ export class AllocationState {
 
   /** The sums of `snapshot`. It reads only the agents that have changed. */
   totals(): ClusterTotals {
-    return this.#parts.totals();
+    this.#parts.agentCache.update();
+    return this.lastTotals();
   }
 
   /** The use of each limit, without holds and offers. */
@@ -164,12 +165,7 @@ export class AllocationState {
     return this.#parts.updater.allocator.shareTree(pool);
   }
 
-  /** The resources that each job holds, and has held recently. */
-  jobUse(): PastUse['jobs'] {
-    return this.#parts.pastUse.jobs;
-  }
-
-  /** The average use of each role in each pool. */
+  /** The average use of each role in each pool, and what each job holds and has held recently. */
   pastUse(): PastUse {
     return this.#parts.pastUse;
   }

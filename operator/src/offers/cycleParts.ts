@@ -1,6 +1,6 @@
 import { type FrameworkId, frameworkId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
-import type { AllocatorFramework, ClusterTotals, RoleSpec } from '../allocator/types.ts';
+import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
 import { PastUse } from '../capacity/pastUse.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
@@ -106,11 +106,6 @@ export class CycleParts {
   roles(): readonly RoleSpec[] {
     const { roles, quotas } = this.options.world;
     return this.pastUse.addTo(this.#roles(roleTableOf(roles.list(), quotas.list()).specs));
-  }
-
-  totals(): ClusterTotals {
-    this.agentCache.update();
-    return this.agentCache.totals(this.roles());
   }
 
   snapshot(): GatheredSnapshot {

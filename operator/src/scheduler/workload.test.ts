@@ -27,7 +27,7 @@ import type { HoldSource } from './holds/holdBook.ts';
 import { Holds } from './holds/holds.ts';
 import { createPreemptionController } from './passes/preemptionController.ts';
 import { StartTimes } from './queue/startTimes.ts';
-import { createWorkloadScheduler } from './queue/workloadScheduler.ts';
+import { WorkloadScheduler } from './queue/workloadScheduler.ts';
 import { isOpen } from './records/preemptionRecords.ts';
 import type { Demand, PreemptionRecords, Workload, Workloads } from './workload.ts';
 
@@ -179,8 +179,8 @@ function startLeader(sliceMs?: number) {
     offerTimeoutMs: 60_000,
     allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
   });
-  const scheduler = createWorkloadScheduler({
-    jobUse: loop.state.jobUse(),
+  const scheduler = new WorkloadScheduler({
+    jobUse: loop.state.pastUse().jobs,
     shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...shared,
     loop,

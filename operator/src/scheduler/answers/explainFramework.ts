@@ -11,8 +11,8 @@ import type {
 } from '../../../../common/schema/http/frameworkWaits.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { tierFault } from '../../capacity/rolePermissions.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { countOf, type RoleReasons } from '../../offers/decideOfferReasons.ts';
 import { ANSWER_WAIT_MS } from '../../offers/types.ts';
@@ -141,7 +141,7 @@ function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
 /** Returns the report that a job with these tasks would get. */
 function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): PendingReport {
   const { world, frameworks, demand, preemption } = subject;
-  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const role = gatherRoles(world).get(group.role);
   // A requested task is kept from preempting only if no room would let it start.
   const fault =
     tierFault(role, group.tier, 'tier')?.message ??

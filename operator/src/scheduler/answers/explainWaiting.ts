@@ -1,6 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import {
   decidePendingReport,
   MAX_SUMMARY,
@@ -133,7 +133,7 @@ function noPlanFor(group: TaskGroup, preemption: PreemptionAnswers) {
 
 /** Names the setting that forbids the group to preempt now, if there is one. */
 function whyForbidden({ world, nowMs }: ClusterSources, { group, sinceMs }: WaitingGroup) {
-  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const role = gatherRoles(world).get(group.role);
   return group.neverPreempts === undefined
     ? whyNotPreempting(role, { sinceMs, nowMs })
     : `other tasks might make room, but ${group.neverPreempts}`;

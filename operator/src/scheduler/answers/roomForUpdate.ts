@@ -27,8 +27,8 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import type { Allocation } from '../../allocator/types.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import { agentsById, clusterFigures, holdsIn } from '../../placement/clusterFigures.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
@@ -127,7 +127,7 @@ function askPreemption(sources: UpdateSources, request: UpdateRequest): Proposed
   const { world, nowMs, preemption } = sources;
   const { group, sinceMs } = request;
   const proposed = preemption?.proposeVictims(request);
-  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const role = gatherRoles(world).get(group.role);
   const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
   if (forbidden === undefined || !proposed?.plans.size) return proposed ?? NO_VICTIMS;
   return { ...NO_VICTIMS, whyNotMore: forbidden };

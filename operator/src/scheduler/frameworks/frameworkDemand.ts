@@ -13,8 +13,8 @@ import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import { ANSWER_WAIT_MS, type Offer, type OfferAnswer } from '../../offers/types.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
@@ -343,8 +343,7 @@ export class FrameworkDemand {
     { need, group, tasks, sinceMs }: WaitingLine,
     heldOn: () => HeldOn,
   ): readonly Demand[] {
-    const { roles, quotas } = this.#sources.world;
-    const tiers = roleTableOf(roles.list(), quotas.list()).roleOf.get(group.role)?.spec.tiers;
+    const tiers = gatherRoles(this.#sources.world).get(group.role)?.spec.tiers;
     if (tiers?.includes(group.tier) === false) return [];
     const getsRoom =
       this.#isConnected &&

@@ -27,10 +27,11 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { FROM_KUBE } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
+import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { blockingBudgets } from '../../placement/protectingBudget.ts';
-import { templatePlacement } from '../../placement/templatePlacement.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 
 /** One entry of a REQUEST call. */
 export interface RequestedTask {
@@ -148,6 +149,22 @@ export function groupOfNeed(
       isAssumed,
     },
   };
+}
+
+/**
+ * Returns the placement rules of the tasks that name a template of the Framework, or that name none.
+ * Returns undefined if there is no such template, or if it cannot be read.
+ * Does not: read where the template's claims can be mounted.
+ */
+export function templatePlacement(
+  { metadata, spec }: Pick<FrameworkObject, 'metadata' | 'spec'>,
+  name: string | undefined,
+): PodPlacement | undefined {
+  const named = spec.templates?.find((template) => template.name === name);
+  const pod = named && podTemplateOf(named);
+  if (name !== undefined && pod?.spec.containers[0] === undefined) return undefined;
+  const tolerations = [...(spec.podTemplate?.tolerations ?? []), ...(pod?.spec.tolerations ?? [])];
+  return readPlacement({ ...pod, spec: { ...pod?.spec, tolerations } }, metadata.namespace ?? '');
 }
 
 const onlyIn = (attribute: string, values: readonly string[] | undefined): PlacementConstraint[] =>

@@ -1,22 +1,26 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { holdsIn, quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import {
   type AgentCount,
   countAgents,
   reportIntervalMs,
 } from '../../placement/decidePendingReport.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
-import { needsOf } from '../queue/groupNeeds.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import { isAvoided, needsOf } from '../queue/groupNeeds.ts';
 import type { Workloads } from '../workload.ts';
 import { AgentChanges } from './agentChanges.ts';
 import { AgentSearch } from './changeLog.ts';
 import type { FixedTasks } from './fixedTasks.ts';
 import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacleTable.ts';
-import { shapeOf } from './shape.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
 
 /** The findings of a shape start afresh after this time, in case a change was missed. */
@@ -230,3 +234,31 @@ export class Obstacles {
 
 const searchIn = ({ searches }: Findings, question: Obstacle | Remedy): AgentSearch =>
   entryOf(searches, question, () => new AgentSearch());
+
+/**
+ * Returns the *shape* of a task: a key that is equal for tasks that all checks treat alike. Two
+ * workloads share a shape unless a check reads their own Pods, labels, holds or promised quota.
+ */
+function shapeOf(sources: ClusterSources, group: TaskGroup): string {
+  const { world, coming, nowMs } = sources;
+  const { jobKey, jobUid } = group;
+  const { needs, labels, countsPods } = needsOf(group);
+  const gathered = sources.snapshot();
+  const cluster = new CachedCluster(world, coming);
+  const refusals = refusalsOf(world.pods.byIndex('jobUid', jobUid).map(taskViewOf), nowMs);
+  const refusedBy = [...refusals].flatMap(([agent, { isFresh }]) => (isFresh ? agent : []));
+  const isOwn =
+    countsPods ||
+    refusedBy.length > 0 ||
+    holdersIn(gathered).has(jobKey) ||
+    isAvoided(group, cluster);
+  return isOwn ? `${jobUid} ${refusedBy.join()} ${labels} ${needs}` : needs;
+}
+
+const holdersIn = memoize(
+  (gathered: GatheredSnapshot) =>
+    new Set([
+      ...holdsIn(gathered.snapshot).map(({ heldFor }) => heldFor),
+      ...quotaLedgerAt(gathered).map(({ jobKey }) => jobKey),
+    ]),
+);

@@ -94,10 +94,7 @@ export class OwnPods {
       requests: () => tools.holds.requests().filter(isWhole),
       gathered: { gatherers: () => [] },
     };
-    const state = gatherPreemption(
-      { ...tools, holds, ignoresQuota: true },
-      tools.refusedEvictions.current(),
-    );
+    const state = gatherPreemption({ ...tools, holds, ignoresQuota: true });
     const [plan] = decidePreemption(state, group, { tasks: 1 }).plans;
     this.#charge(pod, plan?.agent.id ?? fallback);
     if (plan === undefined) return;

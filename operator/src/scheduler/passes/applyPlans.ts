@@ -8,19 +8,19 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { isLaunchCached } from '../../capacity/ledger.ts';
-import type { AllocationState } from '../../offers/allocationState.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast } from '../../placement/preemption/forecast.ts';
 import { MAX_VICTIMS } from '../../placement/preemption/searchVictims.ts';
-import { type PreemptionState } from '../../placement/preemption/state.ts';
+import type { PreemptionState } from '../../placement/preemption/state.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { dryRunEvictions } from '../evictions/evictVictims.ts';
 import type { ReclaimPace } from '../evictions/reclaimPace.ts';
 import type { RefusedEvictions } from '../evictions/refusedEvictions.ts';
-import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
+import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
+import { graceMsOf } from '../goneByMs.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { BacklogReasons } from '../obstacles/backlogReasons.ts';
@@ -40,37 +40,38 @@ import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
 import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
 import { watchRoom } from './watchRoom.ts';
 
-export interface PlanTools extends PreemptionSources, RecordTools {
-  readonly allocation: PreemptionSources['allocation'] & Pick<AllocationState, 'pastUse'>;
+/** What the manager gives to the passes. */
+export interface PlanOptions extends RecordTools {
+  readonly allocation: PreemptionSources['allocation'];
+  readonly holds: PreemptionSources['holds'];
   readonly kube: KubeApi;
   readonly log: Logger;
   readonly rescind: (offers: readonly OfferId[]) => void;
-  readonly scheduler: Pick<
-    WorkloadScheduler,
-    | 'waiting'
-    | 'front'
-    | 'backlogs'
-    | 'reviewBacklogs'
-    | 'nudge'
-    | 'nextInLine'
-    | 'userShares'
-    | 'poolWaits'
-    | 'preemptingUpdates'
-    | 'admittedCount'
-    | 'rejectionOf'
-  >;
-  /** What each external framework waits for. */
-  readonly demands: FrameworkWorkloads['demands'];
-  readonly refusedEvictions: RefusedEvictions;
-  readonly obstacles: Obstacles;
-  readonly backlogReasons: BacklogReasons;
-  readonly pace: ReclaimPace;
+  readonly scheduler: WorkloadScheduler;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;
   /** Returns a test of whether kube-scheduler may yet make room for a task, at no task's cost. */
   readonly awaitingScheduler?: (nowMs: number) => (task: PendingTask) => boolean;
   /** The longest time that a pass should run without letting other work run. Default: no limit. */
   readonly sliceMs?: number | undefined;
+  /**
+   * Creates stand-ins, so that kube-scheduler leaves the agents' held room free. The controller
+   * awaits this call before it evicts victims.
+   */
+  readonly protectHolds?: (...agents: readonly string[]) => Promise<void>;
+}
+
+/** In `waiting`, `front` and `nudge`, the tasks of frameworks wait beside those of the scheduler. */
+export interface PlanTools extends PlanOptions, PreemptionSources {
+  readonly waiting: () => readonly PendingTask[];
+  readonly front: () => readonly PendingTask[];
+  readonly nudge: WorkloadScheduler['nudge'];
+  /** What each external framework waits for. */
+  readonly demands: FrameworkWorkloads['demands'];
+  readonly refusedEvictions: RefusedEvictions;
+  readonly obstacles: Obstacles;
+  readonly backlogReasons: BacklogReasons;
+  readonly pace: ReclaimPace;
 }
 
 export interface PlannedTask {
@@ -116,7 +117,7 @@ export async function applyPlans(
   for (const entry of agreed)
     if (entry.plan.victims.length === 0) holds.comingRoom.add(requestFor(tools, entry));
   tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
-  tools.scheduler.nudge(workload.role);
+  tools.nudge(workload.role);
   return refusal;
 }
 
@@ -268,8 +269,7 @@ export function requestFor(
 
 /** Returns the time by which a task will have ended if it is evicted now. */
 export const endOf = ({ pod }: TaskView, nowMs: number): number =>
-  timeOf(pod.metadata.deletionTimestamp) ??
-  nowMs + (pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
+  timeOf(pod.metadata.deletionTimestamp) ?? nowMs + graceMsOf(pod);
 
 /** Stores the plans on the workload in one write. */
 export async function record(

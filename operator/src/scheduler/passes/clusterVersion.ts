@@ -1,11 +1,9 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
-import type { EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import { isSameList } from '../holds/holdTable.ts';
 import { tierChangesOf } from '../shares/tierChanges.ts';
 import { pendingGroupOf } from '../workload.ts';
-import type { PreemptionSources } from './gatherPreemption.ts';
-import { leavingTasks } from './gatherPreemption.ts';
+import { leavingTasks, type PreemptionSources } from './gatherPreemption.ts';
 
 /**
  * Detects changes between passes, so that no search is repeated while the cluster stays the same.
@@ -24,7 +22,7 @@ export class VersionWatch {
   }
 
   /** Returns a number that increases when an input of the preemption decisions changes. */
-  read(refusedEvictions: EvictionRefusals): number {
+  read(): number {
     const { world, workloads, index, clock, holds, shares, allocation } = this.#sources;
     const snapshot = shares.refresh();
     const requests = holds.requests();
@@ -49,7 +47,7 @@ export class VersionWatch {
       ]),
       // A framework may preempt again once a record is finished.
       ...workloads.preempting().flatMap(({ framework, object }) => (framework ? object : [])),
-      refusedEvictions,
+      this.#sources.refusedEvictions.current(),
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.keepingRoom().flatMap(({ object, pending }) => [object, pending.length]),
     ];

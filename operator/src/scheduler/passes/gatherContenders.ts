@@ -1,6 +1,6 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
-import { holdKey } from '../../capacity/hold.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { holdKey, holdKeyFor } from '../../capacity/hold.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { tasksBehind } from '../queue/backlogs.ts';
@@ -18,11 +18,11 @@ export function gatherContenders(
   waiting: readonly PendingTask[],
 ): readonly Contender[] {
   const { world, clock, holds, delayMs } = tools;
-  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const roleOf = gatherRoles(world);
   const purposes = new Map(holds.requests().map((request) => [holdKey(request), request.purpose]));
   const nowMs = clock.nowMs();
-  const purposeOf = ({ group, instance }: PendingTask) =>
-    purposes.size === 0 ? undefined : purposes.get(holdKey({ jobKey: group.jobKey, instance }));
+  const purposeOf = (task: PendingTask) =>
+    purposes.size === 0 ? undefined : purposes.get(holdKeyFor(task));
   const mayPreempt = (task: PendingTask): boolean => {
     const fromMs = preemptsFromMs(roleOf.get(task.group.role), task.sinceMs, delayMs);
     if (fromMs === undefined || task.group.neverPreempts !== undefined) return false;
@@ -64,7 +64,7 @@ export function preemptingBehind(
   fronts: readonly Contender[],
 ): readonly (readonly PendingTask[])[] {
   const { world, clock, scheduler, delayMs } = tools;
-  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const roleOf = gatherRoles(world);
   const mayPreempt = ({ group, sinceMs }: PendingTask): boolean =>
     (preemptsFromMs(roleOf.get(group.role), sinceMs, delayMs) ?? Infinity) <= clock.nowMs();
   return scheduler.backlogs

@@ -9,7 +9,7 @@ import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
-import { Budgets, type EvictionRefusals } from '../../placement/preemption/budgets.ts';
+import { Budgets } from '../../placement/preemption/budgets.ts';
 import {
   Forecast,
   type ForecastInput,
@@ -26,6 +26,7 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
+import type { RefusedEvictions } from '../evictions/refusedEvictions.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { Shares } from '../shares/shares.ts';
@@ -36,6 +37,7 @@ export interface PreemptionSources extends IndexSources {
   readonly shares: Shares;
   readonly possibleAgents: PossibleAgents;
   readonly holds: Holds;
+  readonly refusedEvictions: Pick<RefusedEvictions, 'current'>;
 }
 
 export type GatheredState = PreemptionState & EnteredHolds;
@@ -52,12 +54,11 @@ export function gatherPreemption(
     /** Set for a Pod that no role pays for. */
     readonly ignoresQuota?: true;
   },
-  refusals: EvictionRefusals,
   imagined?: Parameters<Shares['read']>[1],
   imaginedRoles?: readonly RoleSpec[],
 ): GatheredState {
   const { world, allocation, clock, holds, workloads } = sources;
-  const nowMs = clock.nowMs();
+  const [nowMs, refusals] = [clock.nowMs(), sources.refusedEvictions.current()];
   const current = sources.shares.refresh();
   const roles = imaginedRoles ?? current.roles;
   const books =

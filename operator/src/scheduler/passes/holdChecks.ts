@@ -60,7 +60,7 @@ export class HoldChecks {
 
   /** Repeats until no further hold is broken, because one that ends may uncover one that it has superseded. */
   async #judge(pass: Pass, note: (error: unknown) => void): Promise<void> {
-    const { holds, scheduler } = this.#tools;
+    const { holds, nudge } = this.#tools;
     const [tried, givenUp] = [new Set<string>(), new Set<string>()];
     const maybeDisplace = (broken: readonly CheckedHold[]) => {
       for (const { target } of broken.filter((each) => !tried.has(holdKey(each.target)))) {
@@ -74,7 +74,7 @@ export class HoldChecks {
       const { verdicts, gathered } = pass.state();
       const offers = gathered.offersInTheWay();
       if (offers.length > 0) this.#tools.rescind(offers);
-      for (const role of holds.judge(verdicts)) scheduler.nudge(role);
+      for (const role of holds.judge(verdicts)) nudge(role);
       for (const { target, isFree } of verdicts) if (isFree) holds.comingRoom.noteFree(target);
       const broken = verdicts.filter(
         ({ target, whyBroken }) => whyBroken !== undefined && !givenUp.has(holdKey(target)),

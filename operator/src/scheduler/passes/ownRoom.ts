@@ -5,15 +5,14 @@
 
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { fits } from '../../../../common/model/resources.ts';
-import { holdKey } from '../../capacity/hold.ts';
+import { holdKeyFor } from '../../capacity/hold.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlannedTask, PlanTools } from './applyPlans.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
-const roomOf = ({ partial }: GatheredState, { group: { jobKey }, instance }: PendingTask) =>
-  partial.get(holdKey({ jobKey, instance }));
+const roomOf = ({ partial }: GatheredState, task: PendingTask) => partial.get(holdKeyFor(task));
 
 /** Takes the partial holds of the tasks out of the forecast. Returns true if there were any. */
 export function openOwnRoom(state: GatheredState, tasks: readonly PendingTask[]): boolean {

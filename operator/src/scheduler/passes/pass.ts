@@ -31,11 +31,11 @@ export class Pass {
   }
 
   state(): GatheredState {
-    const { index, refusedEvictions } = this.#tools;
+    const { index } = this.#tools;
     if (this.#state?.changes === index.changes) return this.#state.of;
     this.dropState();
     const holds = { gathered: this.#tools.holds.gathered, requests: () => this.batch.requests() };
-    const of = gatherPreemption({ ...this.#tools, holds }, refusedEvictions.current());
+    const of = gatherPreemption({ ...this.#tools, holds });
     this.#state = { of, slice: this.#slice, changes: index.changes };
     return of;
   }

@@ -1,6 +1,6 @@
 import { batchesOf } from '../../../../common/model/gang.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { holdKey } from '../../capacity/hold.ts';
+import { holdKeyFor } from '../../capacity/hold.ts';
 import { isPinned } from '../../placement/gangStarts.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Wanted } from '../../placement/preemption/draftRoom.ts';
@@ -27,7 +27,7 @@ import { findTakenRoom, inOwnRoom, openOwnRoom } from './ownRoom.ts';
 export const MAX_GROUP_VISITS = 500_000;
 
 /** The result of one waiting group's search for room in a pass. */
-export interface RoomPlan extends Omit<Decision, 'plans'> {
+export interface RoomPlan extends Decision {
   /**
    * The plans that need a preemption record or a hold. The other plans use free room, which the
    * tasks get in their turns anyway.
@@ -37,9 +37,6 @@ export interface RoomPlan extends Omit<Decision, 'plans'> {
   readonly isWhole: boolean;
   /** The instances without a plan whose partial holds the plans need. */
   readonly takesRoomOf: readonly number[];
-  readonly hasPlans: boolean;
-  /** The agent of each plan. */
-  readonly agents: readonly string[];
   /**
    * True if the search was skipped, because the group has no possible victim and no offer can be
    * rescinded. The group then waits for free room.
@@ -73,8 +70,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
 const joinRoomPlans = (roomPlans: readonly RoomPlan[]): RoomPlan => ({
   ...(roomPlans.at(-1) as RoomPlan),
   due: roomPlans.flatMap(({ due }) => due),
-  agents: roomPlans.flatMap(({ agents }) => agents),
-  hasPlans: roomPlans.some(({ hasPlans }) => hasPlans),
+  plans: roomPlans.flatMap(({ plans }) => plans),
   changesAtMs: Math.min(...roomPlans.map(({ changesAtMs }) => changesAtMs)),
 });
 
@@ -83,9 +79,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const { group, sinceMs } = contender.tasks[0];
   // Reclaim normally begins only after a delay. For a successor, the update has already waited that
   // long before it stopped the old task. So `sinceMs: 0` below skips the delay.
-  const hasWaited = contender.tasks.some((task) =>
-    state.hasWaited.has(holdKey({ ...group, ...task })),
-  );
+  const hasWaited = contender.tasks.some((task) => state.hasWaited.has(holdKeyFor(task)));
   const terms: Terms = {
     stopsNothing: contender.stopsNothing === true,
     times: { sinceMs: hasWaited ? 0 : sinceMs, nowMs: tools.clock.nowMs() },
@@ -140,8 +134,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     due,
     takesRoomOf: hasOwnRoom ? findTakenRoom(state, served.slice(plans.length), due) : [],
     isWhole,
-    agents: plans.map(({ agent }) => agent.id),
-    hasPlans: plans.length > 0,
+    plans,
     noPlan: isExplained ? noPlan : withoutVictims(tools, group, terms, victims),
     changesAtMs: Math.min(changesAtMs, victims.changesAtMs, awaited.changesAtMs, split.changesAtMs),
     awaitsOffers,

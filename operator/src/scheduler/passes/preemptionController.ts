@@ -6,7 +6,7 @@ import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/h
 import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
-import { type Decision } from '../../placement/preemption/decidePreemption.ts';
+import type { Decision } from '../../placement/preemption/decidePreemption.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
@@ -41,12 +41,8 @@ import {
   successorIn,
   type Workload,
 } from '../workload.ts';
-import type { PlanTools } from './applyPlans.ts';
-import {
-  type FrameworkParts,
-  FrameworkPasses,
-  withFrameworks,
-} from './frameworks/frameworkPasses.ts';
+import type { PlanOptions, PlanTools } from './applyPlans.ts';
+import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
 import type { Bursts } from './gathering/bursts.ts';
 import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
@@ -57,18 +53,7 @@ import { type ProposedVictims, proposeVictims, type VictimQuestion } from './pro
 import { StepRound } from './stepRound.ts';
 import type { SupposedTasks } from './supposeTasks.ts';
 
-export interface PreemptionOptions
-  extends Omit<
-    PlanTools,
-    | 'refusedEvictions'
-    | 'index'
-    | 'shares'
-    | 'pace'
-    | 'possibleAgents'
-    | 'obstacles'
-    | 'backlogReasons'
-    | 'demands'
-  > {
+export interface PreemptionOptions extends PlanOptions {
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];
@@ -77,11 +62,6 @@ export interface PreemptionOptions
    * evictions.
    */
   readonly frameworks?: FrameworkParts;
-  /**
-   * Creates stand-ins, so that kube-scheduler leaves the agents' held room free. The controller
-   * awaits this call before it evicts victims.
-   */
-  readonly protectHolds?: (...agents: readonly string[]) => Promise<void>;
   /** If omitted, no task is moved. */
   readonly moves?: MoveOptions | undefined;
   /** Creates the step that makes room for the chart's Pods. If omitted, they get none. */
@@ -90,8 +70,8 @@ export interface PreemptionOptions
   readonly watches: readonly Watch[];
 }
 
-/** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
-export interface PreemptionController extends Controller {
+/** The questions about preemption. They change nothing in the cluster. */
+export interface PreemptionAnswers {
   readonly obstacles: Obstacles;
   readonly backlogReasons: BacklogReasons;
   readonly bursts: Bursts;
@@ -100,15 +80,12 @@ export interface PreemptionController extends Controller {
   readonly poolWaits: PlanTools['scheduler']['poolWaits'];
   /** Unset if moves are off. */
   readonly moves?: Pick<MovePasses, 'whyNot' | 'of' | 'proposer'> | undefined;
-  /** Runs one pass, which starts preemptions for waiting tasks. */
-  consider(): Promise<void>;
+
   /** Returns why the last pass found no preemption for a group, if it found none. */
   whyNot(group: TaskGroup): NoPlan | undefined;
   /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
   shares(): ShareBooks;
-  readonly latestBooks: Shares['latest'];
-  previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
-  previewSupposed(tasks: SupposedTasks): Promise<SupposedPreview>;
+
   /**
    * Returns the plans that a pass would make for the group's tasks, and changes nothing. It ignores
    * waiting times and minimum run times.
@@ -121,51 +98,43 @@ export interface PreemptionController extends Controller {
   hasRoomForGang(group: TaskGroup): boolean;
 }
 
-/** The methods of the controller that change nothing in the cluster. */
-export type PreemptionAnswers = Pick<
-  PreemptionController,
-  | 'whyNot'
-  | 'forgoesVictims'
-  | 'backlogReasons'
-  | 'bursts'
-  | 'propose'
-  | 'proposeVictims'
-  | 'hasRoomForGang'
-  | 'shares'
-  | 'obstacles'
-  | 'poolWaits'
-  | 'moves'
->;
+/** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
+export interface PreemptionController extends Controller, PreemptionAnswers {
+  /** Runs one pass, which starts preemptions for waiting tasks. */
+  consider(): Promise<void>;
+  readonly latestBooks: Shares['latest'];
+  previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
+  previewSupposed(tasks: SupposedTasks): Promise<SupposedPreview>;
+}
 
 const CHECK_MS = 1_000;
 
-export function createPreemptionController(options: PreemptionOptions): PreemptionController {
-  const { frameworks, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
-  const scheduler = frameworks ? withFrameworks(options.scheduler, frameworks) : options.scheduler;
+/** Adds to the options the caches that all passes share. */
+function toolsOf(options: PreemptionOptions): PreemptionOptions & PlanTools {
+  const { frameworks, scheduler, clock, fairnessExclude = [] } = options;
   const index = new TaskIndex(ownerTermsIn(options.workloads));
   const possibleAgents = possibleAgentsIn(options.world);
   const [{ backlogs }, obstacles] = [scheduler, new Obstacles(options)];
-  const waiting = () => scheduler.front();
-  const shares = new Shares({
-    ...options,
-    index,
-    possibleAgents,
-    fairnessExclude,
-    waiting,
-    backlogs,
-  });
-  const tools = {
-    ...options,
-    scheduler,
+  const front = () => scheduler.front(frameworks?.workloads.waiting());
+  const sources = { ...options, index, possibleAgents };
+  return {
+    ...sources,
+    front,
+    waiting: () => scheduler.waiting(frameworks?.workloads.waiting()),
+    nudge: (role) =>
+      frameworks?.workloads.demands.size ? frameworks.trigger() : scheduler.nudge(role),
     demands: frameworks?.workloads.demands ?? new Map(),
-    index,
-    possibleAgents,
-    shares,
+    shares: new Shares({ ...sources, fairnessExclude, waiting: front, backlogs }),
     obstacles,
     backlogReasons: new BacklogReasons({ ...options, backlogs, obstacles }),
     pace: new ReclaimPace(clock, () => frameworks?.workloads.awaitsDemand() === true),
-    refusedEvictions: new RefusedEvictions(options.clock),
+    refusedEvictions: new RefusedEvictions(clock),
   };
+}
+
+export function createPreemptionController(options: PreemptionOptions): PreemptionController {
+  const { frameworks, scheduler, clock, sliceMs = Number.POSITIVE_INFINITY } = options;
+  const tools = toolsOf(options);
   const moves = options.moves && new MovePasses(tools, options.moves);
   const passes = new PreemptionPasses(tools, moves);
   const frameworkPasses = frameworks && new FrameworkPasses(tools, frameworks);
@@ -175,7 +144,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   return {
     name: 'preemption',
     watches: options.watches,
-    obstacles,
+    obstacles: tools.obstacles,
     backlogReasons: tools.backlogReasons,
     bursts: passes.bursts,
     poolWaits: scheduler.poolWaits,
@@ -201,7 +170,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     previewSupposed: (tasks) => inSlices(previewSupposed(tools, tasks), { clock, sliceMs }),
     reconcile: (key) => drive(tools, key, inherited()),
-    propose: (group, besides, tasks = 1) => proposeRoom(tools, group, { besides, tasks }),
+    propose: (group, besides, tasks = 1) => proposeRoom(tools, group, besides, tasks),
     proposeVictims: (question) => proposeVictims(tools, question),
     hasRoomForGang: (group) => hasRoomForGang(tools, group),
   };
@@ -225,7 +194,7 @@ function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
  * in one write.
  */
 async function drive(
-  tools: PlanTools & Pick<PreemptionOptions, 'frameworks' | 'protectHolds' | 'moves'>,
+  tools: PlanTools & Pick<PreemptionOptions, 'frameworks' | 'moves'>,
   key: string,
   inherited: ReadonlySet<string>,
 ): Promise<WorkResult> {
@@ -274,7 +243,7 @@ async function drive(
     await saveChanges(tools, key, withShareAfter(tools, workload, round.steps));
     await saveEndedHolds(workloads.get(key), tools.holds);
   }
-  if (round.steps.some(({ phase }) => phase === 'Held')) tools.scheduler.nudge(workload.role);
+  if (round.steps.some(({ phase }) => phase === 'Held')) tools.nudge(workload.role);
   return { kind: 'requeueAfter', delayMs: CHECK_MS };
 }
 

@@ -26,7 +26,7 @@ import type { PlanBatch } from './planBatch.ts';
 import { MAX_GROUP_VISITS, type RoomPlan } from './planRoom.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
 import { SearchOrder } from './searchOrder.ts';
-import { searchRoom } from './searchRoom.ts';
+import { searchRoom } from './yieldingHolds.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
@@ -109,15 +109,15 @@ export class PreemptionPasses {
    * Errors: a failed write does not stop the pass. The worst such error is thrown at the end.
    */
   async run(): Promise<void> {
-    const { refusedEvictions, scheduler, holds, shares, obstacles, index } = this.#tools;
-    const pass = new Pass(this.#tools, () => this.#contenders(scheduler.front()));
+    const { front, scheduler, holds, shares, obstacles, index } = this.#tools;
+    const pass = new Pass(this.#tools, () => this.#contenders(front()));
     await pass.run(shares.catchUp());
     await this.#tolerate(this.bursts.review());
     obstacles.prune();
     scheduler.reviewBacklogs();
     const hasHolds = !holds.gathered.isEmpty || holds.requests().length > 0;
-    if (hasHolds || scheduler.preemptingUpdates.size > 0 || scheduler.front().length > 0) {
-      const version = this.#versions.read(refusedEvictions.current());
+    if (hasHolds || scheduler.preemptingUpdates.size > 0 || front().length > 0) {
+      const version = this.#versions.read();
       obstacles.refresh(index);
       this.#tools.backlogReasons.review();
       if (pass.isSliceOver) await pass.yield();
@@ -342,7 +342,7 @@ export class PreemptionPasses {
     const isHopeless = this.#hopeless.get(keyOf(contender)) !== undefined;
     const found = searchRoom(this.#tools, pass.state(), { ...contender, stopsNothing }, isHopeless);
     const { state, roomPlan, displace } = found;
-    if (pause !== undefined && !roomPlan.hasPlans) {
+    if (pause !== undefined && roomPlan.plans.length === 0) {
       if (roomPlan.hasChangedState) pass.dropState();
       return;
     }
@@ -360,7 +360,7 @@ export class PreemptionPasses {
     this.bursts.notePlan(contender.tasks[0].group, victims, state.forecast.bursts);
     if (!(await this.#serve(contender, roomPlan, { state, version, batch }))) {
       pass.dropState();
-      if (displace) await this.#tolerate(displace(roomPlan.agents));
+      if (displace) await this.#tolerate(displace(roomPlan.plans.map(({ agent }) => agent.id)));
     }
   }
 
@@ -425,13 +425,13 @@ export class PreemptionPasses {
     const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
     const { jobKey } = group;
-    const { due, noPlan, awaitsOffers, changesAtMs } = roomPlan;
+    const { plans, due, noPlan, awaitsOffers, changesAtMs } = roomPlan;
     // A *settled* group does not search again until the cluster changes. A group is not settled if
     // an agent has recently refused a Pod of the group. Such a refusal expires with time, even if
     // the cluster stays the same.
-    const isSettled = !roomPlan.hasPlans && !state.forecast.isRefusedSomewhere(group);
+    const isSettled = plans.length === 0 && !state.forecast.isRefusedSomewhere(group);
     const queue = keyOf(contender);
-    const movedUp = roomPlan.hasPlans ? this.#tools.scheduler.backlogs.leave(jobKey) : undefined;
+    const movedUp = plans.length > 0 ? this.#tools.scheduler.backlogs.leave(jobKey) : undefined;
     if (movedUp) this.#movedUp.push(movedUp.key);
     const times = { sinceMs: 0, nowMs: this.#tools.clock.nowMs() };
     this.#outcomes.set(queue, {
@@ -443,7 +443,7 @@ export class PreemptionPasses {
       stopsNothing,
       forgoesVictims:
         stopsNothing && !this.#hopeless.get(queue) && hasVictims(state, group, { times }).now,
-      isPartlyServed: !group.gang && due.length > 0 && roomPlan.agents.length < tasks.length,
+      isPartlyServed: !group.gang && due.length > 0 && plans.length < tasks.length,
       isTimed: this.#tools.workloads.get(jobKey)?.isTimed,
       members: membersOf(contender),
       hopeless: this.#hopeless.get(queue),

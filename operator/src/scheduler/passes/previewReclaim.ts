@@ -9,7 +9,8 @@ import type {
 } from '../../../../common/schema/http/whatIf.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { holdKey } from '../../capacity/hold.ts';
-import { roleTableOf, withTopLevelSharing } from '../../capacity/roleTable.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
+import { withTopLevelSharing } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import {
   decidePreemption,
@@ -43,7 +44,7 @@ export function* previewReclaim(
   policy: ImaginedPolicy,
 ): Generator<void, ReclaimPreview> {
   const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
-  const state = gatherPreemption(tools, tools.refusedEvictions.current(), undefined, roles);
+  const state = gatherPreemption(tools, undefined, roles);
   // A misplaced task of the same role is reclaimed under the policy of any level above it.
   const decidesFor = (role: string): boolean => isWithin(role, policy.role ?? role);
   const isByPolicy: PlanFilter = ({ rule, victims }, group) =>
@@ -70,7 +71,8 @@ export function* previewSupposed(
   yield* tools.shares.catchUp();
   const refused = tools.refusedEvictions.current();
   const answers = new Map([...refused.answers, ...supposed.refusals]);
-  const state = gatherPreemption(tools, { ...refused, answers });
+  const refusedEvictions = { current: () => ({ ...refused, answers }) };
+  const state = gatherPreemption({ ...tools, refusedEvictions });
   // Nothing else writes to the index of these tools, so the search runs to its end.
   const preview = (yield* searchVictims(tools, state, () => true)) as ReclaimPreview;
   const stays = (task: TaskView): number => Number(!state.forecast.isGone(task));
@@ -121,18 +123,16 @@ function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolic
  * Returns the waiting tasks as one list per task group or gang, the most urgent list first. Omits a
  * task if it is only assumed, may not preempt or already has a whole hold.
  */
-function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState) {
-  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+function waitingGroups({ world, scheduler, waiting }: PlanTools, { whole }: GatheredState) {
+  const roleOf = gatherRoles(world);
   const held = new Set(whole.map(holdKey));
-  const needy = scheduler
-    .waiting()
-    .filter(
-      ({ group: { role, jobKey, offer }, instance, sinceMs }) =>
-        !offer?.isAssumed &&
-        preemptsFromMs(roleOf.get(role), sinceMs) !== undefined &&
-        scheduler.rejectionOf(jobKey) === undefined &&
-        !held.has(holdKey({ jobKey, instance })),
-    );
+  const needy = waiting().filter(
+    ({ group: { role, jobKey, offer }, instance, sinceMs }) =>
+      !offer?.isAssumed &&
+      preemptsFromMs(roleOf.get(role), sinceMs) !== undefined &&
+      scheduler.rejectionOf(jobKey) === undefined &&
+      !held.has(holdKey({ jobKey, instance })),
+  );
   const groups = Map.groupBy(needy.sort(byUrgency), ({ group }) =>
     group.gang ? group.jobKey : group,
   );

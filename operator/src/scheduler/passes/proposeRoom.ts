@@ -8,15 +8,10 @@ import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
 import { searchWithYielding } from './yieldingHolds.ts';
 
-interface Question {
-  readonly besides: readonly AgentId[];
-  readonly tasks: number;
-}
-
 /** Whether a pass would find room for `minCount` members of a gang without stopping any task. */
 export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
   const { minCount: tasks = 1 } = group.gang ?? {};
-  const state = gatherPreemption(tools, tools.refusedEvictions.current(), { group, tasks });
+  const state = gatherPreemption(tools, { group, tasks });
   releaseOwnParts(state, group, tasks);
   const { kept } = splitGatherers(tools, state, group);
   const wanted = { tasks, whole: { ...group.gang, members: [] }, stopsNothing: true };
@@ -40,7 +35,8 @@ function releaseOwnParts(
 export function proposeRoom(
   tools: PlanTools,
   group: TaskGroup,
-  { besides, tasks }: Question,
+  besides: readonly AgentId[],
+  tasks: number,
 ): Decision {
   const imagined = { group, tasks: besides.length + tasks };
   const { found, yielding } = searchWithYielding(tools, { imagined }, (state, displaces) => {

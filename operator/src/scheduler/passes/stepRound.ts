@@ -11,16 +11,12 @@ import { isOpen, liveVictims, openPreemptions, saveChanges } from '../records/pr
 import type { Preemption, Workload } from '../workload.ts';
 import { endOf, type PlanTools } from './applyPlans.ts';
 
-type Tools = PlanTools & {
-  readonly protectHolds?: (...agents: readonly string[]) => Promise<void>;
-};
-
 /** While evictions go on, the stored deadline lags by at most this. A new leader counts from it. */
 const MAX_LAG_MS = HOLD_MS / 6;
 
 /** Carries out one step of each unfinished preemption of a workload, with all evictions together. */
 export class StepRound {
-  readonly #tools: Tools;
+  readonly #tools: PlanTools;
   readonly #workload: Workload;
   readonly #open: readonly Preemption[];
   readonly #orders: EvictionOrder[] = [];
@@ -28,7 +24,7 @@ export class StepRound {
   #hasBegun = false;
   #isSaving = false;
 
-  constructor(tools: Tools, workload: Workload) {
+  constructor(tools: PlanTools, workload: Workload) {
     this.#tools = tools;
     this.#workload = workload;
     this.#open = workload.records.preemptions.filter((record) => isOpen(record) && !record.moves);

@@ -22,8 +22,7 @@ export interface SupposedTasks {
  * passes are not affected. The index is empty until `shares` has caught up.
  */
 export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanTools {
-  const { scheduler } = tools;
-  const allWaiting = [...scheduler.waiting(), ...supposed.waiting];
+  const allWaiting = [...tools.waiting(), ...supposed.waiting];
   const waiting = () => allWaiting;
   const allocation = withRunning(tools.allocation, supposed.running);
   const index = new TaskIndex(tools.index.quorums.termsOf);
@@ -33,19 +32,8 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
     index,
     possibleAgents: new PossibleAgents(),
     shares: tools.shares.over({ allocation, index, waiting }),
-    scheduler: {
-      waiting,
-      front: waiting,
-      backlogs: scheduler.backlogs,
-      reviewBacklogs: () => undefined,
-      preemptingUpdates: scheduler.preemptingUpdates,
-      nextInLine: scheduler.nextInLine,
-      userShares: scheduler.userShares,
-      poolWaits: scheduler.poolWaits,
-      nudge: scheduler.nudge.bind(scheduler),
-      admittedCount: scheduler.admittedCount.bind(scheduler),
-      rejectionOf: scheduler.rejectionOf.bind(scheduler),
-    },
+    waiting,
+    front: waiting,
   };
 }
 

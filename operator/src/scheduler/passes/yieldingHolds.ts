@@ -17,7 +17,9 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlanTools } from './applyPlans.ts';
+import type { Contender } from './decideSearchOrder.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { planRoom } from './planRoom.ts';
 
 /** Until a move stops a task, its new places are held only for the sake of the waiting instance. */
 const ownerOf = (hold: HoldRequest) =>
@@ -36,7 +38,7 @@ interface YieldTerms extends Terms {
   /** The victims of the room that the group has found. Only holds that rank below one yield. */
   readonly insteadOf?: readonly TaskView[] | undefined;
   /** The tasks of an update or a preview, which are not waiting. */
-  readonly imagined?: Parameters<typeof gatherPreemption>[2];
+  readonly imagined?: Parameters<typeof gatherPreemption>[1];
 }
 
 /**
@@ -148,9 +150,17 @@ async function giveUpRollbackQuota(
   }
 }
 
-/** True if `victims` are only some of `insteadOf`. */
-export const sparesVictims = (victims: readonly TaskView[], insteadOf: readonly TaskView[]) =>
-  victims.length < insteadOf.length && victims.every((victim) => insteadOf.includes(victim));
+/** Returns `YieldTerms.insteadOf`: the victims of the plans, or undefined if there is no plan. */
+const victimsOfFound = (plans: readonly PreemptionPlan[]) =>
+  plans.length > 0 ? plans.flatMap(({ victims }) => victims) : undefined;
+
+/** True if only `second` has plans, or if it has no fewer and needs only some of the victims of `first`. */
+function isBetter(second: readonly PreemptionPlan[], first: readonly PreemptionPlan[]): boolean {
+  const [victims, insteadOf] = [victimsOfFound(second), victimsOfFound(first)];
+  if (!victims || !insteadOf) return victims !== undefined;
+  const isFewer = second.length >= first.length && victims.length < insteadOf.length;
+  return isFewer && victims.every((victim) => insteadOf.includes(victim));
+}
 
 /**
  * A hold yields to whoever could preempt or reclaim its task. Call this for a group that has found
@@ -163,12 +173,12 @@ export function gatherYielding(
   group: TaskGroup,
   terms: YieldTerms,
 ) {
-  const { holds, refusedEvictions } = tools;
+  const { holds } = tools;
   const { yielding, placedFor, changesAtMs } = findYielding(tools, state, group, terms);
   if (yielding.length === 0) return { changesAtMs };
   const gangs = new Set(startingGangs(state).map(({ workload }) => workload.key));
   const sources = { ...tools, holds: holdsBeside(tools, yielding, gangs) };
-  const without = gatherPreemption(sources, refusedEvictions.current(), terms.imagined);
+  const without = gatherPreemption(sources, terms.imagined);
   const firmHolds = () =>
     holds
       .allRequests()
@@ -235,6 +245,27 @@ export function maybeDisplaceFor(
   return without?.placed.has(holdKey(broken)) ? clear([agent]) : undefined;
 }
 
+/** Searches beside all holds, and then in the room of the holds that yield to the group. */
+export function searchRoom(
+  tools: PlanTools,
+  state: GatheredState,
+  contender: Contender,
+  isHopeless: boolean,
+) {
+  const first = planRoom(tools, state, contender);
+  const insteadOf = victimsOfFound(first.plans);
+  if (insteadOf?.length === 0 || contender.stopsNothing || isHopeless)
+    return { state, roomPlan: first };
+  const [{ group, sinceMs }] = contender.tasks;
+  const terms = { times: { sinceMs, nowMs: tools.clock.nowMs() }, insteadOf };
+  const { without, displace, changesAtMs } = gatherYielding(tools, state, group, terms);
+  const second = without && planRoom(tools, without, { ...contender, displaces: true });
+  state.forecast.visits += without?.forecast.visits ?? 0;
+  if (without && second && isBetter(second.plans, first.plans))
+    return { state: without, roomPlan: second, displace };
+  return { state, roomPlan: { ...first, changesAtMs: Math.min(first.changesAtMs, changesAtMs) } };
+}
+
 /**
  * Runs `search` beside all holds, and then in the room of those that yield, as a pass would.
  * Output: `yielding` and `displace` are set if the second result is better.
@@ -246,10 +277,10 @@ export function searchWithYielding<
   terms: YieldTerms & { readonly imagined: { readonly group: TaskGroup } },
   search: (state: GatheredState, displaces: boolean) => Found,
 ) {
-  const state = gatherPreemption(tools, tools.refusedEvictions.current(), terms.imagined);
+  const state = gatherPreemption(tools, terms.imagined);
   const found = search(state, false);
   const first = [...found.plans.values()];
-  const insteadOf = first.length > 0 ? victimsOf(first) : undefined;
+  const insteadOf = victimsOfFound(first);
   if (insteadOf?.length === 0) return { state, found };
   const { without, yielding, displace } = gatherYielding(tools, state, terms.imagined.group, {
     ...terms,
@@ -257,11 +288,6 @@ export function searchWithYielding<
   });
   if (without === undefined) return { state, found };
   const again = search(without, true);
-  const second = [...again.plans.values()];
-  const isBetter = insteadOf
-    ? second.length >= first.length && sparesVictims(victimsOf(second), insteadOf)
-    : second.length > 0;
-  return isBetter ? { state: without, found: again, yielding, displace } : { state, found };
+  if (!isBetter([...again.plans.values()], first)) return { state, found };
+  return { state: without, found: again, yielding, displace };
 }
-
-const victimsOf = (plans: readonly PreemptionPlan[]) => plans.flatMap(({ victims }) => victims);

@@ -16,6 +16,7 @@ import {
   quotaVeto,
   withTask,
 } from '../../placement/quotaChecks.ts';
+import { countWhile } from '../queue/backlogs.ts';
 import type { PoolChoice, PoolChoices } from '../queue/decidePoolWait.ts';
 import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
 import { decidePoolAsks } from './decidePoolAsks.ts';
@@ -160,13 +161,8 @@ function withDemand(use: Charged, demand: NodeDemand, { choicesOf }: DemandFacts
 
 function countWithin(demand: NodeDemand, isAllowed: (tasks: TaskGroup) => boolean): number {
   if (isAllowed(multiplied(demand, demand.count))) return demand.count;
-  let [allowed, refused] = [0, demand.count];
-  while (refused - allowed > 1) {
-    const middle = Math.floor((allowed + refused) / 2);
-    if (isAllowed(multiplied(demand, middle))) allowed = middle;
-    else refused = middle;
-  }
-  return allowed;
+  const counts = Array.from({ length: demand.count }, (_, at) => at + 1);
+  return countWhile(counts, (count) => isAllowed(multiplied(demand, count)));
 }
 
 /**

@@ -2,7 +2,7 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty, sizeKey } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { holdKey, isWhole } from '../../capacity/hold.ts';
+import { holdKey, holdKeyFor, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures, ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
@@ -12,7 +12,7 @@ import { quotaUseOf, withTask } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
+import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
@@ -51,8 +51,7 @@ export function gatherNodeDemand(
       .filter(isWhole)
       .map((hold) => [holdKey(hold), hold.agent]),
   );
-  const heldOn = ({ group, instance }: PendingTask) =>
-    held.get(holdKey({ jobKey: group.jobKey, instance }));
+  const heldOn = (task: PendingTask) => held.get(holdKeyFor(task));
   const hasRoom = (task: PendingTask) => heldOn(task) !== undefined;
   const rankOf = ({ demands }: Applicant) =>
     sources.askingOrder.rankOf(demands[0]?.group.jobKey ?? '');
@@ -166,9 +165,7 @@ const frameworkApplicants = (
       .filter(({ need }) => need.source === 'requested' && !need.agent && isEmpty(need.revocable))
       .map(({ group, tasks }) => ({
         group,
-        count: tasks.filter(
-          ({ instance }) => !held.has(holdKey({ jobKey: group.jobKey, instance })),
-        ).length,
+        count: tasks.filter(({ instance }) => !held.has(holdKeyFor({ group, instance }))).length,
       }))
       .filter(({ count }) => count > 0),
   )

@@ -58,6 +58,8 @@ export class AdmissionCheck {
     tasks: readonly PendingTask[],
     alreadyPlanned: number,
   ): Promise<number> {
+    // A framework's Pods are unknown until it launches them, so there is no dry run.
+    if (workload.framework) return tasks.length;
     const demand = demandsOf(workload).find(({ task }) => task.podName === tasks[0]?.podName);
     if (demand === undefined) return 0;
     const key = keyOf(workload, demand.templateHash);

@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import { serviceOf } from '../../tasks/essential.ts';
@@ -41,8 +41,8 @@ function hasHistory({ world, workloads, jobUse, clock }: Sources, group: TaskGro
   if (!isEmpty(jobUse.held(jobUid))) return true;
   const { preemptions = [], preempted = [], gathering } = workloads.get(jobKey)?.records ?? {};
   if (gathering || preemptions.length + preempted.length > 0) return true;
-  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
-  if (roleOf.get(role)?.spec.jobOrder === 'fair' && !isEmpty(jobUse.average(jobUid))) return true;
+  const isFair = gatherRoles(world).get(role)?.spec.jobOrder === 'fair';
+  if (isFair && !isEmpty(jobUse.average(jobUid))) return true;
   const tasks = world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
   return tasks.some(({ terminal }) => !terminal) || refusalsOf(tasks, clock.nowMs()).size > 0;
 }

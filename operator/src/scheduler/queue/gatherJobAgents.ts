@@ -1,13 +1,15 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
-import type { PendingTask } from '../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { isDevice, type Resources } from '../../../../common/model/resources.ts';
 import { attributesOf } from '../../capacity/agents.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import type { GangInput } from '../../placement/gangStarts.ts';
 import type { MatchInput } from '../../placement/matcher.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
 import { kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
-import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { revisionOf } from '../holds/storedReplacements.ts';
 
 /** A Pod that is never bound delays the next trial of an agent by this much. */
 const MAX_TRIAL_MS = 5_000;
@@ -59,4 +61,33 @@ export function gatherJobAgents(
         ),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), nowMs),
   };
+}
+
+interface Sources {
+  readonly world: World;
+  readonly allocation: Pick<AllocationState, 'agent'>;
+}
+
+/**
+ * Returns the agent of each live task of the group's job that is about to be replaced: it is
+ * stopping, is a guest of another revision, or its agent is being drained. An outdated task of a
+ * job is not listed, because its successor keeps its agent.
+ */
+export function gatherOutgoing(
+  { world, allocation }: Sources,
+  group: TaskGroup,
+): readonly AgentId[] {
+  const revision = revisionOf({ metadata: { name: '', labels: group.placement?.labels ?? {} } });
+  const isOutdated = ({ pod }: TaskView): boolean =>
+    pod.guest !== undefined && revisionOf(pod) !== revision;
+  const isDrained = ({ agent: name }: TaskView): boolean => {
+    const node = world.nodes.get({ name });
+    const reason = node && allocation.agent(node).agent.unschedulableReason;
+    return reason === 'NodeCordoned' || reason === 'InMaintenance';
+  };
+  return world.pods
+    .byIndex('jobUid', group.jobUid)
+    .map(taskViewOf)
+    .filter((task) => !task.terminal && (isLeaving(task) || isOutdated(task) || isDrained(task)))
+    .map(({ agent }) => agent);
 }

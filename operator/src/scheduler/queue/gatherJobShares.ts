@@ -2,8 +2,8 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import type { PastUse } from '../../capacity/pastUse.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { World } from '../../runtime/world.ts';
 import { quorumsOfWaiting, type Stake, serviceOf, stakeOf } from '../../tasks/essential.ts';
@@ -28,7 +28,7 @@ export function gatherJobShares(
   { world, workloads, shareTree, jobUse, isDrained }: JobShareSources,
   launching: ReadonlyMap<string, Launch>,
 ): JobShares {
-  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const roleOf = gatherRoles(world);
   const lacked = new Map<TaskGroup, number>();
   let byJob: ReadonlyMap<string, readonly Launch[]> | undefined;
   return {

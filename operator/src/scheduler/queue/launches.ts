@@ -5,14 +5,17 @@ import {
   type TaskGroup,
   TIER_RANK,
 } from '../../../../common/model/job.ts';
+import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { LaunchRequest } from '../../offers/types.ts';
+import type { World } from '../../runtime/world.ts';
+import { isGated } from '../../tasks/agentOfPod.ts';
 import { CONCURRENT_CREATIONS } from '../../tasks/launcher.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import { namespaceOf, taskKey } from '../taskKey.ts';
-import { NodeNames } from './nodeNames.ts';
+import { keysOf, namespaceOf, taskKey } from '../taskKey.ts';
 import type { StartTimes } from './startTimes.ts';
 
 export interface LaunchOptions {
@@ -38,6 +41,9 @@ const RESUME_AT = MAX_IN_FLIGHT / 2;
 /** It waits no longer for that, because the launches of one namespace may be slow. */
 export const MAX_WAIT_MS = 2_000;
 
+const MAX_NAMESPACES = 1_000;
+const REFUSAL_TTL_MS = 10 * 60_000;
+
 /** The launches in flight of one namespace. */
 interface Backlog {
   count: number;
@@ -54,17 +60,18 @@ interface Backlog {
  * Healthy namespaces share one limit, because a limit for each would override the order of turns.
  */
 export class Launches {
-  readonly nodeNames: NodeNames;
   readonly #options: LaunchOptions;
   readonly #inFlight = new Map<string, Launch>();
   readonly #backlogs = new Map<string, Backlog>();
+  /** The namespaces in which the API server has refused a Pod because it sets `nodeName`. */
+  readonly #refusingNodeNames: ExpiringCache<true>;
   /** The group of the task that reached `MAX_IN_FLIGHT`. It is unset again at `RESUME_AT`. */
   #cutOff: TaskGroup | undefined;
   #fullAtMs = 0;
 
   constructor(options: LaunchOptions) {
     this.#options = options;
-    this.nodeNames = new NodeNames(options.clock);
+    this.#refusingNodeNames = new ExpiringCache(options.clock, MAX_NAMESPACES);
   }
 
   /** The launches in flight, by `taskKey`. */
@@ -132,6 +139,21 @@ export class Launches {
     if (--backlog.count === 0) this.#backlogs.delete(namespace);
   }
 
+  /** Lets kube-scheduler bind the next Pods of the namespace. */
+  noteNodeNameRefusal(namespace: string): void {
+    this.#refusingNodeNames.set(namespace, true, REFUSAL_TTL_MS);
+  }
+
+  /**
+   * Adds a scheduling gate to the Pod if its namespace refuses `nodeName`. A gated Pod is created
+   * without `nodeName`, and kube-scheduler binds it later.
+   */
+  #maybeGate(pod: Pod): Pod {
+    const isFree = this.#refusingNodeNames.get(pod.metadata.namespace ?? '') === undefined;
+    if (isFree || isGated(pod) || pod.guest !== undefined) return pod;
+    return { ...pod, spec: { ...pod.spec, schedulingGates: [{ name: AGENT_GATE }] } };
+  }
+
   #isStalled({ count, progressMs }: Backlog): boolean {
     return (
       count >= CONCURRENT_CREATIONS && this.#options.clock.monotonicMs() - progressMs >= MAX_WAIT_MS
@@ -147,7 +169,7 @@ export class Launches {
 
   #requestFor(task: PendingTask, built: Pod): LaunchRequest {
     const { resources, revocable, constraints } = task.group;
-    const pod = this.nodeNames.fit(built);
+    const pod = this.#maybeGate(built);
     const added = subtract(resources, taskViewOf(pod).resources);
     // Pin the task to the chosen agent if the user wrote constraints in the workload.
     // kube-scheduler may be the one to bind the Pod, and it does not enforce those constraints.
@@ -159,4 +181,15 @@ export class Launches {
     const more = isEmpty(added) ? {} : { added };
     return { task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more };
   }
+}
+
+/**
+ * True if the task's launch is complete. A job's task is launched once its Pod is in the cache. A
+ * guest's Pod exists from the start, so a guest is launched once its Pod no longer waits for
+ * room.
+ */
+export function isLaunched({ pods }: Pick<World, 'pods'>, task: PendingTask): boolean {
+  const pod = pods.get(keysOf(task).pod);
+  if (task.gatedUid === undefined) return pod !== undefined;
+  return pod?.guest?.isWaiting !== true || pod.metadata.uid !== task.gatedUid;
 }

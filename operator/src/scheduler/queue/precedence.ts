@@ -6,8 +6,8 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { Client, RoleSpec } from '../../allocator/types.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { Offer } from '../../offers/types.ts';
 import { copiesIn } from '../../placement/roomWhenEmpty.ts';
 import { needOf } from '../../placement/sampleHosts.ts';
@@ -97,7 +97,7 @@ export class Precedence {
 
   mayPreempt({ group, sinceMs }: PendingTask): boolean {
     const { world, clock } = this.#sources;
-    const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+    const role = gatherRoles(world).get(group.role);
     return !group.neverPreempts && (preemptsFromMs(role, sinceMs) ?? Infinity) <= clock.nowMs();
   }
 

@@ -15,13 +15,18 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import { fits, subtract } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { contextAlone, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { World } from '../../runtime/world.ts';
 import type { Demand } from '../workload.ts';
-import { findOtherAgent, lackOn } from './retryRoom.ts';
 
 export interface RetryWait {
   readonly avoided: readonly AgentId[];
@@ -132,6 +137,43 @@ export class RetryWaits {
     }
     return entry.waits;
   }
+}
+
+/** Returns an agent outside `failedOn` that could hold the task if no other task used room or quota. */
+function findOtherAgent(
+  state: AllocationState,
+  group: TaskGroup,
+  failedOn: readonly AgentId[],
+): AgentId | undefined {
+  const context = contextAlone(group, state.cluster());
+  const unused = { roles: state.roles(), consumed: new Map(), pools: new Map() };
+  const couldHold = (agent: AllocatorAgent): boolean =>
+    fitsWhenEmpty(agent, context) &&
+    fits(group.resources, roomFor(agent, group.role, []).resources) &&
+    fits(group.revocable, agent.revocable) &&
+    context.rules?.podFault(agent.id)?.code !== 'PodAffinity' &&
+    !limitExcesses(consumptionIn(unused, poolOf(agent).name), group.role, group.resources).length;
+  for (const { agent } of state.agents())
+    if (agent && !failedOn.includes(agent.id) && couldHold(agent)) return agent.id;
+  return undefined;
+}
+
+/** Says what a task lacks to start on the agent now, if anything. Offered room counts as free. */
+function lackOn(
+  state: AllocationState,
+  group: TaskGroup,
+  id: AgentId,
+): 'room' | 'quota' | undefined {
+  const { agent, allocations = [] } = state.lastFacts(id) ?? {};
+  if (!agent || !fitsWhenEmpty(agent, contextAlone(group, state.cluster()))) return 'room';
+  const taken = allocations.filter(({ kind }) => kind !== 'offer');
+  const { resources, reserved } = roomFor(agent, group.role, taken);
+  if (!fits(group.resources, resources)) return 'room';
+  const { consumption } = state.lastTotals();
+  const isAtLimit = [consumption, consumptionIn(consumption, poolOf(agent).name)].some(
+    (use) => limitExcesses(use, group.role, subtract(group.resources, reserved)).length > 0,
+  );
+  return isAtLimit ? 'quota' : undefined;
 }
 
 /** A gang has rules of its own for failures, and `perAgent` leaves a task no choice. */

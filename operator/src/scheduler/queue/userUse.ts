@@ -1,6 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { type PendingTask, type TaskGroup } from '../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { add, type Resources } from '../../../../common/model/resources.ts';
@@ -8,8 +8,8 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
+import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { Accounts } from '../../capacity/pastUse.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type UserAccounts, UserShares } from '../../placement/userShares.ts';
 import { versionsIn } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
@@ -87,8 +87,7 @@ export class UserUse {
   }
 
   #labelKeyIn(role: RolePath): string | undefined {
-    const { roles, quotas } = this.#options.world;
-    return userLabelOf(roleTableOf(roles.list(), quotas.list()).roleOf.get(role));
+    return userLabelOf(gatherRoles(this.#options.world).get(role));
   }
 
   #accountsOf(

@@ -23,11 +23,7 @@ import { createLauncher } from '../../tasks/launcher.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { StartTimes } from './startTimes.ts';
-import {
-  createWorkloadScheduler,
-  type WorkloadScheduler,
-  type WorkloadSchedulerOptions,
-} from './workloadScheduler.ts';
+import { WorkloadScheduler, type WorkloadSchedulerOptions } from './workloadScheduler.ts';
 
 const SHOP = 'Batch/apps/shop';
 const WEB = rolePath('web');
@@ -109,7 +105,7 @@ function newLoop(): AllocationLoop {
 }
 
 const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadScheduler =>
-  createWorkloadScheduler({
+  new WorkloadScheduler({
     loop,
     world: all.world,
     kube: all.kube,

@@ -38,12 +38,10 @@ import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { type Backlogs, tasksBehind } from './backlogs.ts';
 import { BlockedWorkloads } from './blockedWorkloads.ts';
 import { gatherBacklogKey } from './gatherBacklogKey.ts';
-import { gatherJobAgents } from './gatherJobAgents.ts';
+import { gatherJobAgents, gatherOutgoing } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
-import { gatherOutgoing } from './gatherOutgoing.ts';
-import { isLaunched } from './isLaunched.ts';
-import { Launches, type LaunchOptions } from './launches.ts';
-import type { Line } from './lines.ts';
+import { isLaunched, Launches, type LaunchOptions } from './launches.ts';
+import { type Line, wakeOnRuleChanges } from './lines.ts';
 import { NextInLine } from './nextInLine.ts';
 import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
@@ -51,7 +49,6 @@ import { PoolWaits } from './poolWaits.ts';
 import { exposedFrameworks, Precedence, type PrecedenceSources } from './precedence.ts';
 import { UserUse } from './userUse.ts';
 import { waitingFor } from './waitingFor.ts';
-import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
 
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
 const OFFER_WAIT_MS = 2_000;
@@ -67,10 +64,6 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSour
   readonly kept?: () => QuotaUse | undefined;
   readonly precedence?: PrecedenceSources;
   readonly guarantees?: () => GuaranteeInput | undefined;
-}
-
-export function createWorkloadScheduler(options: WorkloadSchedulerOptions): WorkloadScheduler {
-  return new WorkloadScheduler(options);
 }
 
 /** Controllers use the methods up to `nudge`, and the allocator the rest. Every `key` is a `Workload.key`. */
@@ -122,12 +115,7 @@ export class WorkloadScheduler implements OwnScheduler {
     this.nextInLine = new NextInLine({
       ...options,
       lackedBy: (group) => gatherJobShares(options, this.#launches.inFlight).lackedBy?.(group) ?? 0,
-      isRunning: (uid) =>
-        gatherJobAgents(
-          options.world,
-          this.#launches.inFlight,
-          options.clock.nowMs(),
-        ).hasStayingTask(uid),
+      isRunning: (uid) => this.#jobAgents().hasStayingTask(uid),
       onChangeoverEnd: () => options.loop.trigger(),
     });
     this.#admission = new AdmissionCheck(options);
@@ -230,11 +218,7 @@ export class WorkloadScheduler implements OwnScheduler {
   }
 
   readonly waitingFor: OwnScheduler['waitingFor'] = (agent, role) => {
-    const { world, clock, loop } = this.#options;
-    const rules = () => ({
-      ...gatherJobAgents(world, this.#launches.inFlight, clock.nowMs()),
-      cluster: loop.state.cluster(),
-    });
+    const rules = () => ({ ...this.#jobAgents(), cluster: this.#options.loop.state.cluster() });
     const successors = [...this.heldUpdates.values()].flat();
     return waitingFor({ queue: this.#queue, successors, rules }, agent, role);
   };
@@ -258,11 +242,11 @@ export class WorkloadScheduler implements OwnScheduler {
 
   place(round: Round): boolean {
     const { world, clock, loop, guarantees, starts, onUnusable, precedence } = this.#options;
-    const { inFlight, capacity } = this.#launches;
+    const { capacity } = this.#launches;
     const { lines } = this.#queue;
     const { placed, unusable, isComplete } = placeTasks({
       ...round,
-      ...gatherJobAgents(world, inFlight, clock.nowMs()),
+      ...this.#jobAgents(),
       lines,
       backlogs: this.backlogs,
       outgoingOf: memoize((group: TaskGroup) =>
@@ -290,6 +274,11 @@ export class WorkloadScheduler implements OwnScheduler {
   /** Returns the present shares of the users of fair roles. Use the result for one decision. */
   readonly userShares = (): UserShares =>
     this.userUse.shares(() => this.#options.shareTree().total, this.#launches.inFlight.values());
+
+  #jobAgents() {
+    const { world, clock } = this.#options;
+    return gatherJobAgents(world, this.#launches.inFlight, clock.nowMs());
+  }
 
   #jobShares() {
     return { ...gatherJobShares(this.#options, this.#launches.inFlight), users: this.userShares() };
@@ -322,7 +311,7 @@ export class WorkloadScheduler implements OwnScheduler {
     const workload = this.#queue.get(key);
     const demand = workload?.pending.find((entry) => entry.task.podName === podName);
     if (workload === undefined || demand === undefined) return;
-    if (failure.isForNode === true) this.#launches.nodeNames.noteRefusal(namespaceOf(key));
+    if (failure.isForNode === true) this.#launches.noteNodeNameRefusal(namespaceOf(key));
     const { reason } = this.#queue.reject(demand, failure);
     this.#options.log.warn('task Pod refused', {
       job: key,

@@ -1,12 +1,10 @@
 import type { Reason } from '../../../../common/model/reason.ts';
-import { isKubeError } from '../../../../common/ports/kubeApi.ts';
+import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
 import { arePeers } from '../../sharing/rank.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
-import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preempted } from '../workload.ts';
-import type { RecordTools, WorkloadSources } from './preemptionRecords.ts';
-import { withPreempted } from './preemptionRecords.ts';
+import { type RecordTools, type WorkloadSources, withPreempted } from './preemptionRecords.ts';
 
 export interface Loss {
   readonly task: TaskView;
@@ -41,11 +39,9 @@ export async function recordLoss(
     (all, { task, record }) => withPreempted(all, { ...record, pod: task.key }),
     [...stored],
   );
-  if (added.length > 0)
-    await workload?.saveRecords({ preempted }, reclaimed).catch((error: unknown) => {
-      // Ignore these errors, or a workload with an unwritable status could never be preempted.
-      if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
-    });
+  // Ignore these errors, or a workload with an unwritable status could never be preempted.
+  const unwritable = ignoring('invalid', 'forbidden', 'notFound');
+  if (added.length > 0) await workload?.saveRecords({ preempted }, reclaimed).catch(unwritable);
   // A guest gets the event even if the record already exists. An earlier call may have stored the
   // record and then failed to emit the event. Only the event shows the cause on a guest's Pod.
   for (const loss of losses) {

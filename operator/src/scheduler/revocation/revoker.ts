@@ -4,7 +4,7 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, amountOf } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { type Clock, sleep } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { LendingAnswer, LendingReport } from '../../../../common/schema/http/lendingReport.ts';
 import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.ts';
@@ -102,15 +102,12 @@ export class Revoker {
     });
     await tryEach(checked, async ({ task: { pod } }) => {
       const { uid, resourceVersion } = pod.metadata;
-      try {
-        // `resourceVersion` makes the patch fail if the Pod has changed, so a task that has just
-        // ended is never annotated. The actuator's next report retries a failed patch.
-        await kube.patch(PODS, keyOf(pod), 'merge', {
-          metadata: { uid, resourceVersion, annotations },
-        });
-      } catch (error) {
-        if (!isKubeError(error, 'conflict', 'notFound')) throw error;
-      }
+      // `resourceVersion` makes the patch fail if the Pod has changed, so a task that has just
+      // ended is never annotated. The actuator's next report retries a failed patch.
+      const metadata = { uid, resourceVersion, annotations };
+      await kube
+        .patch(PODS, keyOf(pod), 'merge', { metadata })
+        .catch(ignoring('conflict', 'notFound'));
     });
   }
 

@@ -1,10 +1,18 @@
 import { stableJson } from '../../../../common/model/hash.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { add, min, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
+import {
+  add,
+  isEmpty,
+  min,
+  type Resources,
+  sumOf,
+  times,
+} from '../../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
 import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import { idleReservations } from '../../capacity/idleReservations.ts';
+import { idleIn } from '../../capacity/agents.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { PoolSupply } from '../../sharing/pools/allotment.ts';
@@ -24,20 +32,27 @@ export interface Tasks {
 }
 
 /** The unused part of a reservation cannot be reclaimed, so it counts as a production task. */
-export const idleClasses = (
+export function idleClasses(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
   pool?: string,
-): readonly ClassDemand[] =>
-  idleReservations(splitAgents(agents).reserving, (id) => index.stockOn(id).tasks).map(
-    ({ role, resources }) => ({
+): readonly ClassDemand[] {
+  const idle = new Map<RolePath, Resources>();
+  for (const { id, reservations } of splitAgents(agents).reserving) {
+    const idleOf = idleIn(reservations, index.stockOn(id).tasks);
+    for (const each of reservations)
+      idle.set(each.role, add(idle.get(each.role) ?? {}, idleOf(each)));
+  }
+  return [...idle]
+    .filter(([, resources]) => !isEmpty(resources))
+    .map(([role, resources]) => ({
       ...classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined }),
       pool,
       count: 1,
       staying: 1,
       tolerations: [],
-    }),
-  );
+    }));
+}
 
 export function productionByRole(running: readonly CountedClass[]): PoolSupply['production'] {
   const sums = new Map<string, Resources>();

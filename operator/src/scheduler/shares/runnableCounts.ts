@@ -5,6 +5,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { agentsById } from '../../placement/clusterFigures.ts';
 import { contextAlone, fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import { isSameList } from '../holds/holdTable.ts';
 import { requirementsOf } from '../queuesOf.ts';
 
 /**
@@ -40,9 +41,7 @@ export class RunnableCounts {
 
   /** Returns the same list as before if no agent has changed. */
   setAgents(agents: readonly AllocatorAgent[]): readonly AllocatorAgent[] {
-    const known = this.#agents;
-    if (known.length !== agents.length || agents.some((agent, at) => agent !== known[at]))
-      this.#agents = agents;
+    if (!isSameList(this.#agents, agents)) this.#agents = agents;
     return this.#agents;
   }
 

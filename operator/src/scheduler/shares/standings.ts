@@ -23,6 +23,7 @@ export interface IndexSources {
     | 'followAgents'
     | 'shareTree'
     | 'lastFigures'
+    | 'pastUse'
   >;
   readonly index: TaskIndex;
 }

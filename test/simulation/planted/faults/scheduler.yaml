@@ -191,7 +191,7 @@
 
 - name: retryWaitsForNoNode
   bug: a retry waits although no other node could hold it
-  file: scheduler/queue/retryRoom.ts
+  file: scheduler/queue/retryWaits.ts
   text: agent && !failedOn.includes(agent.id) && couldHold(agent)
   replacement: agent
   scenario: training

@@ -2,11 +2,14 @@ import { JOBS_FRAMEWORK } from '../../../../../common/model/ids.ts';
 import { add } from '../../../../../common/model/resources.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
-import type { World } from '../../../runtime/world.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import { liveVictims, openRecordsOf } from '../../records/preemptionRecords.ts';
-import type { Preemption, Workloads } from '../../workload.ts';
+import {
+  liveVictims,
+  openRecordsOf,
+  type WorkloadSources,
+} from '../../records/preemptionRecords.ts';
+import type { Preemption } from '../../workload.ts';
 
 const WARNING_MS = 30_000;
 
@@ -27,13 +30,11 @@ const isOfFramework = ({ job }: Preemption['victims'][number]) => job.startsWith
 export class EvictionWarnings {
   /** Inverse offers that ask a framework to stop tasks voluntarily. No eviction follows. */
   requests: readonly InverseRequest[] = [];
-  readonly #sources: { readonly world: World; readonly clock: Clock };
-  readonly #workloads: Workloads;
+  readonly #sources: WorkloadSources & { readonly clock: Clock };
   #leadsSinceMs: number | undefined;
 
-  constructor(sources: { readonly world: World; readonly clock: Clock }, workloads: Workloads) {
+  constructor(sources: WorkloadSources & { readonly clock: Clock }) {
     this.#sources = sources;
-    this.#workloads = workloads;
   }
 
   /** True while the victim must not be evicted, because its warning period has not ended. */
@@ -48,7 +49,7 @@ export class EvictionWarnings {
    */
   list(): readonly InverseRequest[] {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
-    const warnings = openRecordsOf(this.#workloads.preempting())
+    const warnings = openRecordsOf(this.#sources.workloads.preempting())
       .flatMap((record) =>
         liveVictims(this.#sources.world, { victims: record.victims.filter(isOfFramework) })
           .filter((task) => warningMsOf(record.rule, task) > 0)

@@ -1,13 +1,17 @@
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { OfferId } from '../../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
 import { fits } from '../../../../../common/model/resources.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
+import { hasGuarantees } from '../../../allocator/poolRoles.ts';
+import { hasReclaim } from '../../../allocator/sharingAt.ts';
 import { type Hold, isUsable } from '../../../capacity/hold.ts';
 import type { Offer } from '../../../offers/types.ts';
-import { FrameworkWorkloads } from '../../frameworks/frameworkWorkloads.ts';
+import type { FrameworkWorkloads } from '../../frameworks/frameworkWorkloads.ts';
 import type { PlanTools } from '../applyPlans.ts';
-import { EvictionWarnings } from './evictionWarnings.ts';
-import { gatherRequests } from './gatherRequests.ts';
+import { gatherPreemption } from '../gatherPreemption.ts';
+import { decideRequests, guarantorsOf } from './decideRequests.ts';
+import type { EvictionWarnings } from './evictionWarnings.ts';
 
 /** The dependencies that a pass for frameworks needs in addition to `PlanTools`. */
 export interface FrameworkParts {
@@ -19,26 +23,6 @@ export interface FrameworkParts {
 
 /** How often Mezzo decides which production tasks to ask frameworks to stop. */
 const REQUESTS_MS = 10_000;
-
-/** Returns the scheduler as passes see it: the tasks of frameworks wait beside its own. */
-export const withFrameworks = (
-  scheduler: PlanTools['scheduler'],
-  { workloads, trigger }: FrameworkParts,
-): PlanTools['scheduler'] => ({
-  nextInLine: scheduler.nextInLine,
-  userShares: scheduler.userShares,
-  poolWaits: scheduler.poolWaits,
-  preemptingUpdates: scheduler.preemptingUpdates,
-  rejectionOf: (key) => scheduler.rejectionOf(key),
-  waiting: () => scheduler.waiting(workloads.waiting()),
-  front: () => scheduler.front(workloads.waiting()),
-  backlogs: scheduler.backlogs,
-  reviewBacklogs: () => scheduler.reviewBacklogs(),
-  nudge: (role) => (workloads.demands.size > 0 ? trigger() : scheduler.nudge(role)),
-  // A framework's Pods are unknown until it launches them, so there is no dry run.
-  admittedCount: async (workload, tasks, planned) =>
-    workload.framework ? tasks.length : await scheduler.admittedCount(workload, tasks, planned),
-});
 
 /** Tells frameworks what a preemption pass has decided: by inverse offers, and by offers of held room. */
 export class FrameworkPasses {
@@ -87,4 +71,35 @@ function splittingOffers(holds: readonly Hold[], offers: readonly Offer[]): read
   return offers
     .filter((offer) => holdsOn.has(offer.agent) && !served.has(offer.agent))
     .map(({ id }) => id);
+}
+
+/** Frameworks are asked to make room for at most this many roles at a time. */
+const MAX_ROLES = 8;
+
+/**
+ * Returns the inverse offers that ask frameworks to stop production tasks voluntarily. The aim is
+ * to make room for the oldest waiting task of each role that is below its guarantee.
+ */
+function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
+  const { world, front, shares, clock, holds, allocation } = tools;
+  if (world.frameworks.list().length === 0) return [];
+  const waiting = front().filter(({ group }) => !group.offer?.isAssumed);
+  if (waiting.length === 0) return [];
+  const { roles } = allocation.snapshot().snapshot;
+  if (!hasReclaim(roles) || !hasGuarantees(roles)) return [];
+  const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
+  const isGuaranteed = (group: TaskGroup): boolean => {
+    const books = shares.now();
+    return books.poolsOf(group).some((pool) => guarantorsOf(books, group, pool).length > 0);
+  };
+  const owed = [...Map.groupBy(waiting, ({ group }) => group)]
+    .filter(([group]) => !served.has(group.jobKey) && !group.gang && group.tier !== 'revocable')
+    .filter(([group]) => isGuaranteed(group) && shares.runnable(group, 1) > 0)
+    .map(([, tasks]) => tasks[0] as PendingTask)
+    .sort((left, right) => left.sinceMs - right.sinceMs);
+  if (owed.length === 0) return [];
+  const { forecast } = gatherPreemption(tools);
+  return [...Map.groupBy(owed, ({ group }) => group.role).values()]
+    .slice(0, MAX_ROLES)
+    .flatMap(([oldest]) => decideRequests(forecast, oldest as PendingTask, clock.nowMs()));
 }

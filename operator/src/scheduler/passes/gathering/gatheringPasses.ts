@@ -125,7 +125,7 @@ export class GatheringPasses {
       await holds.gathered.save(latest ?? workload, records);
     });
     // A gang's instances beyond `minCount` may start now.
-    for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
+    for (const { workload } of changes) if (workload.gang) this.#tools.nudge(workload.role);
     const hasAsked = await this.#checkAdmission(state);
     return changes.length === 0 && !hasAsked;
   }

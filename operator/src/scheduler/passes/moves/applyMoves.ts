@@ -6,6 +6,7 @@ import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { delayOn, offersUnderQuota } from '../../../placement/preemption/delay.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
+import { graceMsOf } from '../../goneByMs.ts';
 import { FIRST_SUCCESSOR } from '../../holds/replacements.ts';
 import { subjectOf } from '../../records/decideStep.ts';
 import { describeMoves } from '../../records/roomBeingMade.ts';
@@ -53,7 +54,9 @@ export async function applyMoves(
         victims: [],
         moves: stored,
         readyBy: isoTime(readyByMs),
-        graceDeadline: isoTime(readyByMs + Math.max(0, ...moves.map(graceMsOf))),
+        graceDeadline: isoTime(
+          readyByMs + Math.max(0, ...victims.map(({ pod }) => graceMsOf(pod))),
+        ),
         message:
           `moves ${describeMoves(stored)} to make room on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`.slice(
             0,
@@ -65,9 +68,6 @@ export async function applyMoves(
   const apply = isWhole ? applyWhole : applyPlans;
   return await tools.holds.decided.during(planned, () => apply(tools, planned, state));
 }
-
-const graceMsOf = ({ task }: PlannedMove): number =>
-  (task.pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
 /** Places a task in the forecast, and returns the offers that must be rescinded for it. */
 function occupy(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) {

@@ -154,7 +154,7 @@ export class MovePasses {
     const claims = await gatherMovedClaims(tools, this.#options.readClaims);
     return (group, besides, tasks) => {
       const imagined = { group, tasks: besides.length + tasks };
-      const state = gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
+      const state = gatherPreemption(tools, imagined);
       const { forecast } = state;
       for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
         forecast.place(group, agent);

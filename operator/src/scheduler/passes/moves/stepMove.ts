@@ -13,10 +13,7 @@ import { maySafelyStop } from './reviewMoves.ts';
 /** How long the new place stays held for a replacement after all moved tasks have ended. */
 const REPLACEMENT_MS = 60_000;
 
-type Tools = PlanTools & {
-  readonly protectHolds?: (agent: string) => Promise<void>;
-  readonly moves?: object | undefined;
-};
+type Tools = PlanTools & { readonly moves?: object | undefined };
 
 /**
  * Takes the next step of a move, and returns its record if that has changed. The steps are those of a preemption,
