@@ -75,7 +75,13 @@ export function decideRolloutState(facts: RolloutStateFacts): RolloutState {
 
   const { role, tier, isTierNamed } = newest.guest;
   const takesTurns = facts.hasFairShare() && tier === 'preemptible' && !isTierNamed;
-  const state = { size, role, pause: takesTurns ? ended?.pause : undefined };
+  // The margin is for the extra Pod. It protects no second old Pod while no new one finds room.
+  const isUntouched = staying.length >= size && !hasExtraPod;
+  const state = {
+    size: isUntouched ? 1 : size,
+    role,
+    pause: takesTurns ? ended?.pause : undefined,
+  };
   if (failure || nowMs >= stallsAtMs)
     return { ...state, failure, stalledReplicas: spec?.replicas ?? 1 };
   const needsTurn = takesTurns && staying.length === size - 1;

@@ -20,10 +20,29 @@ export interface Quorum {
   readonly minimum: number;
   /** The minimum, plus the Pods without which no drain or rollout could go on. */
   readonly wanted: number;
-  /** The grade of the wanted Pods. */
+  /** The grade of the minimum. See `gradeBeside` for the other Pods. */
   readonly grade: Grade;
   /** Completes "Pod NAME …" for a wanted Pod. */
   readonly why: string;
+}
+
+type Counts = Pick<Quorum, 'minimum' | 'wanted' | 'grade'>;
+
+/**
+ * A margin of several Pods is never exempt. A Deployment of 10 that may not shrink needs 11 to roll
+ * out, and would otherwise keep 9 borrowed Pods for as long as somebody restarts it.
+ */
+export const marginGradeOf = ({ minimum, wanted, grade }: Counts): Grade =>
+  wanted > minimum + 1 ? GRADE.essential : grade;
+
+/** Returns the grade of a Pod beside so many `others` of each of its quorums. */
+export function gradeBeside<Each extends Counts>(
+  quorums: readonly Each[],
+  others: (quorum: Each) => number,
+): Grade {
+  const short = quorums.find((quorum) => others(quorum) < quorum.wanted);
+  if (short === undefined) return GRADE.spare;
+  return others(short) < short.minimum ? short.grade : marginGradeOf(short);
 }
 
 /** What the owner of a task would lose with it. */
@@ -126,7 +145,7 @@ export function quorumsOfWaiting(
     stalledReplicas,
     terms,
   }: Partial<Stake> & { readonly terms?: OwnerTerms | undefined },
-): readonly Pick<Quorum, 'key' | 'minimum' | 'wanted' | 'grade'>[] {
+): readonly (Counts & Pick<Quorum, 'key'>)[] {
   const counts = service ?? countsOf(terms);
   const minimum = Math.max(counts.minimum, group.gang?.minCount ?? 0);
   const wanted = group.isOutdated ? minimum : Math.max(minimum, counts.wanted);

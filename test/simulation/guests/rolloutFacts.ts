@@ -7,6 +7,8 @@ import { type DeploymentObject, isReleased, isRunning, rolloutSizeOf } from './g
 // The judges' own reading of docs/reference/scheduling-rules.md, "Essential tasks", on rollouts.
 
 export interface RolloutFacts {
+  /** The Pods that it needs. It has no margin if it has stalled, or if old Pods alone would fill that. */
+  readonly needed: number;
   /** The replicas of a Deployment whose extra Pod is overdue, or whose template has had its turn. */
   readonly stalledReplicas?: number;
   /** True if no other rollout of its role may exceed the share now. */
@@ -22,6 +24,12 @@ const createdMs = ({ metadata }: Pod): number => Date.parse(metadata.creationTim
 const startMs = ({ metadata }: Pod): number =>
   Date.parse(JSON.parse(metadata.annotations?.['mezzo.dev/admitted-as'] ?? '{}').at);
 
+function readDeployment(api: FakeApiServer, key: { namespace: string; name: string }) {
+  const { spec } = (api.peek(DEPLOYMENTS, key) ?? {}) as Partial<DeploymentObject>;
+  const seconds = Math.min(MAX_DEADLINE_SECONDS, spec?.progressDeadlineSeconds ?? Infinity);
+  return { replicas: spec?.replicas ?? 1, deadlineMs: 1000 * seconds };
+}
+
 /** Input: the active Pods of one owner. Its records say for which Pods others were evicted. */
 export function readRollout(api: FakeApiServer, pods: readonly Pod[]): RolloutFacts | undefined {
   const size = rolloutSizeOf(api, pods);
@@ -29,13 +37,12 @@ export function readRollout(api: FakeApiServer, pods: readonly Pod[]): RolloutFa
   const newest = pods.toSorted((left, right) => createdMs(left) - createdMs(right)).at(-1) as Pod;
   const { namespace = '', labels } = newest.metadata;
   const name = labels?.['app'] ?? '';
-  const { spec } = (api.peek(DEPLOYMENTS, { namespace, name }) ?? {}) as Partial<DeploymentObject>;
-  const deadlineMs =
-    1000 * Math.min(MAX_DEADLINE_SECONDS, spec?.progressDeadlineSeconds ?? Infinity);
+  const { replicas, deadlineMs } = readDeployment(api, { namespace, name });
   const nowMs = api.clock.nowMs();
   const started = pods.filter(isReleased);
   const ageMs = nowMs - Math.max(...started.map(startMs));
   const hasExtraPod = started.length >= size && new Set(started.map(revisionOf)).size > 1;
+  const needed = started.length < size || hasExtraPod ? size : 0;
 
   const statuses = (api.list(POD_SETS, { namespace }).items as PodSetObject[])
     .filter((set) => set.spec.owner.name === name)
@@ -69,7 +76,8 @@ export function readRollout(api: FakeApiServer, pods: readonly Pod[]): RolloutFa
       ({ phase, rule }) => /^(Intended|Evicting)$/.test(phase) && rule === 'ReclaimFairShare',
     );
   return {
-    ...(isStalled && { stalledReplicas: spec?.replicas ?? 1 }),
+    needed,
+    ...(isStalled && { needed: 0, stalledReplicas: replicas }),
     blocksOthers: isStalled
       ? hasFailed && nowMs < turnMs + 2 * lastedMs - NOTICE_MS
       : isAwaited || (hasExtraPod && started.length === size && ageMs >= NOTICE_MS),

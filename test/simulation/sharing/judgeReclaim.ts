@@ -3,10 +3,12 @@ import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import {
   arePeers,
   EXEMPT,
+  extraPodsIn,
   gradeOf,
   gradeOfNext,
   gradesOf,
   hasExempt,
+  isInWideMargin,
   SPARE,
 } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
@@ -19,6 +21,7 @@ import {
   ageSeconds,
   branch,
   dropping,
+  isActive,
   leafOf,
   lineage,
   nextCount,
@@ -29,7 +32,7 @@ import {
   type Scene,
   type SharedJob,
 } from './scene.ts';
-import { findVictims, standingsOf, staysWithin } from './standings.ts';
+import { exceeds, findVictims, standingsOf, staysWithin } from './standings.ts';
 import { SHARED } from './taskClasses.ts';
 
 export const reclaim: SharingOracle = {
@@ -70,7 +73,9 @@ export const reclaim: SharingOracle = {
             yield 'the taker ends above its guarantee';
           continue;
         }
-        if (returnsFromDrain(decision, pod)) continue;
+        if (isBorrowedOnlyForExtraPod(decision, pod))
+          yield 'a rollout loses a Pod although its role exceeds its share only by one extra Pod';
+        if (returnsFromDrain(decision, pod) && !surgesWhileBorrowing(decision)) continue;
         const overLower = standing === 'borrowed' && isBelowShare(decision, owner.role);
         const counted = overLower ? dropLowerPriorities(decision, after.scene) : after.scene;
         if (!staysWithin({ ...after, scene: counted }, 'entitled', need, owner.role))
@@ -129,9 +134,27 @@ const isUrgent = (plans: Plans, victim: LivePod): boolean =>
 
 /** An exempt task that was drained takes spare tasks whatever the shares are. */
 export const returnsFromDrain = (plans: Plans, victim: LivePod): boolean =>
-  (isUrgent(plans, victim) || lacksSurge(plans)) &&
-  gradeOfTaker(plans, victim) === EXEMPT &&
+  ((isUrgent(plans, victim) && gradeOfTaker(plans, victim) === EXEMPT) ||
+    (lacksSurge(plans) && gradeOfTaker(plans, victim) > SPARE)) &&
   gradeOf(plans.scene, victim) === SPARE;
+
+/** A rollout that needs all its replicas may pass the share only if the share covers these. */
+const surgesWhileBorrowing = (decision: Decision): boolean =>
+  lacksSurge(decision) &&
+  activeTasks(decision.scene, decision.job).every(
+    (pod) => isInWideMargin(decision.scene, pod) && exceeds(decision, pod, 'entitled', 'must'),
+  );
+
+/** Whether the share would cover the Pod of such a rollout without any one extra Pod of its role. */
+function isBorrowedOnlyForExtraPod({ scene, entitled }: Decision, victim: LivePod): boolean {
+  const extras = isInWideMargin(scene, victim) ? extraPodsIn(scene, victim.task?.role) : [];
+  const alike = scene.pods.filter((pod) => pod.task?.job === victim.task?.job && isActive(pod));
+  const isCoveredWithout = (extra: LivePod): boolean => {
+    const view = { scene: dropping(scene, (pod) => pod === extra), entitled };
+    return alike.every((pod) => pod === extra || !exceeds(view, pod, 'entitled', 'may'));
+  };
+  return extras.length > 0 && extras.every(isCoveredWithout);
+}
 
 /** An essential taker is entitled before the spare tasks of its rank, so these use none of its share. */
 export function withoutLaterTasks(plans: Plans, victim: LivePod, scene = plans.scene): Scene {

@@ -67,7 +67,7 @@ const gradedTasks = memoize((scene: Scene) => {
 });
 
 /** Whether the task's class has more tasks of its grade or above than the bound of its role covers. */
-function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, mode: Mode) {
+export function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, mode: Mode) {
   const job = ownerOf(scene, pod);
   if (job === undefined) return true;
   const { key } = classOf(job, 0);

@@ -27,7 +27,6 @@ import {
   isLostGuest,
   isOfService,
   isReleased,
-  rolloutSizeOf,
 } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { type RolloutFacts, readRollout } from '../guests/rolloutFacts.ts';
@@ -248,7 +247,7 @@ export function readCluster(api: FakeApiServer): Cluster {
             isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
             needed: Math.max(
               isOfService(job.spec.podTemplate as unknown as Pod) ? neededBy(job) : 0,
-              rollout?.stalledReplicas === undefined ? rolloutSizeOf(api, job.pods) : 0,
+              rollout?.needed ?? 0,
             ),
             rollout,
             sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),

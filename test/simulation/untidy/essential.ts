@@ -35,8 +35,26 @@ function gradeBeside(
     return EXEMPT;
   const own = others.filter(({ task }) => task?.job === job?.name).length;
   if ((!isIrreplaceable || isGivenUp) && own >= (job?.needed ?? 0)) return SPARE;
-  return job?.isUnnamed ? EXEMPT : ESSENTIAL;
+  const isInMargin = (!isIrreplaceable || isGivenUp) && hasWideMargin(job) && own > 0;
+  return job?.isUnnamed && !isInMargin ? EXEMPT : ESSENTIAL;
 }
+
+/** Whether a rollout of guests needs more than two Pods. Only the last Pod of the service is exempt then. */
+const hasWideMargin = (job: Job | undefined): boolean =>
+  job?.isUnnamed === true && job.rollout !== undefined && (job.needed ?? 0) > 2;
+
+/** Whether only its role's share protects the task, and not its grade. */
+export const isInWideMargin = (cluster: Cluster, pod: LivePod): boolean =>
+  hasWideMargin(jobOf(cluster, pod)) && gradeOf(cluster, pod) === ESSENTIAL;
+
+/** Returns one Pod of each rollout in the role that has all the Pods it needs. */
+export const extraPodsIn = (cluster: Cluster, role: string | undefined): readonly LivePod[] =>
+  cluster.jobs.flatMap((job) => {
+    const live = cluster.pods.filter((pod) => pod.task?.job === job.name && isLive(pod));
+    const beyond = live.length - (job.needed ?? 0);
+    const hasAll = hasWideMargin(job) ? beyond >= 0 : beyond === 0 && live.length > 1;
+    return job.role === role && (job.rollout ?? job.update) && hasAll ? live.slice(-1) : [];
+  });
 
 /** Returns the grade of a task once the tasks `gone` have left. Only a real, ready Pod stands for another such Pod. */
 export function gradeOf(cluster: Cluster, pod: LivePod, gone: readonly LivePod[] = []): number {
@@ -93,5 +111,10 @@ export const growsInto = (
   arePeers(job, jobOf(cluster, pod)) &&
   gradeOf(cluster, pod, victims) === SPARE;
 
+/** Whether a fair share need not take these victims. `judgeReclaim` knows when an extra Pod excuses a wide margin. */
 export const hasExempt = (cluster: Cluster, victims: readonly LivePod[]): boolean =>
-  victims.some((pod) => gradeOf(cluster, pod, victims) === EXEMPT);
+  victims.some(
+    (pod) =>
+      gradeOf(cluster, pod, victims) === EXEMPT ||
+      (isInWideMargin(cluster, pod) && extraPodsIn(cluster, pod.task?.role).length > 0),
+  );

@@ -172,8 +172,8 @@ export class Candidates {
 
   /** Completes the message "preemption is blocked …" if the task is spared only because it is exempt. */
   exemptionOf(task: TaskView): string | undefined {
-    const { grade, why, isForBudget } = this.forecast.essentials.judge(task);
-    if (grade !== GRADE.exempt || this.#rights.ruleFor(task) !== undefined) return undefined;
+    const { why, isForBudget } = this.forecast.essentials.judge(task);
+    if (!this.#rights.isExempt(task) || this.#rights.ruleFor(task) !== undefined) return undefined;
     const remedy = isForBudget
       ? 'relax that budget'
       : `allow their eviction with the label ${NAMESPACE_TIER}=preemptible on namespace ${task.pod.metadata.namespace},`;

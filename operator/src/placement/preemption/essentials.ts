@@ -3,6 +3,8 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import {
+  gradeBeside,
+  marginGradeOf,
   type OwnerTerms,
   type Quorum,
   quorumsOfWaiting,
@@ -46,10 +48,7 @@ export class Essentials {
       entryOf(this.#removed, key, () => new Members()).change(task, isRemoved ? 1 : -1);
     const quorums = gradingQuorumsOf(stake);
     if (quorums.length === 0) return stake.grade;
-    const short = quorums.find(
-      ({ key, wanted }) => this.#liveIn(key) + Number(isRemoved) <= wanted,
-    );
-    return short?.grade ?? GRADE.spare;
+    return gradeBeside(quorums, ({ key }) => this.#liveIn(key) - Number(!isRemoved));
   }
 
   /** Places a task of the group, or takes it out again. Returns its grade. */
@@ -64,10 +63,7 @@ export class Essentials {
 
   /** A waiting task is essential if it would be essential once it runs. So it cannot be taken back. */
   gradeOfWaiting(group: TaskGroup, { isPlaced = false } = {}): Grade {
-    const short = this.#quorumsFor(group).find(
-      ({ key, wanted }) => this.#liveIn(key) - Number(isPlaced) < wanted,
-    );
-    return short?.grade ?? GRADE.spare;
+    return gradeBeside(this.#quorumsFor(group), ({ key }) => this.#liveIn(key) - Number(isPlaced));
   }
 
   /**
@@ -101,6 +97,27 @@ export class Essentials {
     );
   }
 
+  /** Returns one Pod of the service, if its margin is too wide to be exempt (`marginGradeOf`). */
+  withWideMargin(service = ''): TaskView | undefined {
+    const quorum = this.#quorums.stakeIn(service).service;
+    return quorum && marginGradeOf(quorum) < quorum.grade ? this.#memberOf(service) : undefined;
+  }
+
+  /** Returns one Pod of a rollout in the role whose extra Pod runs or has a place. */
+  surgingIn(role: string): TaskView | undefined {
+    for (const key of this.#quorums.rollingOut) {
+      const { minimum = 0, wanted = 0 } = this.#quorums.stakeIn(key).service ?? {};
+      const beyond = this.#liveIn(key) - wanted;
+      const hasExtraPod = this.withWideMargin(key) ? beyond >= 0 : beyond === 0 && wanted > minimum;
+      if (hasExtraPod && this.#memberOf(key)?.role === role) return this.#memberOf(key);
+    }
+    return undefined;
+  }
+
+  #memberOf(key: string): TaskView | undefined {
+    return this.#quorums.membersOf(key).tasks.values().next().value;
+  }
+
   /** The room of a stalled rollout goes back to the role that lent it, and not to the next rollout. */
   awaitsReturnOf(task: TaskView, group: TaskGroup): boolean {
     const isStalled = this.#quorums.stakeOf(task).stalledReplicas !== undefined;
@@ -131,13 +148,15 @@ export class Essentials {
    */
   judge(task: TaskView, beside: readonly TaskView[] = []): Loss {
     const stake = this.#quorums.stakeOf(task);
-    let [cause, isMargin]: [Stake | Quorum, boolean] = [stake, !isEssential(stake.grade)];
+    let [cause, grade]: [Stake | Quorum, Grade] = [stake, stake.grade];
+    let isMargin = !isEssential(grade);
     for (const quorum of quorumsOf(stake)) {
       const left = this.#leftWithout(task, quorum.key, beside);
-      if (left < quorum.wanted && quorum.grade > cause.grade) cause = quorum;
+      const needed = gradeBeside([quorum], () => left);
+      if (needed > grade) [cause, grade] = [quorum, needed];
       isMargin &&= left >= quorum.minimum;
     }
-    return { grade: cause.grade, why: cause.why, isMargin, isForBudget: cause === stake.budget };
+    return { grade, why: cause.why, isMargin, isForBudget: cause === stake.budget };
   }
 
   /** True if the task's agent has fewer tasks of its service than the others have on average. */

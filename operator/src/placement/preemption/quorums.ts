@@ -9,7 +9,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { byPrecedence, type TaskClass } from '../../sharing/taskClasses.ts';
-import type { OwnerTerms, Quorum, Stake } from '../../tasks/essential.ts';
+import { marginGradeOf, type OwnerTerms, type Quorum, type Stake } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The running tasks of one class, whose counts by grade `Quorums` keeps current. */
@@ -44,6 +44,7 @@ class QuorumMembers extends Members {
 
 export const NO_MEMBERS = new Members();
 const SPARE: Stake = { grade: GRADE.spare };
+const NO_QUORUM = { ...SPARE, minimum: 0, wanted: 0 };
 
 export const quorumsOf = ({ budget, service }: Stake): readonly Quorum[] =>
   [budget, service].filter((quorum) => quorum !== undefined);
@@ -63,6 +64,8 @@ export const isServing = (task: TaskView): boolean =>
 export class Quorums {
   /** Reads what a workload needs, for a service that has no member to ask. */
   readonly termsOf: ((jobKey: string) => OwnerTerms | undefined) | undefined;
+  /** The keys of the services that roll out. */
+  readonly rollingOut = new Set<string>();
   readonly #stakes = new Map<TaskView, Stake>();
   readonly #members = new Map<string, QuorumMembers>();
   readonly #changed = new Set<string>();
@@ -108,15 +111,21 @@ export class Quorums {
   regrade(): void {
     for (const key of this.#changed) {
       const members = this.#members.get(key) as QuorumMembers;
-      const quorum = quorumsOf(this.stakeIn(key)).find((each) => each.key === key);
+      const stake = this.stakeIn(key);
+      const quorum = quorumsOf(stake).find((each) => each.key === key) ?? NO_QUORUM;
+      this.rollingOut[stake.isRollingOut && quorum === stake.service ? 'add' : 'delete'](key);
       book(members, -1);
-      let left = quorum?.wanted ?? 0;
+      let taken = 0;
       members.allotted = [...members.byClass]
         .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
-        .map(([running, all]) => {
-          const count = Math.min(all, left);
-          left -= count;
-          return [running, quorum?.grade ?? GRADE.spare, count];
+        .flatMap(([running, all]) => {
+          const count = Math.min(all, quorum.wanted - taken);
+          const ofMinimum = Math.min(count, Math.max(0, quorum.minimum - taken));
+          taken += count;
+          return [
+            [running, quorum.grade, ofMinimum],
+            [running, marginGradeOf(quorum), count - ofMinimum],
+          ] as const;
         });
       book(members, 1);
       if (members.tasks.size === 0) this.#members.delete(key);

@@ -18,6 +18,7 @@ import {
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { Taker } from '../../sharing/taker.ts';
 import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
+import { serviceOfGuest } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { ruleForMember } from './ruleForMember.ts';
@@ -109,9 +110,10 @@ export class Rights {
     const open = lazy(() => new Set(state.forecast.agentsFor(group).map(({ id }) => id)));
     this.#returns =
       ignoresSpare &&
-      this.#grade === GRADE.exempt &&
-      (essentials.lacksSurge(group) ||
-        (this.#isUrgent && essentials.lacksMinimum(group, (agent) => open().has(agent))));
+      ((essentials.lacksSurge(group) && this.#maySurge()) ||
+        (this.#grade === GRADE.exempt &&
+          this.#isUrgent &&
+          essentials.lacksMinimum(group, (agent) => open().has(agent))));
     this.taker =
       this.#books &&
       takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade, ignoresSpare });
@@ -119,6 +121,38 @@ export class Rights {
       const asEssential = { pool: terms.pool, grade: GRADE.essential, ignoresSpare };
       this.#growth = { taker: this.#books && takerIn(this.#books, group, asEssential) };
     }
+  }
+
+  /** A rollout whose old Pods are borrowed gets no extra Pod, which a fair share would take back. */
+  #maySurge(): boolean {
+    const old = this.#state.forecast.essentials.withWideMargin(this.#group.service);
+    return old === undefined || !this.#isBorrowed(old);
+  }
+
+  /**
+   * True if a service would be within its role's share but for the extra Pod of one rollout.
+   *
+   * Example: a Deployment of 4 that may not shrink runs 5 Pods. With a share of 4 it keeps them all.
+   * With a share of 3 it loses two, as it would lose one without the rollout.
+   */
+  #borrowsOnlyExtraPod(service: string | undefined, task?: TaskView): boolean {
+    const { essentials } = this.#state.forecast;
+    const member = essentials.withWideMargin(service);
+    const extra = member && essentials.surgingIn(member.role);
+    if (!member || !extra || !this.#books) return false;
+    const { book, taskClass } = this.#asEssential(extra, this.#books);
+    return !book.supposing(taskClass, -1, () => this.#isBorrowed(task ?? member));
+  }
+
+  #isBorrowed(task: TaskView): boolean {
+    const own = this.#books && this.#asEssential(task, this.#books);
+    return own?.book.exceeds(own.taskClass, 'entitled') === true;
+  }
+
+  #asEssential(task: TaskView, books: ShareBooks) {
+    const running = this.#state.forecast.index.classOf(task);
+    const taskClass = inGrade(books.classOfRunning(running), GRADE.essential);
+    return { book: books.in(running.pool), taskClass };
   }
 
   get #isUrgent(): boolean {
@@ -283,9 +317,16 @@ export class Rights {
   ruleFor(task: TaskView): EvictionRule | undefined {
     const rule = this.ruleWithConsent(task);
     if (rule === undefined || !this.#needsConsent(rule)) return rule;
-    if (this.#state.forecast.essentials.judge(task).grade !== GRADE.exempt) return rule;
+    if (!this.isExempt(task)) return rule;
     this.hasMetExempt = true;
     return rule === EVICTION_RULES.higherTier ? this.#ruleForGuarantee(task) : undefined;
+  }
+
+  /** Whether the task is exempt by its grade, or for as long as a rollout has its extra Pod. */
+  isExempt(task: TaskView): boolean {
+    const { grade } = this.#state.forecast.essentials.judge(task);
+    if (grade !== GRADE.essential) return grade === GRADE.exempt;
+    return this.#borrowsOnlyExtraPod(serviceOfGuest(task.pod), task);
   }
 
   /** Whether the rule takes no exempt task: it is for a fair share, or for a rank that nobody chose. */
@@ -343,11 +384,13 @@ export class Rights {
     if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
     const { forecast } = this.#state;
     const grade = forecast.essentials.gradeOfWaiting(held, { isPlaced: isWhole });
+    let isExempt = grade === GRADE.exempt;
     const allows = (rule: EvictionRule | undefined) =>
-      rule !== undefined && !(grade === GRADE.exempt && this.#needsConsent(rule));
+      rule !== undefined && !(isExempt && this.#needsConsent(rule));
     if (!this.taker || !this.#books) return allows(this.#ruleByRank(held, grade));
     const booked = isWhole ? undefined : forecast.place(held, agent);
     const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
+    isExempt ||= grade === GRADE.essential && this.#borrowsOnlyExtraPod(held.service);
     if (booked) forecast.unplace(booked);
     const isInBurst = isForShare(rule) && (hasBurst ?? forecast.bursts.awaits(held));
     if (isInBurst && !(times && this.#passesBurstOf(held))) return false;

@@ -131,3 +131,11 @@
   replacement: "isEvicted(pod))) && isReplica(pod) && !isEvicted(pod)"
   scenario: swarm
   caughtBy: essential
+
+- name: rolloutKeepsBorrowedRoom
+  bug: a rollout that may not shrink makes all its replicas exempt from fair shares
+  file: tasks/essential.ts
+  text: "wanted > minimum + 1 ? GRADE.essential : grade"
+  replacement: grade
+  scenario: swarm
+  caughtBy: 'shares: a role stays below'

@@ -3,6 +3,7 @@ import { hasRoom } from '../../sharing/room.ts';
 import {
   activeTasks,
   branch,
+  dropping,
   leafOf,
   nextCount,
   ownerOf,
@@ -10,9 +11,9 @@ import {
   type Scene,
   type SharedJob,
 } from '../../sharing/scene.ts';
-import { staysWithin, type View } from '../../sharing/standings.ts';
+import { exceeds, staysWithin, type View } from '../../sharing/standings.ts';
 import { isWithin, type LivePod } from '../../untidy/cluster.ts';
-import { hasExempt } from '../../untidy/essential.ts';
+import { hasExempt, isInWideMargin } from '../../untidy/essential.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
@@ -121,6 +122,14 @@ function choicesOfExtraPods(rest: Rest): readonly (readonly LivePod[])[] {
   );
 }
 
+/** A rollout that needs all its replicas would pay for the extra Pod with one that the share covers. */
+function standsForExtraPod(view: View, extra: readonly LivePod[], pod: LivePod): boolean {
+  if (extra.includes(pod) || !isInWideMargin(view.scene, pod)) return extra.includes(pod);
+  const scene = dropping(view.scene, (other) => extra.includes(other));
+  const hasExtraPod = extra.some(({ task }) => task?.role === pod.task?.role);
+  return hasExtraPod && !exceeds({ ...view, scene }, pod, 'entitled', 'must');
+}
+
 /** Returns the scene in which a service of guests needs one Pod or one gang, also in a rollout. */
 const withMinimums = (scene: Scene): Scene => ({
   ...scene,
@@ -140,7 +149,7 @@ export function protectionsAgainst(
   return choicesOfExtraPods(rest).map((extra) => [
     {
       name: 'one extra Pod of a rollout, for at most 600 s',
-      forbids: (victims) => victims.some((pod) => extra.includes(pod)),
+      forbids: (victims) => victims.some((pod) => standsForExtraPod(view, extra, pod)),
     },
     burstProtection(rest, demand.job),
     gatheredRoom(rest, view, demand),
