@@ -183,6 +183,19 @@ test('a full node delays no other, is named, and fails the run in the end', asyn
   expect(fleet.starts).toEqual([2, 3, 1]);
 });
 
+test('the reason for one node does not come from the search on another', async () => {
+  const fleet = new Fleet(2);
+  await fleet.fill('node-1');
+  await fleet.fill('node-2', 'preemptible');
+  fleet.addNode('node-3', { cpu: '10m' });
+  fleet.cordon('node-3');
+  await fleet.begin({ tier: 'production' });
+  fleet.cordon('node-3', false);
+  await fleet.clock.advance(60_000);
+  expect(fleet.says).toMatch(/node-3: for node-1, .*preemption would not help/);
+  expect(fleet.says).not.toContain('no agent could run the task');
+});
+
 test('a node that refuses every task does not keep the run open', async () => {
   const fleet = new Fleet(2);
   fleet.refusing.add('node-1');

@@ -94,10 +94,10 @@ export class PreemptionPasses {
 
   /** If the workload's last search for room failed, returns the reason. */
   whyNot(group: TaskGroup): NoPlan | undefined {
-    // The groups of a framework may have nothing in common, not even the role.
-    return group.offer
-      ? this.#outcomes.get(queuesOf(group).at(-1) ?? '')?.noPlan
-      : this.#whyByJob.get(group.jobKey)?.noPlan;
+    // The groups of a workload may differ: in their agent with `perAgent`, and for a framework even
+    // in their role. A job's report may also ask for a group that a wait has narrowed since.
+    const own = this.#outcomes.get(queuesOf(group).at(-1) ?? '');
+    return (group.offer ? own : (own ?? this.#whyByJob.get(group.jobKey)))?.noPlan;
   }
 
   forgoesVictims(key: string): boolean {
