@@ -5,11 +5,12 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type EvictionOrder, Evictions } from '../evictions/evictVictims.ts';
 import { BLOCKED } from '../records/decidePause.ts';
-import { finished, HOLD_MS, type Step } from '../records/decideStep.ts';
+import { finished, HOLD_MS, isAged, type Step } from '../records/decideStep.ts';
 import { isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, openPreemptions, saveChanges } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import { endOf, type PlanTools } from './applyPlans.ts';
+import { needsNoVictims } from './needsNoVictims.ts';
 
 /** While evictions go on, the stored deadline lags by at most this. A new leader counts from it. */
 const MAX_LAG_MS = HOLD_MS / 6;
@@ -19,7 +20,7 @@ export class StepRound {
   readonly #tools: PlanTools;
   readonly #workload: Workload;
   readonly #open: readonly Preemption[];
-  readonly #orders: EvictionOrder[] = [];
+  readonly #orders: (EvictionOrder & { readonly record: Preemption })[] = [];
   readonly #steps = new Map<string, Preemption>();
   #hasBegun = false;
   #isSaving = false;
@@ -65,7 +66,19 @@ export class StepRound {
   }
 
   evict(): Promise<void> {
+    this.#abandonIfNeedless();
     return new Evictions(this.#tools, this.#workload).run(this.#orders);
+  }
+
+  /** A warning, the end of other victims or failed writes can delay an eviction. */
+  #abandonIfNeedless(): void {
+    const nowMs = this.#tools.clock.nowMs();
+    const late = this.#orders.filter(({ due, record }) => due.length > 0 && isAged(record, nowMs));
+    const isAsked = (instance: number): boolean =>
+      this.#isGang || late.some(({ record }) => record.instance === instance);
+    if (late.length === 0 || !needsNoVictims(this.#tools, this.#workload, isAsked)) return;
+    for (const record of this.#open.filter(({ instance }) => isAsked(instance)))
+      this.note(finished(record, 'Abandoned', 'needs no victims, as room has come free', nowMs));
   }
 
   get #isGang(): boolean {

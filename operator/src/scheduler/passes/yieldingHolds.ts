@@ -91,7 +91,7 @@ function findYielding(
 }
 
 /** Returns the holds that stay. `gangs` has the keys of the starting gangs. */
-function holdsBeside(
+export function holdsBeside(
   { holds }: PlanTools,
   yielding: readonly HoldRequest[],
   gangs: ReadonlySet<string>,

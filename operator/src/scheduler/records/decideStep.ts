@@ -37,11 +37,13 @@ export interface Step<Victim> {
 /** A preemption is abandoned if its task has not used the freed room within this time. */
 export const HOLD_MS = 180_000;
 /**
- * A new leader may find a preemption that was recorded but has evicted nothing yet. If the record
- * is older than this, the leader abandons the preemption and decides again: room may have become
- * free in the meantime, so that no victim is needed.
+ * After this time, room may have become free, so that no victim is needed. A new leader then abandons
+ * a preemption that has evicted nothing yet, and every leader searches again before an eviction.
  */
-const MAX_INHERITED_MS = 3_000;
+const MAX_DECISION_AGE_MS = 3_000;
+
+export const isAged = ({ startedAt }: Preemption, nowMs: number): boolean =>
+  nowMs - (timeOf(startedAt) ?? 0) > MAX_DECISION_AGE_MS;
 
 /**
  * Decides the next step of an unfinished preemption. The first rule that applies wins.
@@ -67,7 +69,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
     return finish('Abandoned', facts.whyHoldEnded ?? 'has used or lost its held room');
   if (facts.isWithdrawn)
     return finish('Abandoned', 'keeps running, because its update was stopped or changed');
-  if (isInherited === true && nowMs - (timeOf(record.startedAt) ?? 0) > MAX_INHERITED_MS)
+  if (isInherited === true && isAged(record, nowMs))
     return finish(
       'Abandoned',
       'is considered again, because the leader changed before any eviction',
