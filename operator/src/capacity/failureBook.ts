@@ -29,6 +29,7 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
 
 interface Failure extends RetriedFailure {
   readonly podUid: string | undefined;
+  readonly ownerUid: string | undefined;
   readonly atMs: number;
   /** False if the task ran when another one failed, and followed it closely. */
   readonly isFirst: boolean;
@@ -42,10 +43,12 @@ const NONE: ReadonlyMap<string, number> = new Map();
  * A new process knows only the failed Pods that still exist.
  */
 export class FailureBook {
+  readonly #pods: CacheReader<Pod>;
   readonly #clock: Clock;
   readonly #byJob = new BoundedMap<string, readonly Failure[]>(MAX_WORKLOADS);
 
   constructor(pods: CacheReader<Pod>, clock: Clock) {
+    this.#pods = pods;
     this.#clock = clock;
     pods.track((before, after) => {
       const pod = after ?? before;
@@ -65,8 +68,13 @@ export class FailureBook {
     return counts;
   };
 
-  readonly retriedOf = (jobUid: string): readonly RetriedFailure[] =>
-    this.#recent(jobUid).filter((failure) => failure.isRetried);
+  /** A Job that is created again has the PodSet of the former one, but its Pods are first tries. */
+  readonly retriedOf = (jobUid: string): readonly RetriedFailure[] => {
+    const retried = this.#recent(jobUid).filter((failure) => failure.isRetried);
+    const guests = retried.length === 0 ? [] : this.#pods.byIndex('podSet', jobUid);
+    const next = guests.find(({ spec, metadata }) => !spec.nodeName && !metadata.deletionTimestamp);
+    return retried.filter(({ ownerUid }) => !next || ownerUid === controllerOf(next)?.uid);
+  };
 
   #recent(jobUid: string): readonly Failure[] {
     const nowMs = this.#clock.nowMs();
@@ -83,7 +91,9 @@ export class FailureBook {
     const fromMs = Math.max(createdAtMs + 1000, atMs - AFTERMATH_MS);
     const isFirst = !known.some((other) => other.atMs >= fromMs && other.atMs <= atMs);
     const added = { podUid, instance, agent, atMs, untilMs, isFirst, isRetried: isRetried(task) };
-    const all = [...known, added].sort((left, right) => left.atMs - right.atMs);
+    const all = [...known, { ...added, ownerUid: controllerOf(pod)?.uid }].sort(
+      (left, right) => left.atMs - right.atMs,
+    );
     // The many members of a gang must not displace the one that failed first.
     const follower = all.findIndex((failure) => !failure.isFirst);
     if (all.length > MAX_FAILURES) all.splice(Math.max(0, follower), 1);

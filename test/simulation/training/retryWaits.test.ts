@@ -96,6 +96,18 @@ describe('a retry on a full cluster', () => {
     expect(nodesOf('build')).toEqual([BROKEN, BROKEN]);
     expect(statusOf()?.pending?.summary).toContain('the retry waits');
   });
+
+  test('does not keep a new Job of the same name from the node', async () => {
+    const { batch, tries } = await start(2, 1);
+    const first = batch('guest', {}, 2);
+    await trial.play([], 60);
+    first.remove();
+    await trial.play([REPAIR], 10);
+    expect(tries('guest')).toBe(1);
+    const second = batch('guest', {}, 2);
+    await trial.play([], 30);
+    expect(second.running.map(nodeOf)).toEqual([BROKEN]);
+  });
 });
 
 describe('a retry that no other node could hold does not wait', () => {

@@ -49,7 +49,11 @@ function hasHadRoom(facts: Facts, agent: Agent, job: Job, sinceMs: number): bool
 export function retryWaitOf(rest: Rest, job: Job) {
   const { facts, scene } = rest;
   if (!job.isAdhoc || job.framework) return undefined;
-  const history = historyOf(facts, job);
+  // A Job that is created again under its name begins with first tries.
+  const ownerOf = (record?: PodRecord) => record?.pod.metadata.ownerReferences?.[0]?.uid;
+  const history = historyOf(facts, job).filter(
+    (record, _at, all) => !job.isGuest || ownerOf(record) === ownerOf(all.at(-1)),
+  );
   const failures = history.filter(
     (record) =>
       hasFailed(record) && facts.nowMs - (record.endedMs ?? 0) < RETRY_WAIT_MS + REACTION_MS,
