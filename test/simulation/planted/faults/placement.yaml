@@ -196,8 +196,8 @@
 - name: exemptIgnoresShares
   bug: a new service takes the fair share of another role, as only a drained one may
   file: placement/preemption/rights.ts
-  text: "(essentials.lacksSurge(group) ||"
-  replacement: "(true ||"
+  text: "(essentials.lacksSurge(group) && this.#maySurge()) ||"
+  replacement: "this.#grade === GRADE.exempt ||"
   scenario: sharing
   caughtBy: reclaim
 
