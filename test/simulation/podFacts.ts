@@ -83,6 +83,10 @@ export function slotOf({ metadata }: Pod): string | undefined {
 export const roleOf = ({ metadata }: Pod): string =>
   (metadata.labels?.[LABEL.role] ?? '').replaceAll('.', '/');
 
+/** The role of a task of Mezzo. Its label cannot hold every path: `*` is `default` there. */
+export const taskRoleOf = (pod: Pod): string =>
+  pod.metadata.annotations?.[ANNOTATION.rolePath] ?? roleOf(pod);
+
 export const podKey = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 
 export const podsIn = (api: FakeApiServer): Pod[] => [...api.all(PODS)] as Pod[];

@@ -9,7 +9,7 @@ import {
   isProtectedDatabase,
   isReleased,
 } from '../../guests/guestFacts.ts';
-import { isMezzo, isTerminal, placeOf, roleOf } from '../../podFacts.ts';
+import { isMezzo, isTerminal, placeOf, taskRoleOf } from '../../podFacts.ts';
 import {
   type Amounts,
   namesIn,
@@ -180,7 +180,7 @@ export function nextRecord(
   { pod, gang, isRemoved, ...stamp }: PodWrite,
 ): PodRecord {
   const { deletionTimestamp } = pod.metadata;
-  const role = isMezzo(pod) ? roleOf(pod) : guestRoleOf(api, pod);
+  const role = isMezzo(pod) ? taskRoleOf(pod) : guestRoleOf(api, pod);
   const node = isGated(pod) ? '' : placeOf(pod);
   const hasNewDeadline = pod.spec.activeDeadlineSeconds !== old?.pod.spec.activeDeadlineSeconds;
   const isStop =
