@@ -2,6 +2,8 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
   QUOTAS,
   type QuotaObject,
   SERVICE_JOBS,
@@ -129,6 +131,7 @@ export class Observer {
     if (change.type !== 'modified') return;
     if (templateOf(job) === templateOf(change.previous as ServiceJobObject)) return;
     const pods = this.cluster.pods.filter(({ task }) => task?.job === name);
+    if (pods.length === 0 && this.#awaitsParent(job)) return;
     const former = this.#updates.get(name)?.held;
     const held = perResource((resource) =>
       Math.max(
@@ -137,6 +140,14 @@ export class Observer {
       ),
     );
     this.#updates.set(name, { held, old: new Set(pods.map(({ uid }) => uid)) });
+  }
+
+  /** Such a service has nothing to update. It will simply start with its newest template. */
+  #awaitsParent({ metadata: { namespace = '' }, spec }: ServiceJobObject): boolean {
+    return (spec.after ?? []).some(({ job: name }) => {
+      const parent = this.api.peek(ADHOC_JOBS, { namespace, name }) as AdhocJobObject | undefined;
+      return parent !== undefined && parent.status?.result === undefined;
+    });
   }
 
   /** An update is over when all instances run in new Pods. */
