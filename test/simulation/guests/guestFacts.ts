@@ -6,6 +6,7 @@ import {
   NAMESPACES,
   NODES,
   PODS,
+  REPLICA_SETS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
@@ -203,6 +204,16 @@ export function rolloutSizeOf(api: FakeApiServer, pods: readonly Pod[]): number 
   const { spec } = (api.peek(DEPLOYMENTS, { namespace, name: labels?.['app'] ?? '' }) ??
     {}) as Partial<DeploymentObject>;
   return spec?.strategy.rollingUpdate?.maxUnavailable === 0 ? spec.replicas + 1 : 2;
+}
+
+/** Whether a Pod of a Deployment has the Deployment's present template. */
+export function isOfPresentTemplate(api: FakeApiServer, { metadata }: Pod): boolean {
+  const { namespace = '', labels, ownerReferences } = metadata;
+  const [ofSet, ofDeployment] = [
+    api.peek(REPLICA_SETS, { namespace, name: ownerReferences?.[0]?.name ?? '' }),
+    api.peek(DEPLOYMENTS, { namespace, name: labels?.['app'] ?? '' }),
+  ].map((object) => object?.metadata.annotations?.['deployment.kubernetes.io/revision']);
+  return ofSet !== undefined && ofSet === ofDeployment;
 }
 
 export interface DeploymentObject extends KubeObject {

@@ -2,7 +2,13 @@ import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { type DeploymentObject, isReleased, isRunning, rolloutSizeOf } from './guestFacts.ts';
+import {
+  type DeploymentObject,
+  isOfPresentTemplate,
+  isReleased,
+  isRunning,
+  rolloutSizeOf,
+} from './guestFacts.ts';
 
 // The judges' own reading of docs/reference/scheduling-rules.md, "Essential tasks", on rollouts.
 
@@ -33,13 +39,14 @@ function readDeployment(api: FakeApiServer, key: { namespace: string; name: stri
 /** Input: the active Pods of one owner. Its records say for which Pods others were evicted. */
 export function readRollout(api: FakeApiServer, pods: readonly Pod[]): RolloutFacts | undefined {
   const size = rolloutSizeOf(api, pods);
-  if (size === 0) return undefined;
+  const started = pods.filter(isReleased);
+  // The margin is for replacing old Pods. One that only waits needs none.
+  if (size === 0 || started.every((pod) => isOfPresentTemplate(api, pod))) return undefined;
   const newest = pods.toSorted((left, right) => createdMs(left) - createdMs(right)).at(-1) as Pod;
   const { namespace = '', labels } = newest.metadata;
   const name = labels?.['app'] ?? '';
   const { replicas, deadlineMs } = readDeployment(api, { namespace, name });
   const nowMs = api.clock.nowMs();
-  const started = pods.filter(isReleased);
   const ageMs = nowMs - Math.max(...started.map(startMs));
   const hasExtraPod = started.length >= size && new Set(started.map(revisionOf)).size > 1;
   const needed = started.length < size || hasExtraPod ? size : 0;
