@@ -185,7 +185,7 @@ export class HandScheduling implements Scheduling {
 
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
     this.closedRoles.set(framework, roles);
-    this.#connected.closeRoles(framework, roles);
+    this.#connected.change(framework, { closed: roles });
     for (const offer of this.outstanding(framework))
       if (roles.includes(offer.role)) this.rescind(offer.id);
   }

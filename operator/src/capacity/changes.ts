@@ -7,6 +7,7 @@ import type {
 } from '../../../common/schema/mezzoKinds.ts';
 import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
+import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { REVOCABLE_MAX_AGE_MS } from './agents.ts';
 
@@ -54,3 +55,22 @@ export const isReservationChange = (event: CacheEvent<ReservationObject>): boole
 
 const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): boolean =>
   event.kind === 'modified' && !equalJson(field(event.object), field(event.previous));
+
+/**
+ * Calls `trigger` for each change that may alter an allocation. Returns a function that
+ * unsubscribes.
+ */
+export function triggerOnChanges(world: World, trigger: () => void): () => void {
+  const stops = [
+    world.pods.subscribe(trigger),
+    world.nodes.subscribe((event) => isNodeChange(event) && trigger()),
+    world.reservations.subscribe(trigger),
+    world.maintenanceWindows.subscribe(trigger),
+    world.agents.subscribe((event) => isCapacityChange(event) && trigger()),
+    world.roles.subscribe((event) => isSpecChange(event) && trigger()),
+    world.quotas.subscribe((event) => isQuotaChange(event) && trigger()),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+  };
+}

@@ -8,10 +8,9 @@ import { differenceIn } from '../../../test/support/recount/recountTaskSums.ts';
 import { Cache } from '../runtime/cache.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
-import { auditTaskTable } from './auditTaskTable.ts';
 import { ledgerOf } from './ledger.ts';
 import { taskChanges } from './taskChanges.ts';
-import { taskTableOf } from './taskTable.ts';
+import { auditTaskTable, taskTableOf } from './taskTable.ts';
 
 function scene() {
   const pods = new Cache<Pod>({ log: silentLog });

@@ -1,19 +1,16 @@
 import { NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
 import type { SelfChecks } from '../../../common/schema/http/operatorHealth.ts';
 import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { errorFields } from '../../../common/system/errors.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { RESTRICTED_CONTAINER, RESTRICTED_POD } from '../tasks/buildTaskPod.ts';
+import type { GuestTools } from './guestTools.ts';
 
 /** `inconclusive`: the Pod was refused for a reason other than the gate, such as a ResourceQuota. */
 export type GateProbeResult = NonNullable<SelfChecks['gate']>;
 
-export interface GateProbeOptions {
-  readonly kube: KubeApi;
-  readonly log: Logger;
+export interface GateProbeOptions extends Pick<GuestTools, 'kube' | 'log'> {
   readonly onResult: (result: GateProbeResult) => void;
   /** The operator's own namespace, whose Pods are never gated. */
   readonly namespace: string;

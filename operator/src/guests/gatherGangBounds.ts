@@ -1,19 +1,22 @@
 import { isAuxiliary, type MemberBatch, sizeOfBatches } from '../../../common/model/gang.ts';
-import type { TaskGroup } from '../../../common/model/job.ts';
+import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
-import type { Node } from '../../../common/schema/kubeObjects.ts';
-import { attributesOf, nodeCapacity } from '../capacity/agents.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { attributesOf, isNodeReady, nodeCapacity } from '../capacity/agents.ts';
 import { gatherDomain, withDomain } from '../jobs/gang/gangDomain.ts';
 import { gatherGangPools, withGangPools } from '../jobs/gang/gangPools.ts';
+import { gatherGangRoom } from '../jobs/gang/gatherGangRoom.ts';
+import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
 import { gangDomainOf } from '../placement/gangStarts.ts';
 import { isPossibleNode, poolOfAgent, possiblePools } from '../placement/gather/possibleNodes.ts';
 import type { World } from '../runtime/world.ts';
+import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import type { Gathering } from '../scheduler/workload.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
-import type { GuestGangPlan } from './decideGuestGang.ts';
-import type { GangBounds, GangShortage } from './rules/excess.ts';
-import type { GuestPod } from './rules/members.ts';
+import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './decideGuestGang.ts';
+import { type GangBounds, type GangShortage, guestGangExcess } from './rules/excess.ts';
+import { type GuestPod, isGuestPod } from './rules/members.ts';
 
 interface Whereabouts {
   readonly key: string;
@@ -106,4 +109,38 @@ function shortageOf(
       total: Math.max(...totals.map((total) => amountOf(total, name))),
     }))
     .find(({ needed, total }) => needed > total);
+}
+
+/**
+ * Returns why a gang that has only vacancies could not start again on the nodes that are up and
+ * open. Its owner may create no Pod until the old ones are gone, so these stand in for the new ones.
+ */
+export function gatherRestartFault(
+  world: World,
+  facts: GuestGangFacts,
+  { key, vacancies }: { readonly key: string; readonly vacancies: readonly Vacancy[] },
+): JobFault | undefined {
+  const { members } = facts;
+  if (vacancies.length === 0 || members.staying.length > 0 || world.canGrow) return undefined;
+  // A stored vacancy has no spec.
+  const left = vacancies.flatMap(({ old }) => ('spec' in old.pod ? (old.pod as Pod) : []));
+  const failed = members.ended.filter(({ status }) => status?.phase === 'Failed');
+  const old = [...failed, ...left.filter(isGuestPod), ...members.leaving];
+  const gated = [
+    ...new Map([...old, ...members.gated].map((pod) => [pod.metadata.name, pod])).values(),
+  ];
+  const plan = decideGuestGang({ ...facts, members: { ...members, gated: gated.reverse() } });
+  if (plan?.gang === undefined) return undefined;
+  const { gang, head, parts } = plan;
+  const nodes = world.nodes.list().filter((node) => isNodeReady(node) && !node.spec?.unschedulable);
+  const bounds = gatherGangBounds(world, plan, { key, staying: [], gathering: undefined, nodes });
+  const samples = parts.map(({ name, like, pod }) => ({
+    podName: pod.metadata.name,
+    group: bounds.confine({ ...like, gang: gang.parts ? { ...gang, part: name } : gang }),
+  }));
+  const gangRoom = (group: TaskGroup) => gatherGangRoom(world, group, nodes);
+  return guestGangExcess(head, samples, {
+    policy: { ...gatherJobPolicy(world), gangRoom },
+    bounds,
+  });
 }

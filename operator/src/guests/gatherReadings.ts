@@ -1,16 +1,24 @@
-import type { GuestOwner, OwnerReading } from '../../../common/model/guest.ts';
+import type { GroupReading, GuestOwner, OwnerReading } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import { ignoring, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import {
+  ignoring,
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+} from '../../../common/ports/kubeApi.ts';
 import { controllerOf, guestOwnerOf, owningPodOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { World } from '../runtime/world.ts';
+import { customKind } from '../tasks/gangKinds/gangKind.ts';
 import { TRAIN_JOBS } from '../tasks/gangKinds/jobSet.ts';
 import { RAY_CLUSTER, RAY_JOBS, type RayCluster, type RayJob } from '../tasks/gangKinds/ray.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { decideMembership } from './decideMembership.ts';
 import { maxRunSecondsOf } from './decideRunSeconds.ts';
+import { decidePodGroup, type PodGroupSpec } from './podGroups/decidePodGroup.ts';
 import { isLive } from './rules/members.ts';
 import { isInGang, readableOwnerOf } from './rules/owners.ts';
+import { needsPodGroup, POD_GROUP, podGroupOf } from './rules/podGroups.ts';
 import { priorityClassOf, queueLabelOf } from './rules/queues.ts';
 import { enabledGangOwnerOf } from './rules/readings.ts';
 
@@ -111,4 +119,33 @@ async function readGangOwner(
   const cluster = await readGangOwner(api, namespace, { kind: RAY_CLUSTER.ref.kind, name });
   // The submitter of a job that selects an existing cluster is no member of it.
   return controllerOf(cluster.object)?.uid === object.metadata.uid ? cluster : { owner, object };
+}
+
+const POD_GROUPS = customKind('scheduling.k8s.io', 'v1beta1', 'PodGroup');
+
+/** Reads the PodGroups of Pods of one namespace, and returns the field `group` of each Pod's reading. */
+export async function gatherPodGroups(sources: ReadingSources, pods: readonly Pod[]) {
+  const groups = new Map<string | undefined, GroupReading>();
+  for (const pod of pods.filter(needsPodGroup))
+    if (!groups.has(podGroupOf(pod))) groups.set(podGroupOf(pod), await readGroup(sources, pod));
+  return (pod: Pod) => {
+    const group = groups.get(podGroupOf(pod));
+    return group && { group };
+  };
+}
+
+async function readGroup({ api, world }: ReadingSources, pod: Pod): Promise<GroupReading> {
+  const [namespace = '', name = ''] = [pod.metadata.namespace, podGroupOf(pod)];
+  try {
+    const { spec } = await api.get<KubeObject & { spec: PodGroupSpec }>(POD_GROUPS, {
+      namespace,
+      name,
+    });
+    return decidePodGroup(spec, world.pods.byIndex(POD_GROUP, `${namespace}/${name}`));
+  } catch (error) {
+    if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
+    // An API server that does not serve the kind answers without the name.
+    const isMissing = error.message.includes(`"${name}" not found`);
+    return isMissing ? { kind: 'missing' } : { kind: 'unreadable', error: error.message };
+  }
 }

@@ -6,11 +6,14 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { tryEach } from '../runtime/tryEach.ts';
-import type { WorkQueueStats } from '../runtime/workQueue.ts';
-import { WorkQueue, type WorkQueueOptions, type WorkResult } from '../runtime/workQueue.ts';
-import { gatherReadings, type ReadingSources } from './gatherReadings.ts';
+import {
+  WorkQueue,
+  type WorkQueueOptions,
+  type WorkQueueStats,
+  type WorkResult,
+} from '../runtime/workQueue.ts';
+import { gatherPodGroups, gatherReadings, type ReadingSources } from './gatherReadings.ts';
 import { withGuest } from './guestBook.ts';
-import { gatherPodGroups } from './podGroups/gatherPodGroups.ts';
 import { isLive } from './rules/members.ts';
 import { isInGang } from './rules/owners.ts';
 import { needsPodGroup } from './rules/podGroups.ts';

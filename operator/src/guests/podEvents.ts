@@ -5,6 +5,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { PENDING } from './decideDemand.ts';
+import type { GuestTools } from './guestTools.ts';
 
 const TOPICS = ['wait', 'deadline', 'gang', 'stuck', 'size', 'store'] as const;
 const EVENTS_PER_SECOND = 50;
@@ -26,7 +27,7 @@ export class PodEvents {
   #filledMs = 0;
   #retryMs = 0;
 
-  constructor({ clock, recorder }: { readonly clock: Clock; readonly recorder: Recorder }) {
+  constructor({ clock, recorder }: Pick<GuestTools, 'clock' | 'recorder'>) {
     this.#clock = clock;
     this.#recorder = recorder;
   }

@@ -23,8 +23,7 @@ import { decideGuestGang, type GuestGangFacts, type GuestGangPlan } from './deci
 import { decideStartingMembers } from './decideStartingMembers.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
-import { gatherGangBounds } from './gatherGangBounds.ts';
-import { gatherRestartFault } from './gatherRestartFault.ts';
+import { gatherGangBounds, gatherRestartFault } from './gatherGangBounds.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { ReadTools } from './guestTools.ts';
 import type { MissedAgents } from './missedAgents.ts';

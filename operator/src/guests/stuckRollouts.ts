@@ -34,10 +34,7 @@ import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
 
 export interface RolloutOptions extends GuestTools, Omit<ClusterSources, 'nowMs'> {
-  readonly successors: Pick<
-    SuccessorHolds,
-    'expect' | 'isDrained' | 'join' | 'release' | 'storedFor' | 'takenFrom'
-  >;
+  readonly successors: SuccessorHolds;
   readonly preemption: Pick<PreemptionAnswers, 'poolWaits'>;
   readonly protectHolds: (agent: string) => Promise<void>;
 }

@@ -25,10 +25,7 @@ import { type Members, membersAmong } from './rules/members.ts';
 import { awaitsOwner } from './rules/readings.ts';
 
 export interface SuccessionOptions extends GuestTools, Pick<ClusterSources, 'snapshot'> {
-  readonly successors: Pick<
-    SuccessorHolds,
-    'vacanciesOfOwner' | 'vacanciesOfPodSet' | 'release' | 'move' | 'noteRollout'
-  >;
+  readonly successors: SuccessorHolds;
 }
 
 /** A PodSet's owner is read only while it has left room or rolls out, so no owner is watched. */

@@ -39,7 +39,7 @@ interface Options extends RepaymentOptions {
 /** A Pod that has added to its role's use without a check. It is forgotten once it fits or has ended. */
 interface Suspect {
   readonly pod: Pod;
-  readonly before: TaskView | undefined;
+  readonly before?: TaskView;
   /** What the Pod did, as a predicate. */
   readonly cause: string;
   /** When to try to stop it; infinity once it is stopping. */
@@ -127,8 +127,7 @@ export class TakeBackController implements Controller {
       return event.kind === 'added' ? this.#seeStart(event.object) : [];
     const { previous, object: pod } = event;
     if (hasNode(pod) && !hasNode(previous) && avoidsGate(pod)) return this.#seeStart(pod);
-    if (isBoundWhileWaiting(previous, pod))
-      return this.#suspect({ pod, before: undefined, cause: BOUND_LATE });
+    if (isBoundWhileWaiting(previous, pod)) return this.#suspect({ pod, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
     const agent = ignoredAgentOf(previous, pod);
@@ -142,7 +141,7 @@ export class TakeBackController implements Controller {
 
   #seeStart(pod: Pod): readonly string[] {
     if (!avoidsGate(pod)) return [];
-    return this.#suspect({ pod, before: undefined, cause: "did not pass Mezzo's gate" });
+    return this.#suspect({ pod, cause: "did not pass Mezzo's gate" });
   }
 
   /** Resumes the evictions that a former leader could not make. */
@@ -150,7 +149,7 @@ export class TakeBackController implements Controller {
     const { name = '', uid } = blockedPodOf(object) ?? {};
     const pod = this.#options.world.pods.get({ namespace: object.metadata.namespace ?? '', name });
     if (pod !== undefined && pod.metadata.uid === uid)
-      this.#suspect({ pod, before: undefined, cause: 'was not checked against its limits' });
+      this.#suspect({ pod, cause: 'was not checked against its limits' });
     return isRefusal(object) ? [KEY] : [];
   }
 

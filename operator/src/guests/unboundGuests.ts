@@ -3,19 +3,23 @@ import { taskId } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
-import { add, amountOf, sumOf } from '../../../common/model/resources.ts';
+import { add, amountOf, fits, subtract, sumOf } from '../../../common/model/resources.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { nodeCapacity } from '../capacity/agents.ts';
+import { ledgerOf } from '../capacity/ledger.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { pinUnplaced } from '../placement/gather/pinToPools.ts';
 import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
 import { tryEach } from '../runtime/tryEach.ts';
+import type { World } from '../runtime/world.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
 import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';
 import { STAND_INS } from '../scheduler/standIns/standIns.ts';
-import { isUnbound } from '../tasks/agentOfPod.ts';
+import { hasNode, isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -140,6 +144,16 @@ export class UnboundGuests {
         Object.keys(resources).every((key) => amountOf(used, key) <= amountOf(agent.total, key)),
     };
   }
+}
+
+/** True if the Pods that are bound to the agent of a placed guest leave too little for it. */
+export function hasLostRoom({ nodes, pods }: Pick<World, 'nodes' | 'pods'>, placed: Pod): boolean {
+  const { agent, resources } = taskViewOf(placed);
+  const node = nodes.get({ name: agent });
+  if (node === undefined) return false;
+  const { tasks, foreign } = ledgerOf(pods.byIndex('node', agent).filter(hasNode), []);
+  const used = sumOf([...tasks.map((task) => task.resources), ...foreign.values()]);
+  return !fits(resources, subtract(nodeCapacity(node), used));
 }
 
 const uidOf = ({ metadata }: Pick<GuestPod, 'metadata'>): string => metadata.uid ?? '';

@@ -14,7 +14,7 @@ import {
 import { ControllersByHand } from '../../../test/support/controllers.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
+import { triggerOnChanges } from '../capacity/changes.ts';
 
 const JOB = { role: 'web', template: { image: 'app:1', resources: { cpus: '1' } } };
 

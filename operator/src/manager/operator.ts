@@ -15,6 +15,7 @@ import type {
   ReclaimPreview,
 } from '../../../common/schema/http/whatIf.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { triggerOnChanges } from '../capacity/changes.ts';
 import { UsageBoard } from '../capacity/usage.ts';
 import {
   createOperatorJournal,
@@ -24,7 +25,6 @@ import {
 import type { WrittenCall } from '../mesos/calls/types.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { ClusterListener, ClusterView, ViewScope } from '../mesos/state/types.ts';
-import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
 import type { Unreadable } from '../runtime/cache.ts';
 import { EventRecorder } from '../runtime/eventRecorder.ts';
 import { createGuardedApi } from '../runtime/guardedApi.ts';

@@ -6,7 +6,7 @@ import { inEveryTurn } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
 import { explainFramework } from '../scheduler/answers/explainFramework.ts';
-import { requestedLines } from '../scheduler/answers/requestedLines.ts';
+import { requestedLines } from '../scheduler/frameworks/frameworkDemand.ts';
 import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
   agentViewSteps,

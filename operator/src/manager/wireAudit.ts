@@ -1,5 +1,5 @@
-import { auditTaskTable } from '../capacity/auditTaskTable.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
+import { auditTaskTable } from '../capacity/taskTable.ts';
 import { withGuest } from '../guests/guestBook.ts';
 import type { AllocationLoop } from '../offers/allocationLoop.ts';
 import { LedgerAudit, type LedgerAuditOptions } from '../offers/ledgerAudit.ts';

@@ -9,17 +9,13 @@ import {
 } from '../../../common/model/resources.ts';
 import type { OutstandingOffer, ReservedPart } from '../allocator/offerBook.ts';
 import type { Offered } from '../reservations/planOperation.ts';
+import type { LaunchRequest } from './types.ts';
 
 /** How a reservation is used: as plain resources, as an exclusive volume, or as a shared volume. */
 export type PartKind = 'plain' | 'volume' | 'sharedVolume';
 
 /** The resources of a launch. */
-interface LaunchResources {
-  /** Includes volumes that are not shared. */
-  readonly resources: Resources;
-  readonly revocable: Resources;
-  readonly volumes?: readonly string[];
-}
+type LaunchResources = Pick<LaunchRequest, 'resources' | 'revocable' | 'volumes'>;
 
 /** The remaining resources of accepted offers while their operations are applied in order. */
 export class AcceptedResources {

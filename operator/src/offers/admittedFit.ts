@@ -3,7 +3,6 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import { add, isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
@@ -12,22 +11,20 @@ import { displacesOffers } from '../capacity/hold.ts';
 import { findOverrun, limitsOn } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
-import type { World } from '../runtime/world.ts';
 import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import { additionText, decideAddition, decideNodeFault, unfit } from './decideAdmittedFit.ts';
 import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
-import { LimitSums } from './limitSums.ts';
+import type { LimitSums } from './limitSums.ts';
 import { beyondHold } from './rescindRules.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
 
-interface AdmittedFitOptions {
-  readonly world: Pick<World, 'nodes'>;
+interface AdmittedFitOptions extends Pick<SchedulingOptions, 'world' | 'clock'> {
   readonly agentCache: AgentCache;
   readonly limits: LimitSums;
   readonly ledger: () => QuotaLedger;
-  readonly clock: Clock;
   readonly addFilter: (filter: OfferFilter) => void;
   /** Called when a task gets more than it took from its offer. */
   readonly onAddition: () => void;

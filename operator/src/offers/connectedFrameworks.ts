@@ -47,16 +47,8 @@ export class ConnectedFrameworks {
   }
 
   add(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
-    const suppressed = new Set(registration.suppressedRoles);
-    const subscribed = new Set(registration.roles);
     const open = { closed: [], tolerations: [], tier: 'production' } as const;
-    this.#connected.set(registration.id, {
-      registration,
-      callbacks,
-      subscribed,
-      suppressed,
-      ...open,
-    });
+    this.#connected.set(registration.id, { ...registered(registration), callbacks, ...open });
     this.touch(registration.id);
   }
 
@@ -68,17 +60,18 @@ export class ConnectedFrameworks {
     const found = this.#connected.get(registration.id);
     if (found === undefined) return undefined;
     const before = [...found.suppressed];
-    found.registration = registration;
-    found.subscribed = new Set(registration.roles);
-    found.suppressed = new Set(registration.suppressedRoles);
+    Object.assign(found, registered(registration));
     this.touch(registration.id);
     return new Set(before.filter((role) => !found.suppressed.has(role)));
   }
 
-  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
+  change(
+    framework: FrameworkId,
+    terms: Partial<Pick<ConnectedFramework, 'tolerations' | 'closed'>>,
+  ) {
     const found = this.#connected.get(framework);
     if (found === undefined) return;
-    found.tolerations = tolerations;
+    Object.assign(found, terms);
     this.touch(framework);
   }
 
@@ -90,13 +83,6 @@ export class ConnectedFrameworks {
     this.#retiered.add(framework);
     this.touch(framework);
     return true;
-  }
-
-  closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
-    const found = this.#connected.get(framework);
-    if (found === undefined) return;
-    found.closed = roles;
-    this.touch(framework);
   }
 
   remove(framework: FrameworkId): void {
@@ -180,6 +166,12 @@ export class ConnectedFrameworks {
     return roles.length === 0 ? found.registration.roles : roles;
   }
 }
+
+const registered = (registration: FrameworkRegistration) => ({
+  registration,
+  subscribed: new Set(registration.roles),
+  suppressed: new Set(registration.suppressedRoles),
+});
 
 const rolesOf = ({ registration, closed }: ConnectedFramework): readonly RolePath[] =>
   closed.length === 0

@@ -5,16 +5,16 @@ import type { Toleration } from '../../../common/model/taints.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
 import type { CycleParts } from './cycleParts.ts';
-import { OutstandingOffers } from './outstandingOffers.ts';
-import type {
-  FrameworkCallbacks,
-  FrameworkRegistration,
-  Offer,
-  OfferOperation,
-  PerformOutcome,
-  Scheduling,
+import type { OutstandingOffers } from './outstandingOffers.ts';
+import {
+  ANSWER_WAIT_MS,
+  type FrameworkCallbacks,
+  type FrameworkRegistration,
+  type Offer,
+  type OfferOperation,
+  type PerformOutcome,
+  type Scheduling,
 } from './types.ts';
-import { ANSWER_WAIT_MS } from './types.ts';
 
 interface Loop {
   trigger(): void;
@@ -57,7 +57,7 @@ export class FrameworkCalls implements Scheduling {
   }
 
   tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
-    this.#parts.connected.tolerate(framework, tolerations);
+    this.#parts.connected.change(framework, { tolerations });
     this.#loop.trigger();
   }
 
@@ -66,7 +66,7 @@ export class FrameworkCalls implements Scheduling {
   }
 
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
-    this.#parts.connected.closeRoles(framework, roles);
+    this.#parts.connected.change(framework, { closed: roles });
     this.#rescindIn(framework, (role) => roles.includes(role));
   }
 

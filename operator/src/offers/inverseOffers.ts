@@ -1,5 +1,4 @@
 import type { FrameworkId, OfferId } from '../../../common/model/ids.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
 import {
   answerInverseOffers,
   emptyInverseOfferBook,
@@ -13,11 +12,10 @@ import {
   refreshInverseOffers,
 } from '../allocator/inverseOfferBook.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
 
-interface InverseOffersOptions {
-  readonly clock: Clock;
+interface InverseOffersOptions extends Pick<SchedulingOptions, 'clock' | 'epoch'> {
   readonly connected: ConnectedFrameworks;
-  readonly epoch: () => number;
   readonly timeoutMs: number;
 }
 

@@ -1,6 +1,5 @@
-import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { CancelTimer } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -14,11 +13,10 @@ import {
   driftOfPods,
   versionEntry,
 } from './decideLedgerDrift.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
 
-export interface LedgerAuditOptions {
+export interface LedgerAuditOptions extends Pick<SchedulingOptions, 'clock' | 'log'> {
   readonly kube: Pick<KubeApi, 'list'>;
-  readonly clock: Clock;
-  readonly log: Logger;
   readonly metrics: Pick<Metrics, 'ledgerDrift'>;
   /** Returns the cached Pods. */
   readonly pods: () => readonly Pod[];

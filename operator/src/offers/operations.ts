@@ -44,7 +44,7 @@ interface OperationResults {
   readonly verdicts: readonly OperationVerdict[];
   readonly launches: readonly AcceptedLaunch[];
   /** Resources that no operation used. */
-  readonly left: { readonly resources: Resources; readonly revocable: Resources };
+  readonly left: Pick<AcceptedResources, 'resources' | 'revocable'>;
 }
 
 /**
@@ -78,11 +78,7 @@ export class Operations {
       launches.push(this.#launch(framework, { agent, reserved: taken.value }, operation.launch));
       return { kind: 'launching', task: operation.launch.task, agent };
     });
-    return {
-      verdicts,
-      launches,
-      left: { resources: accepted.resources, revocable: accepted.revocable },
-    };
+    return { verdicts, launches, left: accepted };
   }
 
   /** An external framework does not get the Pod slots that are held for others. */

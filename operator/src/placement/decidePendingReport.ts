@@ -26,9 +26,8 @@ import {
   NODE_RULES,
   whyNotSelected,
 } from './fitChecks.ts';
-import { poolsTooSmall } from './poolsTooSmall.ts';
 import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
-import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
+import { copiesIn, fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
 import { countedSentence, sentenceAbout, sentenceOf, type Veto, vetoText } from './vetoes.ts';
@@ -225,6 +224,20 @@ function poolRemark(
   return veto?.code === 'HeldForGuarantee'
     ? `free capacity is also guaranteed to role ${veto.detail}`
     : undefined;
+}
+
+/** Returns the pools in which a gang could not start even if their nodes ran no Pod at all. */
+function poolsTooSmall(
+  hosts: readonly AgentHost[],
+  { gang, resources }: TaskGroup,
+): ReadonlySet<string> {
+  if (!gang?.choosesPool) return new Set();
+  const roomOn = (inPool: readonly AgentHost[]): number =>
+    inPool.reduce((sum, { agent }) => sum + copiesIn(capacityOf(agent), resources), 0);
+  const pools = [...Map.groupBy(hosts, ({ agent }) => poolOf(agent).name)];
+  return new Set(
+    pools.filter(([, inPool]) => roomOn(inPool) < gang.minCount).map(([name]) => name),
+  );
 }
 
 /** More free room would not help in a pool that is too small, so no agent there is the nearest. */

@@ -72,15 +72,12 @@ export function decideReplaceable<Task extends ExistingTask>(
   { candidates, count, leaving, dropped = [], owed, groupOf, served }: ReplaceableInput<Task>,
 ): Replaceable<Task> {
   const agents = new Map<Task, AgentId>();
+  const successorOf = (old: Task): TaskGroup => groupOf?.(old) ?? group;
   const unplaced = () =>
     candidates
       .filter((old) => !agents.has(old))
       .slice(0, count - agents.size)
-      .map((old) => ({
-        group: groupOf?.(old) ?? group,
-        replaced: old.resources,
-        replacedOn: old.agent,
-      }));
+      .map((old) => ({ group: successorOf(old), replaced: old.resources, replacedOn: old.agent }));
   if (exceedsAllowedAgents(simulation, group))
     return {
       tasks: [],
@@ -101,7 +98,7 @@ export function decideReplaceable<Task extends ExistingTask>(
     simulation.remove(charged(old));
     if (placeSuccessor(old) !== undefined) continue;
     simulation.undo();
-    const successor = groupOf?.(old) ?? group;
+    const successor = successorOf(old);
     simulation.setQuotaAside(successor, poolsOf(successor), charged(old));
   }
   let isQuotaOwed = false;
@@ -124,7 +121,7 @@ export function decideReplaceable<Task extends ExistingTask>(
     } else if (agent !== undefined) agents.set(old, agent);
     else {
       if (reasons.onOpenAgent === undefined) {
-        const successor = groupOf?.(old) ?? group;
+        const successor = successorOf(old);
         const place = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
         reasons[place] ??= whyNoRoom(simulation, {
           ...successor,

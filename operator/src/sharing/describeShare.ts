@@ -6,10 +6,11 @@ import { ARE_ESSENTIAL, NOT_TAKEN_BACK } from '../../../common/model/sharing.ts'
 import { pastShareOf } from '../allocator/effectiveWeight.ts';
 import { shortList } from '../capacity/rolePermissions.ts';
 import { ownPath } from './decideEntitlements.ts';
+import type { Level } from './levels.ts';
 import { EVICTION_RULES, nameRules } from './rank.ts';
 import type { ShareBook } from './shareBook.ts';
 import type { ShareBooks } from './shareBooks.ts';
-import { type Level, Taker } from './taker.ts';
+import { Taker } from './taker.ts';
 import type { TaskClass } from './taskClasses.ts';
 
 const MAX_NAMED_ROLES = 3;

@@ -21,8 +21,6 @@ import { compareRanks, EVICTION_RULES, type EvictionRule, type Rank, ruleFor } f
 import { leadsOutOf, type ShareBook } from './shareBook.ts';
 import { type Bound, countFrom, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
 
-export type { Level };
-
 /** No fair share takes an exempt task, so in its role it ranks as if its share covered it. */
 const isExemptFrom = (cover: Cover, { grade }: TaskClass): boolean =>
   grade === GRADE.exempt && cover !== 'guaranteed';

@@ -1,18 +1,26 @@
-import type { PendingTask } from '../../../../common/model/job.ts';
+import { agentId } from '../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
+import { occupiedAgentOf } from '../../capacity/ledger.ts';
 import { afterStart } from '../../capacity/quotaLedger.ts';
-import { AllocationState } from '../../offers/allocationState.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { allowsNode, gatherOpenNodes } from '../../placement/gather/openNodes.ts';
 import { pinUnplaced } from '../../placement/gather/pinToPools.ts';
+import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
 import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { Holds } from '../../scheduler/holds/holds.ts';
+import type { World } from '../../runtime/world.ts';
+import type { Holds } from '../../scheduler/holds/holds.ts';
 import { tasksBehind } from '../../scheduler/queue/backlogs.ts';
 import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
@@ -22,10 +30,9 @@ import { type Consumption, fitsLimits } from '../decideOverruns.ts';
 import type { GuestTools } from '../guestTools.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { releasedPod } from '../rules/needs.ts';
-import { type Candidate, GROUNDS, Grounds } from './decideGround.ts';
+import { type Candidate, GROUNDS, Grounds, type Site } from './decideGround.ts';
 import { decideReleases, RELEASES_PER_ROUND, type Release } from './decideReleases.ts';
-import { gatherSites, type SiteSources } from './gatherSites.ts';
-import { UnplacedGuests } from './unplacedGuests.ts';
+import type { UnplacedGuests } from './unplacedGuests.ts';
 
 interface Options extends GuestTools, SiteSources {
   readonly config: { readonly placeholders?: object | undefined };
@@ -149,3 +156,49 @@ export class UnplacedController implements Controller {
 
 const unbounded = (resources: Resources): Resources =>
   Object.fromEntries(Object.keys(resources).map((name) => [name, 2 ** 52]));
+
+export interface SiteSources {
+  readonly world: World;
+  readonly allocation: Pick<AllocationState, 'records'>;
+  readonly inMaintenance: () => ReadonlySet<string>;
+}
+
+/** Such a kubelet still starts some Pods, for example the one that sets up the node's network. */
+const reportsNotReady = ({ spec }: Node): boolean =>
+  spec?.taints?.some(
+    ({ key, effect }) => key === 'node.kubernetes.io/not-ready' && effect === 'NoSchedule',
+  ) === true;
+
+/** Returns a site for each node. The Pods and the ledger of a node are read only when needed. */
+export function gatherSites({ world, allocation, inMaintenance }: SiteSources): readonly Site[] {
+  const isOpen = gatherOpenNodes(world, inMaintenance);
+  const records = lazy(() => allocation.records());
+  return world.nodes.list().map((node) => {
+    const [name, capacity] = [agentId(node.metadata.name), nodeCapacity(node)];
+    const allowsUnready = (group: TaskGroup): boolean =>
+      reportsNotReady(node) &&
+      allowsNode(world, group, node) &&
+      !world.agents.get({ name })?.spec?.freeze &&
+      !inMaintenance().has(name) &&
+      records().get(name)?.facts.agent?.suspendedReservations === undefined;
+    const keptFrom = (group: TaskGroup): Resources => {
+      const { agent, allocations = [] } = records().get(name)?.facts ?? {};
+      if (agent === undefined || !(isOpen(name, group) || allowsUnready(group))) return capacity;
+      const { task: tasks = [], hold: holds = [] } = Object.groupBy(
+        allocations,
+        ({ kind }) => kind,
+      );
+      const others = holds.filter(({ heldFor }) => heldFor !== group.jobKey);
+      const free = subtract(agent.total, sumOf(tasks.map(({ resources }) => resources)));
+      return subtract(free, roomFor(agent, group.role, [...tasks, ...others]).resources);
+    };
+    return {
+      node: seenNodeOf(node),
+      capacity,
+      pods: lazy(() => world.pods.byIndex('node', name).filter(occupiedAgentOf)),
+      allows: (group) => isNodeReady(node) && allowsNode(world, group, node),
+      allowsUnready,
+      keptFrom,
+    };
+  });
+}

@@ -13,8 +13,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { Candidates } from '../../placement/preemption/candidates.ts';
-import { combineWorkloads } from '../../scheduler/combineWorkloads.ts';
 import { Holds } from '../../scheduler/holds/holds.ts';
+import { combineWorkloads } from '../../scheduler/workload.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
 

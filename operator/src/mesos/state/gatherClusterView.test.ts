@@ -18,7 +18,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
-import { triggerOnChanges } from '../../offers/triggerOnChanges.ts';
+import { triggerOnChanges } from '../../capacity/changes.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
 import { frameworkObjectName } from '../frameworks/names.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';

@@ -5,6 +5,7 @@ import { spareAmong } from '../gangParts.ts';
 import { sentenceOf } from '../vetoes.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
 import { isReachable } from './isReachable.ts';
+import { MAX_VICTIMS } from './searchVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
 /**
@@ -21,19 +22,18 @@ function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): rea
 /**
  * Returns the victims plus the remaining members of broken gangs. A gang *breaks* when it falls
  * below its minimum size, and all its members then stop. This function removes the added members
- * from the forecast. It stops adding at `maxVictims` tasks, and skips members on unreachable agents,
+ * from the forecast. It stops adding at `MAX_VICTIMS` tasks, and skips members on unreachable agents,
  * because a preemption waits for all its victims. The gang's controller stops the rest.
  */
 export function withBrokenGangs(
   state: PreemptionState,
   victims: readonly TaskView[],
-  maxVictims: number,
 ): readonly TaskView[] {
   const all = [...victims];
   for (const victim of victims) {
     const added = strandedBy(state, victim)
       .filter(({ agent }) => isReachable(state.forecast.agents.get(agent)))
-      .slice(0, Math.max(0, maxVictims - all.length));
+      .slice(0, Math.max(0, MAX_VICTIMS - all.length));
     for (const task of added) expectEnd(state, task);
     all.push(...added);
   }

@@ -7,15 +7,14 @@ import { type EvictionRule, PREEMPTION_RULES, type PreemptionRule } from '../../
 import type { TaskView } from '../../tasks/taskView.ts';
 import { quotaVeto } from '../quotaChecks.ts';
 import { withBrokenGangs } from './brokenGangs.ts';
-import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
+import { type Delay, occupy } from './delay.ts';
 import { domainsOf, draftGang } from './draftGang.ts';
 import { type Drafted, draftRoom, type Wanted } from './draftRoom.ts';
 import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
 import type { NoPlan } from './searchAgents.ts';
-import { MAX_VICTIMS } from './searchVictims.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
-import { type PreemptionState } from './state.ts';
+import type { PreemptionState } from './state.ts';
 
 /** The agent on which one waiting task can run, and what must happen before it starts there. */
 export interface PreemptionPlan extends Delay {
@@ -89,7 +88,7 @@ export function decidePreemption(
   const drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
   const { drafts, noPlan, changesAtMs } = drafted;
   const rules = spareVictims(state, group, drafted, wanted);
-  for (const each of drafts) each.victims = withBrokenGangs(state, each.victims, MAX_VICTIMS);
+  for (const each of drafts) each.victims = withBrokenGangs(state, each.victims);
   // `planOf` needs a forecast that contains neither the victims nor the waiting task. So remove the
   // waiting tasks here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
@@ -108,11 +107,7 @@ function planOf(
 ): Omit<PreemptionPlan, 'quotaRole'> {
   const rules = [...new Set(victims.flatMap((task) => byVictim.get(task) ?? []))];
   const rule = PREEMPTION_RULES.find((name) => rules.some(({ recordedAs }) => recordedAs === name));
-  const delay = delayOn(forecast, group, agent);
-  const rescind = [...delay.rescind, ...offersUnderQuota(forecast, group, agent, delay.rescind)];
-  forecast.rescind(rescind);
-  forecast.place(group, agent);
-  return { ...delay, agent, victims, rules, rule, rescind };
+  return { ...occupy(forecast, group, agent), agent, victims, rules, rule };
 }
 
 /**

@@ -42,6 +42,15 @@ export function delayOn(
   return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
 }
 
+/** Places a task in the forecast, and rescinds the offers that have its room or quota. */
+export function occupy(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): Delay {
+  const delay = delayOn(forecast, group, agent);
+  const rescind = [...delay.rescind, ...offersUnderQuota(forecast, group, agent, delay.rescind)];
+  forecast.rescind(rescind);
+  forecast.place(group, agent);
+  return { ...delay, rescind };
+}
+
 /** The forecast charges no quota for the task's reserved room, so no offer may keep a part of it. */
 function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): OfferId[] {
   const spared: RescindableOffer[] = [];
@@ -61,7 +70,7 @@ function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAg
  * Outstanding offers count against quota. Returns the offers, on any agent, that must be rescinded
  * to leave enough quota for one task of the group.
  */
-export function offersUnderQuota(
+function offersUnderQuota(
   forecast: Forecast,
   group: TaskGroup,
   agent: AllocatorAgent,

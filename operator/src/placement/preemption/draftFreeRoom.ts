@@ -1,11 +1,11 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../../common/model/pools.ts';
-import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { blameOn } from '../failures.ts';
 import { leftOver } from '../jobPlaces.ts';
 import { stepRank } from '../poolSteps.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
+import { sortAgents } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import type { Draft } from './spareVictims.ts';
 import { compareDamage } from './victimOrder.ts';
@@ -72,13 +72,7 @@ export function draftFreeRoom(
     ...forecast.deviceFitOn(agent, group),
     leftOver(forecast.hostFor(agent, group), group),
   ];
-  const ranked = agents
-    .map((agent) => ({ agent, rank: rankOf(agent) }))
-    .sort(
-      (left, right) =>
-        compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
-    )
-    .map(({ agent }) => agent);
+  const ranked = sortAgents(agents, rankOf);
   // An agent is *plain* unless the gang would leave its scarce devices, such as GPUs, unused, or has
   // failed there. The first round fills the plain agents, and any agent that ranks above all of them.
   const isPlain = (agent: AllocatorAgent): boolean =>

@@ -4,7 +4,6 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type {
   FrameworkWaits,
   RequestedTasks,
@@ -17,21 +16,23 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { countOf, type RoleReasons } from '../../offers/decideOfferReasons.ts';
 import { ANSWER_WAIT_MS } from '../../offers/types.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
-import type { World } from '../../runtime/world.ts';
 import { maxCopies, SMALLEST_TASK } from '../frameworks/decideAssumed.ts';
-import type { FrameworkDemand, WaitingLine } from '../frameworks/frameworkDemand.ts';
+import {
+  countTasks,
+  type FrameworkDemand,
+  requestedLines,
+  type WaitingLine,
+} from '../frameworks/frameworkDemand.ts';
 import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import { explainWaiting } from './explainWaiting.ts';
-import { countTasks, requestedLines } from './requestedLines.ts';
 
 export type FrameworkReasons = RoleReasons & Partial<FrameworkWaits>;
 
-interface Sources {
-  readonly world: World;
-  readonly clock: Clock;
+interface Sources extends Pick<SchedulerTools, 'world' | 'clock'> {
   readonly allocation: AllocationState;
   readonly frameworks: Pick<FrameworkWorkloads, 'demands' | 'get'>;
   readonly preemption: PreemptionAnswers;

@@ -10,13 +10,9 @@ import { readJobOf } from '../../tasks/jobTracking.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask, spareTask } from '../../tasks/taskWrites.ts';
 import { describeGround, rulesAgainst, withGround } from '../records/describeGround.ts';
-import {
-  MAX_RECORDS,
-  openVictimsOf,
-  type RecordTools,
-  unendedTaskOf,
-} from '../records/preemptionRecords.ts';
+import { MAX_RECORDS, openVictimsOf, unendedTaskOf } from '../records/preemptionRecords.ts';
 import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
 
@@ -44,8 +40,7 @@ export async function dryRunEvictions(
   await tryEach(victims, ask, CONCURRENCY);
 }
 
-interface Tools extends RecordTools {
-  readonly kube: KubeApi;
+interface Tools extends Omit<SchedulerTools, 'log'> {
   readonly refusedEvictions: RefusedEvictions;
 }
 

@@ -4,7 +4,6 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
@@ -13,13 +12,13 @@ import { hasEnded } from '../../capacity/ledger.ts';
 import type { DemandListener, Offer, OfferAnswer } from '../../offers/types.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { isOfFramework } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import {
   type Demand,
   keepsRoom,
@@ -28,8 +27,7 @@ import {
   type WorkloadSource,
 } from '../workload.ts';
 import { FrameworkDemand } from './frameworkDemand.ts';
-import type { FrameworkSources } from './gatherAssumed.ts';
-import { runningOf } from './gatherAssumed.ts';
+import { type FrameworkSources, runningOf } from './gatherAssumed.ts';
 import { PATIENCE_MS, SUPPRESS_MS } from './heldOffers.ts';
 import {
   budgetOver,
@@ -41,10 +39,7 @@ import {
 } from './needs.ts';
 import { reclaimStatus, storedPreemptions, storedTasksOf, withLastTask } from './storedRoom.ts';
 
-interface Options extends FrameworkSources {
-  readonly kube: KubeApi;
-  readonly recorder: Recorder;
-}
+type Options = FrameworkSources & Pick<SchedulerTools, 'kube' | 'recorder'>;
 
 const MAX_REQUESTED = 1_000;
 const NOT_KNOWN: readonly Demand[] = [];

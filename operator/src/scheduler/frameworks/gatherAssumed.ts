@@ -19,22 +19,19 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { Sums } from '../../capacity/sums.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
-import { AllocationState } from '../../offers/allocationState.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { guaranteesOf } from '../../sharing/levels.ts';
 import { mapBound } from '../../sharing/taskClasses.ts';
-import { Holds } from '../holds/holds.ts';
-import { AnswerHistory } from './answerHistory.ts';
+import type { Holds } from '../holds/holds.ts';
+import type { AnswerHistory } from './answerHistory.ts';
 import { type Assumed, decideAssumed, type Evidence, SMALLEST_TASK } from './decideAssumed.ts';
 import type { Need } from './needs.ts';
 import type { ClaimSources } from './templateClaims.ts';
 
 export interface FrameworkSources extends ClaimSources {
   readonly world: World;
-  readonly allocation: () => Pick<
-    AllocationState,
-    'member' | 'offersOf' | 'roles' | 'lastTotals' | 'lastFigures'
-  >;
+  readonly allocation: () => AllocationState;
   readonly holds: () => Pick<Holds, 'list' | 'comingRoom' | 'gathered'>;
 }
 

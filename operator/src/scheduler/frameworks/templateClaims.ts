@@ -1,16 +1,13 @@
 import type { PlacementConstraint } from '../../../../common/model/job.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 
 type Rules = readonly PlacementConstraint[];
 
-export interface ClaimSources {
-  readonly clock: Clock;
-  readonly log: Logger;
+export interface ClaimSources extends Pick<SchedulerTools, 'clock' | 'log'> {
   /** Resolves with undefined if the Pod's claims cannot be used now. */
   readonly readClaims: (
     pod: Pod,

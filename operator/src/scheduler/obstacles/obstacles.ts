@@ -1,7 +1,6 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -16,7 +15,7 @@ import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { isAvoided, needsOf } from '../queue/groupNeeds.ts';
-import type { Workloads } from '../workload.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import { AgentChanges } from './agentChanges.ts';
 import { AgentSearch } from './changeLog.ts';
 import type { FixedTasks } from './fixedTasks.ts';
@@ -35,9 +34,9 @@ const MAX_SHAPES = 20_000;
 /** A PodSet reports on at most this many groups. A job's former templates drop out. */
 const MAX_GROUPS = 20;
 
-interface Options extends Pick<ClusterSources, 'world' | 'coming'> {
-  readonly clock: Clock;
-  readonly workloads: Pick<Workloads, 'get'>;
+interface Options
+  extends Pick<ClusterSources, 'world' | 'coming'>,
+    Pick<SchedulerTools, 'clock' | 'workloads'> {
   readonly allocation: Pick<AllocationState, 'snapshot' | 'followAgents'>;
 }
 

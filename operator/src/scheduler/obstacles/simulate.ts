@@ -11,6 +11,7 @@ import {
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
+import { topOf } from '../../sharing/decideEntitlements.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 
 export interface ClusterSources {
@@ -48,16 +49,16 @@ export const simulateAll = (sources: ClusterSources, group: TaskGroup): Simulati
 /** Models only the agents that matter for a task's quota: they reserve for its top-level role. */
 export function simulateQuota(sources: ClusterSources, group: TaskGroup): Simulation {
   const { snapshot } = sources.snapshot();
-  const agents = reservingAmong(snapshot.agents).get(topOf(group)) ?? [];
+  const agents = reservingAmong(snapshot.agents).get(topOf(group.role)) ?? [];
   return simulate(sources, group, snapshot, { holder: group.jobKey, agents });
 }
 
-const topOf = ({ role }: { readonly role: string }): string => role.split('/', 1).join();
-
 const reservingAmong = memoize((agents: readonly AllocatorAgent[]) => {
   const byRole = new Map<string, AllocatorAgent[]>();
-  for (const agent of agents.filter((each) => each.reservations.length > 0 || each.withheld))
-    for (const top of new Set(agent.reservations.concat(agent.withheld ?? []).map(topOf)))
+  for (const agent of agents.filter((each) => each.reservations.length > 0 || each.withheld)) {
+    const all = agent.reservations.concat(agent.withheld ?? []);
+    for (const top of new Set(all.map(({ role }) => topOf(role))))
       entryOf(byRole, top, () => []).push(agent);
+  }
   return byRole;
 });

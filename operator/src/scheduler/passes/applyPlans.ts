@@ -3,8 +3,6 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { within } from '../../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { isLaunchCached } from '../../capacity/ledger.ts';
@@ -31,7 +29,8 @@ import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
 import { withGround } from '../records/describeGround.ts';
 import { recordPlaces } from '../records/gatheringRecords.ts';
-import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
+import { isOpen, MAX_OPEN, withRecords } from '../records/preemptionRecords.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import { taskShareOf } from '../shares/taskShare.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
@@ -41,11 +40,9 @@ import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
 import { watchRoom } from './watchRoom.ts';
 
 /** What the manager gives to the passes. */
-export interface PlanOptions extends RecordTools {
+export interface PlanOptions extends SchedulerTools {
   readonly allocation: PreemptionSources['allocation'];
   readonly holds: PreemptionSources['holds'];
-  readonly kube: KubeApi;
-  readonly log: Logger;
   readonly rescind: (offers: readonly OfferId[]) => void;
   readonly scheduler: WorkloadScheduler;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */

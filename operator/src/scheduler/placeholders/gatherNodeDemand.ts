@@ -1,7 +1,6 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty, sizeKey } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { holdKey, holdKeyFor, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -16,15 +15,14 @@ import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { AdmittedWorkloads } from './admittedWorkloads.ts';
 import type { AskingOrder } from './askingOrder.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
 import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
 import type { PerAgentRoom } from './perAgentRoom.ts';
 
-export interface DemandSources {
-  readonly world: World;
-  readonly clock: Clock;
+export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
   readonly allocation: Pick<AllocationState, 'cluster' | 'podSlots'>;
   readonly holds: Pick<Holds, 'requests'>;
   readonly preemption: Pick<PreemptionAnswers, 'obstacles' | 'poolWaits'>;

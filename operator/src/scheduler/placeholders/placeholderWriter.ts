@@ -1,26 +1,17 @@
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import {
-  ignoring,
-  isKubeError,
-  type KubeApi,
-  type KubeObject,
-} from '../../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS, PRIORITY_CLASSES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
-import type { World } from '../../runtime/world.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import {
   isPlaceholder,
   PLACEHOLDER_FOR,
   type PlaceholderSettings,
 } from './rules/placeholderPod.ts';
 
-interface Options {
-  readonly world: Pick<World, 'pods'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
+interface Options extends Pick<SchedulerTools, 'world' | 'kube' | 'clock'> {
   readonly settings: PlaceholderSettings;
 }
 

@@ -1,18 +1,15 @@
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PendingTask } from '../../../../common/model/job.ts';
-import { type Clock, within } from '../../../../common/ports/clock.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
+import { within } from '../../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
 import { POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { type AdmissionSources, gatherAdmission, RECHECK_MS } from './gatherAdmission.ts';
 
-export interface AdmissionOptions extends AdmissionSources {
-  readonly clock: Clock;
-  readonly log: Logger;
-}
+export type AdmissionOptions = AdmissionSources & Pick<SchedulerTools, 'clock' | 'log'>;
 
 interface Refusal {
   readonly pods: number;

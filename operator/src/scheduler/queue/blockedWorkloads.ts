@@ -2,20 +2,15 @@ import { isEssential } from '../../../../common/model/grade.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
 import { isSpecChange } from '../../runtime/controller.ts';
-import type { World } from '../../runtime/world.ts';
 import { compareRanks } from '../../sharing/rank.ts';
-import type { BlockedTask, Workload, Workloads } from '../workload.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
+import type { BlockedTask, Workload } from '../workload.ts';
 import { MAX_WAIT_MS } from './launches.ts';
 
-interface Options {
-  readonly world: Pick<World, 'roles' | 'quotas' | 'reservations'>;
-  readonly clock: Clock;
-  readonly workloads: Workloads;
-}
+type Options = Pick<SchedulerTools, 'world' | 'clock' | 'workloads'>;
 
 /** The first tasks of the workloads whose controllers are deciding whether they are still blocked. */
 interface AwaitedTasks {

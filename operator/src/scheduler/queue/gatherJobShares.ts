@@ -5,14 +5,12 @@ import type { ShareTree } from '../../allocator/shareTree.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import type { PastUse } from '../../capacity/pastUse.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
-import type { World } from '../../runtime/world.ts';
 import { quorumsOfWaiting, type Stake, serviceOf, stakeOf } from '../../tasks/essential.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
-import { ownerTermsOf, type Workloads } from '../workload.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
+import { ownerTermsOf } from '../workload.ts';
 
-export interface JobShareSources extends Pick<JobShares, 'isDrained'> {
-  readonly world: World;
-  readonly workloads: Workloads;
+export interface JobShareSources extends WorkloadSources, Pick<JobShares, 'isDrained'> {
   readonly shareTree: (pool?: string) => ShareTree;
   readonly jobUse: Pick<PastUse['jobs'], 'held' | 'average'>;
 }
@@ -49,7 +47,7 @@ export function gatherJobShares(
 
 /** Reads the Pods, because the index of tasks is only as new as the last pass. */
 function countLacked(
-  { world: { pods }, workloads }: Pick<JobShareSources, 'world' | 'workloads'>,
+  { world: { pods }, workloads }: WorkloadSources,
   group: TaskGroup,
   launching: ReadonlyMap<string, Launch>,
 ): number {

@@ -1,10 +1,8 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
-import type { World } from '../../runtime/world.ts';
 import { compareRanks, rankOfWaiting } from '../../sharing/rank.ts';
-import type { Workloads } from '../workload.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 
 /** How long an instance waits before room is gathered for it. */
 export const GATHER_AFTER_MS = 30_000;
@@ -35,10 +33,7 @@ interface Entry extends Lineup {
   readonly gangEndsMs: Map<string | undefined, number>;
 }
 
-interface Options {
-  readonly world: Pick<World, 'pods'>;
-  readonly clock: Clock;
-  readonly workloads: Workloads;
+interface Options extends Pick<SchedulerTools, 'world' | 'clock' | 'workloads'> {
   readonly isRunning: (jobUid: string) => boolean;
   /** Returns how many waiting tasks of the group are essential. */
   readonly lackedBy: (group: TaskGroup) => number;

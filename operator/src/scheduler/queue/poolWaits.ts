@@ -3,22 +3,20 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { POOL_ATTRIBUTE, poolOf } from '../../../../common/model/pools.ts';
-import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { CancelTimer } from '../../../../common/ports/clock.ts';
 import { POD_SETS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { type Hold, PURPOSES } from '../../capacity/hold.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import { isSpecChange } from '../../runtime/controller.ts';
-import type { World } from '../../runtime/world.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand } from '../workload.ts';
 import { decidePoolWait, fallbackMsOf, type PoolWait } from './decidePoolWait.ts';
 import { PoolCatalog } from './poolCatalog.ts';
 import { type RetryWait, RetryWaits } from './retryWaits.ts';
 
-interface Options {
-  readonly world: World;
-  readonly clock: Clock;
+interface Options extends Pick<SchedulerTools, 'world' | 'clock'> {
   readonly loop: Pick<AllocationLoop, 'state'>;
   readonly consumption: () => RoleConsumption;
   readonly mayUseReservations: (role: string) => boolean;

@@ -2,7 +2,6 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { Client, RoleSpec } from '../../allocator/types.ts';
@@ -11,16 +10,14 @@ import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { Offer } from '../../offers/types.ts';
 import { copiesIn } from '../../placement/roomWhenEmpty.ts';
 import { needOf } from '../../placement/sampleHosts.ts';
-import type { World } from '../../runtime/world.ts';
 import { preemptsByTier, ruleFor } from '../../sharing/rank.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { ruleOnceStarted } from '../../sharing/taker.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 
-export interface PrecedenceSources {
-  readonly world: World;
-  readonly clock: Clock;
+export interface PrecedenceSources extends Pick<SchedulerTools, 'world' | 'clock'> {
   /** All workloads that preempt, including frameworks. */
   readonly takers: Pick<Workloads, 'get'>;
   readonly roles: () => readonly RoleSpec[];

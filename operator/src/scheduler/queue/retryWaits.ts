@@ -18,14 +18,13 @@ import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, subtract } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { contextAlone, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import type { World } from '../../runtime/world.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand } from '../workload.ts';
 
 export interface RetryWait {
@@ -38,9 +37,7 @@ export interface RetryWait {
   readonly state: 'backingOff' | 'noRoom' | 'passedRoom';
 }
 
-interface Options {
-  readonly world: Pick<World, 'retriedOf'>;
-  readonly clock: Clock;
+interface Options extends Pick<SchedulerTools, 'world' | 'clock'> {
   readonly allocation: AllocationState;
   readonly holdsOf: (key: string) => readonly Hold[];
 }

@@ -4,7 +4,6 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { add, type Resources } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
@@ -12,14 +11,11 @@ import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { Accounts } from '../../capacity/pastUse.ts';
 import { type UserAccounts, UserShares } from '../../placement/userShares.ts';
 import { versionsIn } from '../../runtime/cache.ts';
-import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { Workload, Workloads } from '../workload.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
+import type { Workload } from '../workload.ts';
 
-interface Options {
-  readonly world: Pick<World, 'pods' | 'roles' | 'quotas'>;
-  readonly clock: Clock;
-  readonly workloads: Pick<Workloads, 'get'>;
+interface Options extends Pick<SchedulerTools, 'world' | 'clock' | 'workloads'> {
   /** Called when the role's jobs may have other accounts than before. */
   readonly onRoleChange: (role: string) => void;
 }

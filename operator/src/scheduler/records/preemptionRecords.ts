@@ -1,11 +1,9 @@
 import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Preempted, Preemption, Workload, Workloads } from '../workload.ts';
 import { podNameOf } from './decidePause.ts';
 import { finished, subjectOf } from './decideStep.ts';
@@ -95,16 +93,9 @@ export function withRecords(
   return all.filter((record) => !dropped.includes(record));
 }
 
-export interface WorkloadSources {
-  readonly world: World;
-  readonly workloads: Workloads;
-}
+export type WorkloadSources = Pick<SchedulerTools, 'world' | 'workloads'>;
 
-export interface RecordTools extends WorkloadSources {
-  readonly clock: Clock;
-  readonly metrics: Metrics;
-  readonly recorder: Recorder;
-}
+export type RecordTools = Omit<SchedulerTools, 'kube' | 'log'>;
 
 const END_REASONS = {
   preemption: { Completed: 'PreemptionCompleted', Abandoned: 'PreemptionAbandoned' },

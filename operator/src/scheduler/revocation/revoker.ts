@@ -3,9 +3,8 @@ import { keyOf } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, amountOf } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { type Clock, sleep } from '../../../../common/ports/clock.ts';
-import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
+import { sleep } from '../../../../common/ports/clock.ts';
+import { ignoring, isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { LendingAnswer, LendingReport } from '../../../../common/schema/http/lendingReport.ts';
 import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -13,22 +12,17 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { Budgets, refusalCause } from '../../placement/preemption/budgets.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
-import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import { ownerTermsOf } from '../workload.ts';
 import { type BorrowingTask, decideRevocation } from './decideRevocation.ts';
 
-export interface RevokerOptions extends WorkloadSources {
-  readonly kube: KubeApi;
-  readonly clock: Clock;
-  readonly log: Logger;
-  readonly recorder: Recorder;
+export interface RevokerOptions extends Omit<SchedulerTools, 'metrics'> {
   readonly usage: UsageBoard;
 }
 

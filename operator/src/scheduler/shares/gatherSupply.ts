@@ -1,14 +1,7 @@
 import { stableJson } from '../../../../common/model/hash.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import {
-  add,
-  isEmpty,
-  min,
-  type Resources,
-  sumOf,
-  times,
-} from '../../../../common/model/resources.ts';
+import { add, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
 import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -17,7 +10,7 @@ import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { PoolSupply } from '../../sharing/pools/allotment.ts';
 import type { RunningTasks } from '../../sharing/shareBooks.ts';
-import { type CountedClass, classOf } from '../../sharing/taskClasses.ts';
+import { type CountedClass, classOf, sumOfTasks } from '../../sharing/taskClasses.ts';
 
 /** Running or waiting tasks. Waiting tasks have their own group as `twin`, and no `pool`. */
 export interface ClassDemand extends CountedClass, RunningTasks {
@@ -55,10 +48,9 @@ export function idleClasses(
 }
 
 export function productionByRole(running: readonly CountedClass[]): PoolSupply['production'] {
-  const sums = new Map<string, Resources>();
-  for (const tasks of running.filter(({ tier }) => tier === 'production'))
-    sums.set(tasks.role, add(sums.get(tasks.role) ?? {}, amountsOf(tasks)));
-  return sums;
+  const production = running.filter(({ tier }) => tier === 'production');
+  const byRole = Map.groupBy(production, ({ role }) => role);
+  return new Map(Array.from(byRole, ([role, own]) => [role, sumOfTasks(own)]));
 }
 
 /** Returns the capacity of the agents, and the parts of it that are never reclaimed. */
@@ -100,13 +92,11 @@ function capacityOf(
     const stranded = sameTaints
       .flatMap(({ id }) => index.stockOn(id).tasks)
       .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
-    const wanted = [...tolerant.map(amountsOf), ...stranded.map(({ resources }) => resources)];
+    const wanted = [sumOfTasks(tolerant), ...stranded.map(({ resources }) => resources)];
     return min(totalOf(sameTaints), sumOf(wanted));
   });
   return sumOf([openTotal, ...parts]);
 }
-
-const amountsOf = ({ resources, count }: CountedClass): Resources => times(resources, count);
 
 const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
   schedulable || unschedulableReason === POD_LIMIT;

@@ -1,18 +1,15 @@
 import { isPodSetKey } from '../../../../common/model/guest.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { gangOfMember } from '../../placement/gangParts.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { World } from '../../runtime/world.ts';
-import { type TaskView } from '../../tasks/taskView.ts';
-import { ownerTermsOf, type Workloads } from '../workload.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
+import { ownerTermsOf } from '../workload.ts';
 import { tierChangesOf } from './tierChanges.ts';
 
-export interface IndexSources {
-  readonly world: World;
-  readonly clock: Clock;
-  readonly workloads: Workloads;
+export interface IndexSources extends Pick<SchedulerTools, 'world' | 'clock' | 'workloads'> {
   readonly allocation: Pick<
     AllocationState,
     | 'snapshot'

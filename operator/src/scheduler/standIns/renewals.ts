@@ -1,18 +1,15 @@
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import { ignoring, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 
 /** Less than the 15 seconds for which kube-scheduler waits for its lease after a crash. */
 const RENEW_MS = 10_000;
 const MAX_PER_SECOND = 10;
 
-interface Options {
-  readonly kube: Pick<KubeApi, 'patch'>;
-  readonly clock: Clock;
-}
+type Options = Pick<SchedulerTools, 'kube' | 'clock'>;
 
 /**
  * Changes each stand-in regularly. Before Kubernetes 1.37, a restarted kube-scheduler ignores the

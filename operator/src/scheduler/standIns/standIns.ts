@@ -16,9 +16,8 @@ import type { PriorityClasses } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { amountOf, sumOf } from '../../../../common/model/resources.ts';
 import { isStandIn } from '../../../../common/model/standIn.ts';
-import { type Clock, sleep } from '../../../../common/ports/clock.ts';
+import { sleep } from '../../../../common/ports/clock.ts';
 import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -32,7 +31,6 @@ import { type Controller, type Watch, watch } from '../../runtime/controller.ts'
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import type { World } from '../../runtime/world.ts';
 import { hasNode, ignoredAgentOf, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
 import { type HandOver, isAsPlaced } from '../../tasks/releaseGuest.ts';
@@ -42,7 +40,7 @@ import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
 import { takesKeptRoom } from '../holds/takesKeptRoom.ts';
-import type { Workloads } from '../workload.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import {
   decideStandIns,
   needsClaims,
@@ -53,14 +51,9 @@ import {
 } from './decideStandIns.ts';
 import { Renewals } from './renewals.ts';
 
-interface Options {
-  readonly world: Pick<World, 'pods' | 'nodes'>;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
+interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'kube' | 'clock' | 'log'> {
   readonly signal: AbortSignal;
-  readonly log: Logger;
   readonly holds: Pick<Holds, 'allRequests'>;
-  readonly workloads: Pick<Workloads, 'get'>;
   readonly allocation: Pick<AllocationState, 'unspent'>;
   /** Returns the Pods that are being created or released. */
   readonly coming: () => readonly Pod[];

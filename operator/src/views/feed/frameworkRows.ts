@@ -9,7 +9,7 @@ import { withOffers } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
-import { countTasks, requestedLines } from '../../scheduler/answers/requestedLines.ts';
+import { countTasks, requestedLines } from '../../scheduler/frameworks/frameworkDemand.ts';
 import type { FrameworkWorkloads } from '../../scheduler/frameworks/frameworkWorkloads.ts';
 import { frameworkRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';

@@ -28,7 +28,7 @@
 
 - name: lostGangKeepsItsRoom
   bug: a gang that awaits lost Pods keeps its room although it no longer fits
-  file: guests/gatherRestartFault.ts
+  file: guests/gatherGangBounds.ts
   text: vacancies.length === 0
   replacement: vacancies.length >= 0
   scenario: swarm

@@ -1,15 +1,13 @@
 import { JOBS_FRAMEWORK } from '../../../../../common/model/ids.ts';
 import { add } from '../../../../../common/model/resources.ts';
-import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import {
-  liveVictims,
-  openRecordsOf,
-  type WorkloadSources,
-} from '../../records/preemptionRecords.ts';
+import { liveVictims, openRecordsOf } from '../../records/preemptionRecords.ts';
+import type { SchedulerTools } from '../../schedulerTools.ts';
 import type { Preemption } from '../../workload.ts';
+
+type Sources = Pick<SchedulerTools, 'world' | 'workloads' | 'clock'>;
 
 const WARNING_MS = 30_000;
 
@@ -30,10 +28,10 @@ const isOfFramework = ({ job }: Preemption['victims'][number]) => job.startsWith
 export class EvictionWarnings {
   /** Inverse offers that ask a framework to stop tasks voluntarily. No eviction follows. */
   requests: readonly InverseRequest[] = [];
-  readonly #sources: WorkloadSources & { readonly clock: Clock };
+  readonly #sources: Sources;
   #leadsSinceMs: number | undefined;
 
-  constructor(sources: WorkloadSources & { readonly clock: Clock }) {
+  constructor(sources: Sources) {
     this.#sources = sources;
   }
 

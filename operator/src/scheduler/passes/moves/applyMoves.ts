@@ -1,10 +1,8 @@
-import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
+import type { PendingTask } from '../../../../../common/model/job.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import type { AllocatorAgent } from '../../../allocator/types.ts';
-import { delayOn, offersUnderQuota } from '../../../placement/preemption/delay.ts';
-import type { Forecast } from '../../../placement/preemption/forecast.ts';
+import { occupy } from '../../../placement/preemption/delay.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
 import { graceMsOf } from '../../goneByMs.ts';
 import { FIRST_SUCCESSOR } from '../../holds/replacements.ts';
@@ -41,8 +39,8 @@ export async function applyMoves(
     const task = tasks[at] as PendingTask;
     const victims = moves.map((move) => move.task);
     for (const victim of victims) forecast.toggle(victim);
-    const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to));
-    rescind.push(...occupy(forecast, group, agent));
+    const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to).rescind);
+    rescind.push(...occupy(forecast, group, agent).rescind);
     const stored = moves.map((move) => storedMove(move, numberOf(move)));
     const delay = { rescind, awaitsTasks: true, awaitsQuota: true };
     return {
@@ -67,15 +65,6 @@ export async function applyMoves(
   });
   const apply = isWhole ? applyWhole : applyPlans;
   return await tools.holds.decided.during(planned, () => apply(tools, planned, state));
-}
-
-/** Places a task in the forecast, and returns the offers that must be rescinded for it. */
-function occupy(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) {
-  const { rescind } = delayOn(forecast, group, agent);
-  const offers = [...rescind, ...offersUnderQuota(forecast, group, agent, rescind)];
-  forecast.rescind(offers);
-  forecast.place(group, agent);
-  return offers;
 }
 
 /**

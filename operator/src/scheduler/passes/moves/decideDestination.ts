@@ -7,14 +7,13 @@ import {
   type Resources,
   sumOf,
 } from '../../../../../common/model/resources.ts';
-import { comparePaths } from '../../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { blameOn } from '../../../placement/failures.ts';
 import { leftOver } from '../../../placement/jobPlaces.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import type { Budgets } from '../../../placement/preemption/budgets.ts';
+import { sortAgents } from '../../../placement/preemption/damage.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
-import { compareDamage } from '../../../placement/preemption/victimOrder.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import type { Mobility } from '../../workload.ts';
 import type { Hindrance } from './hindrances.ts';
@@ -90,11 +89,7 @@ export function decideDestination(
     leftOver(forecast.hostFor(agent, group), group),
   ];
   forecast.visits += agents.length;
-  const ranked = agents
-    .filter(isCandidate)
-    .map((agent) => ({ agent, rank: rankOf(agent) }))
-    .sort((a, b) => compareDamage(a.rank, b.rank) || comparePaths(a.agent.id, b.agent.id))
-    .map(({ agent }) => agent);
+  const ranked = sortAgents(agents.filter(isCandidate), rankOf);
   let closest: Hindrance = { kind: 'noPlace', detail: task.key };
   const best = ranked.find((agent) => {
     const hindrance: Hindrance | undefined =

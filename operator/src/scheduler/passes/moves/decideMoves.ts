@@ -2,11 +2,11 @@ import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import { amountOf, sumOf } from '../../../../../common/model/resources.ts';
-import { comparePaths } from '../../../../../common/model/rolePaths.ts';
 import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { stepRank } from '../../../placement/poolSteps.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
+import { sortAgents } from '../../../placement/preemption/damage.ts';
 import { domainsOf } from '../../../placement/preemption/draftGang.ts';
 import type { Whole } from '../../../placement/preemption/draftRoom.ts';
 import { Effort } from '../../../placement/preemption/effort.ts';
@@ -182,11 +182,8 @@ class MoveSearch {
       return [stepRank(poolOf(agent), group), -Math.min(1, ...parts)];
     };
     forecast.visits += domain.size;
-    return forecast
-      .agentsFor(group)
-      .flatMap((agent) => (domain.has(agent) ? { agent, rank: rankOf(agent) } : []))
-      .sort((a, b) => compareDamage(a.rank, b.rank) || comparePaths(a.agent.id, b.agent.id))
-      .map(({ agent }) => agent);
+    const agents = forecast.agentsFor(group).filter((agent) => domain.has(agent));
+    return sortAgents(agents, rankOf);
   }
 
   /** Returns moves that make room for the group on the agent, if they do less damage than `bound`. */

@@ -22,7 +22,6 @@ import {
   decideMoves,
   MAX_MOVE_VISITS,
   type MoveDecision,
-  type MovePlan,
   type MoveQuestion,
 } from './decideMoves.ts';
 import {
@@ -50,17 +49,6 @@ interface Search {
   readonly mayPreempt: boolean;
   why?: string | undefined;
 }
-
-/** Returns the moves for `tasks` instances, if one more starts on each agent in `besides`. */
-type MoveProposer = (
-  group: TaskGroup,
-  besides: readonly AgentId[],
-  tasks: number,
-) => {
-  readonly plans: readonly MovePlan[];
-  readonly afterMs: number;
-  readonly why: string | undefined;
-};
 
 /**
  * Makes room by moving tasks to other agents.
@@ -148,11 +136,14 @@ export class MovePasses {
     for (const key of this.#searches.keys()) if (!waiting.has(key)) this.#searches.delete(key);
   }
 
-  /** Returns a function that predicts moves, and changes nothing. */
-  async proposer(): Promise<MoveProposer> {
+  /**
+   * Returns a function that predicts the moves for `tasks` instances, if one more starts on each agent
+   * in `besides`. It changes nothing.
+   */
+  async proposer() {
     const tools = this.#tools;
     const claims = await gatherMovedClaims(tools, this.#options.readClaims);
-    return (group, besides, tasks) => {
+    return (group: TaskGroup, besides: readonly AgentId[], tasks: number) => {
       const imagined = { group, tasks: besides.length + tasks };
       const state = gatherPreemption(tools, imagined);
       const { forecast } = state;
