@@ -288,6 +288,23 @@ test('asks for no Pods whose webhook hangs until it is mended, and for others me
   await expectAsking(world, 22, 22);
 });
 
+test('keeps asking while dry runs get no reply, also under a new leader, but not once they are refused', async () => {
+  const world = await start([]);
+  world.service('shop', 'web', 1);
+  world.run(Deployment, 'web/cart', 1);
+  await expectAsking(world, 2);
+  const uids = () => asking(world).map(({ metadata }) => metadata.uid);
+  const before = uids();
+  const isDryRun = (what: string) => /^(create|patch) pods (shop|cart)/.test(what);
+  world.network.faultOf = (what) => (isDryRun(what) ? 'requestLost' : undefined);
+  await world.pass(12);
+  world.replaceLeader();
+  await world.pass(20);
+  expect(uids()).toEqual(before);
+  world.network.faultOf = (what) => (isDryRun(what) ? 'forbidden' : undefined);
+  await expectAsking(world, 0, 12);
+});
+
 test('jobs share a ResourceQuota, also while one of them starts', async () => {
   const world = await start([]);
   world.make(RESOURCE_QUOTAS, 'few', {}, { status: { hard: { pods: '2' } } });

@@ -30,7 +30,10 @@ export async function dryRunPod(
     if (!isKubeError(error)) throw error;
     const { code, message } = error;
     if (NO_DRY_RUN.test(message)) return { kind: 'unsupported' };
-    const reason = code === 'alreadyExists' ? 'AlreadyExists' : 'Unavailable';
-    return { kind: 'failed', failure: refusalOfCreate(error) ?? { reason, message }, code };
+    const other: LaunchFailure =
+      code === 'alreadyExists'
+        ? { reason: 'AlreadyExists', message }
+        : { reason: 'Unavailable', message, isUnanswered: true };
+    return { kind: 'failed', failure: refusalOfCreate(error) ?? other, code };
   }
 }

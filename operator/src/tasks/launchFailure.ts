@@ -26,6 +26,8 @@ export interface LaunchFailure {
   readonly message: string;
   /** The Pod was rejected only because it sets `nodeName`. */
   readonly isForNode?: boolean;
+  /** A dry run has failed without saying anything about the Pod, for example on a lost connection. */
+  readonly isUnanswered?: boolean;
 }
 
 /**

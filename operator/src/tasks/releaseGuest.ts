@@ -137,7 +137,7 @@ export async function releaseRefusal(
   } catch (error) {
     if (!isKubeError(error)) throw error;
     const failure = isKubeError(error, 'conflict', 'notFound') ? CHANGED : refusalOfCreate(error);
-    return failure ?? { reason: 'Unavailable', message: error.message };
+    return failure ?? { reason: 'Unavailable', message: error.message, isUnanswered: true };
   }
 }
 

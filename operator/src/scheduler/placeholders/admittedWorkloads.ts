@@ -9,7 +9,7 @@ import type { Workload } from '../workload.ts';
 const MAX_CHECKS = 16;
 
 interface Entry {
-  readonly isAdmitted: boolean;
+  readonly isAdmitted?: boolean;
   readonly charges: readonly QuotaCharge[];
   readonly dueMs: number;
 }
@@ -30,7 +30,7 @@ export class AdmittedWorkloads {
     this.#options = options;
   }
 
-  /** Returns undefined if the workload was not checked yet. */
+  /** Returns undefined if the workload has had no answer yet. */
   isAdmitted(key: string): boolean | undefined {
     return this.#entries.get(key)?.isAdmitted;
   }
@@ -74,10 +74,14 @@ export class AdmittedWorkloads {
     const wanted = Number.POSITIVE_INFINITY;
     const { limit, charges = [] } = demand
       ? await gatherAdmission(this.#options, workload, { demand, tasks, wanted })
-      : { limit: { pods: 0 } };
+      : { limit: { pods: 0, failure: undefined } };
     for (const { key, free } of charges) this.#free.set(key, free);
     const dueMs = this.#options.clock.monotonicMs() + RECHECK_MS;
-    this.#entries.set(workload.key, { isAdmitted: limit?.pods !== 0, charges, dueMs });
+    // A lost request must not withdraw placeholders, or an autoscaler could give up their nodes.
+    const answer = limit?.failure?.isUnanswered
+      ? this.#entries.get(workload.key)
+      : { isAdmitted: limit?.pods !== 0 };
+    this.#entries.set(workload.key, { charges, ...answer, dueMs });
   }
 }
 
