@@ -100,6 +100,11 @@ export class AllocationState {
     return this.#parts.outstanding.all();
   }
 
+  /** Like `offers`, with the room that the present round has set aside in place of offers. */
+  offersAndParts(): readonly Offer[] {
+    return [...this.offers(), ...this.#parts.divided.parts()];
+  }
+
   offersOf(framework: FrameworkId): Iterable<Offer> {
     return this.#parts.outstanding.of(framework).values();
   }

@@ -10,14 +10,15 @@ const SMALLEST_PART = 1 / 64;
 
 /**
  * Divides an agent task by task after its offer was rescinded for waiting work. In its turn a
- * framework gets no offer, but the room of one task is set aside. That room is offered after the
- * rounds. If it got the whole agent again, each further task would have to rescind another offer.
+ * framework gets no offer, but the room of one task is set aside, and first the room that is held
+ * for it. That room is offered after the rounds. If it got the whole agent again, each further task
+ * would have to rescind another offer, and a slow framework would never get to answer one.
  */
 export class DividedAgents {
   readonly #updater: Pick<LedgerUpdater, 'amend'>;
   readonly #demand: DemandListener | undefined;
   readonly #rescinded = new Map<AgentId, Offer>();
-  readonly #setAside = new Set<Allocation>();
+  readonly #setAside = new Map<Allocation, Offer>();
 
   constructor(updater: Pick<LedgerUpdater, 'amend'>, demand: DemandListener | undefined) {
     this.#updater = updater;
@@ -28,28 +29,33 @@ export class DividedAgents {
     for (const offer of rescinded) this.#rescinded.set(offer.agent, offer);
   }
 
-  /** Room that is held for the framework is offered at once. */
-  includes({ agent, fromHold }: PlannedOffer): boolean {
-    return this.#rescinded.has(agent) && isEmpty(fromHold);
+  includes({ agent }: PlannedOffer): boolean {
+    return this.#rescinded.has(agent);
+  }
+
+  /** The room that is set aside in this round. */
+  parts(): readonly Offer[] {
+    return [...this.#setAside.values()];
   }
 
   /** Uses a turn in place of the offer. Returns false if the framework has no task for the room. */
   setAside(planned: PlannedOffer): boolean {
-    const { agent, framework, role, reserved } = planned;
+    const { agent, framework, role, reserved, fromHold } = planned;
     const offer = { ...(this.#rescinded.get(agent) as Offer), ...planned };
     const size = this.#demand?.taskSizeFor(offer) ?? NO_RESOURCES;
     const tasks = isEmpty(size) ? 0 : Math.ceil(copiesIn(offer.resources, size) * SMALLEST_PART);
-    const resources = times(size, tasks);
+    const resources = isEmpty(fromHold) ? times(size, tasks) : fromHold;
+    if (isEmpty(resources)) return false;
     const amounts = { resources, reserved: min(resources, reserved), revocable: NO_RESOURCES };
-    const part: Allocation = { kind: 'offer', agent, framework, role, ...amounts };
-    this.#setAside.add(part);
-    this.#updater.amend(agent, (before) => (tasks > 0 ? [...before, part] : before));
-    return tasks > 0;
+    const part: Allocation = { kind: 'offer', agent, framework, role, fromHold, ...amounts };
+    this.#setAside.set(part, { ...offer, ...amounts });
+    this.#updater.amend(agent, (before) => [...before, part]);
+    return true;
   }
 
   /** Frees the room that was set aside. The division goes on until a round is complete. */
   endRound(isComplete: boolean): void {
-    for (const agent of new Set(Array.from(this.#setAside, (part) => part.agent)))
+    for (const agent of new Set(this.parts().map((part) => part.agent)))
       this.#updater.amend(agent, (before) => before.filter((part) => !this.#setAside.has(part)));
     this.#setAside.clear();
     if (isComplete) this.#rescinded.clear();

@@ -30,7 +30,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     precedence: {
       ...options,
       roles: () => allocation.roles(),
-      offers: () => allocation.offers(),
+      offers: () => allocation.offersAndParts(),
       frameworks: () =>
         world.frameworks.list().flatMap((object) => options.takers.get(frameworkKey(object)) ?? []),
     },
