@@ -22,7 +22,7 @@ export const hasMetDefect = ({ status }: Pod): boolean =>
 
 interface Machine {
   defect?: NodeDefect | undefined;
-  readonly skewMs: number;
+  skewMs: number;
   readonly allocatable: Amounts;
 }
 
@@ -57,6 +57,12 @@ export class SeededKubelets extends Kubelets {
     const allocatable = { ...NOTHING, ...amountsOf(node.status?.allocatable) };
     this.#machines.set(name, { skewMs: drawSkewMs(this.#rng), allocatable });
     this.#api.create(NODES, node, { by: `kubelet ${name}` });
+  }
+
+  /** Only the Pods that come afterwards see the new clock. */
+  setSkew(name: string, skewMs: number): void {
+    const machine = this.#machines.get(name);
+    if (machine) machine.skewMs = skewMs;
   }
 
   setDefect(name: string, defect: NodeDefect | undefined): void {

@@ -111,8 +111,9 @@ export class RunLimits implements Controller {
     if (startMs === undefined || (!owner && maxRunSecondsOf(pod) === undefined)) return [];
     if (!isRunning && kind !== 'added') return [];
     const endMs = killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
-    // The clock of a node may be slow.
-    const run = { pod, startMs: Math.max(startMs, pod.guest?.releasedAtMs ?? 0) };
+    // The clock of a node may be wrong, but the Pod started between its release and now.
+    const sinceMs = Math.max(startMs, pod.guest?.releasedAtMs ?? 0);
+    const run = { pod, startMs: Math.min(sinceMs, clock.nowMs()) };
     this.#runs.set(key, runs.set(uid, { ...run, endMs: isRunning ? undefined : endMs }));
     return [key];
   };

@@ -28,7 +28,8 @@ const DAEMON_SETS = kindIn('apps', 'DaemonSet');
 
 /** Adds the kinds of the owners, the gate policy and kube-scheduler to a cluster. */
 export function hostGuests(api: FakeApiServer, schedulingMs?: number): KubeScheduler {
-  for (const ref of [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS]) api.register({ ref });
+  for (const ref of [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS]) api.register({ ref });
+  api.register({ ref: BATCH_JOBS, statusSubresource: true, keepsStatusOnCreate: true });
   api.register({ ref: REPLICA_SETS, scale: { specField: 'replicas', statusField: 'replicas' } });
   for (const kind of ['Database', 'Workflow']) api.register({ ref: kindIn('example.com', kind) });
   api.clearsNominations = true;

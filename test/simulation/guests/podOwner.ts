@@ -1,5 +1,5 @@
 import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
@@ -130,7 +130,10 @@ export abstract class PodOwner {
     const isChanged = this.#published !== undefined && this.#published.fields !== text;
     this.#published = { ref, fields: text };
     const key = { name, namespace: this.namespace };
-    return isChanged ? this.api.patch(ref, key, 'merge', JSON.parse(text)) : object;
+    if (!isChanged) return object;
+    if (ref === BATCH_JOBS)
+      this.api.patch(ref, key, 'merge', JSON.parse(text), { subresource: 'status' });
+    return this.api.patch(ref, key, 'merge', JSON.parse(text));
   }
 
   protected createPod(

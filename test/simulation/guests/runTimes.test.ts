@@ -56,6 +56,25 @@ test('a Job does not backfill if the extension of its deadline could delay the g
   expect(jobs.flatMap(({ running }) => running)).toEqual([]);
 });
 
+test.each([
+  { clock: 'right', skewMs: 0 },
+  { clock: 'two minutes behind', skewMs: -120_000 },
+  { clock: 'two minutes ahead', skewMs: 120_000 },
+])('a Job fails at the limit of its label on a node whose clock is $clock', async ({ skewMs }) => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  world.kubelets.setSkew('node-1', skewMs);
+  const annotations = { 'mezzo.dev/queues': 'main=batch' };
+  world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { annotations } });
+  const labels = { [QUEUE_LABEL]: 'main', [KUEUE_LABEL.maxRunSeconds]: '30' };
+  world.api.create(BATCH_JOBS, { metadata: { namespace: 'batch', name: 'sum', labels } });
+  world.run(BatchJob, 'batch/sum', 1);
+  const hasFailed = () => JSON.stringify(world.get(BATCH_JOBS, 'batch/sum')).includes('RanTooLong');
+  await world.pass(28);
+  expect(hasFailed()).toBe(false);
+  await world.pass(5);
+  expect(hasFailed()).toBe(true);
+});
+
 test('restarts of a container do not keep its Pod too young for reclaim, also for a new leader', async () => {
   const sharing = { reclaim: 'Guarantee', afterMs: 0, minRunMs: 100_000 } as const;
   const world = await GuestWorld.start({ nodes: [1], config: { sharing } });
