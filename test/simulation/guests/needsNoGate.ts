@@ -34,8 +34,10 @@ export function needsNoGate(api: FakeApiServer, pod: Pod): boolean {
     (other.spec.containers[0]?.image?.startsWith('pause') === true ||
       (isOnlyCounted(api, other) && (other.spec.priority ?? 0) < 0) ||
       (!isMezzo(other) && guestRoleOf(api, other) === undefined));
+  // Even an empty node has these.
   const daemons = live.filter(
-    ({ metadata }) => metadata.ownerReferences?.[0]?.kind === 'DaemonSet',
+    ({ metadata }) =>
+      metadata.ownerReferences?.[0]?.kind === 'DaemonSet' || metadata.namespace === 'kube-system',
   );
   return (
     !fitsBeside(live) &&
