@@ -57,6 +57,19 @@ const alivePods = ({ facts, sinceMs, untilMs }: Subject): readonly PodRecord[] =
 const podsOn = (subject: Subject, { metadata }: Node): readonly PodRecord[] =>
   alivePods(subject).filter(({ node }) => node === metadata.name);
 
+/** Adds the chart's Pods that waited. Each is charged to the node on which room is made for it. */
+const chargedTo = (subject: Subject, node: Node): readonly PodRecord[] => [
+  ...podsOn(subject, node),
+  ...subject.facts.pods.filter(
+    (record) =>
+      record.pod.metadata.namespace === 'mezzo-system' &&
+      record.pod.metadata.labels?.['app.kubernetes.io/component'] !== undefined &&
+      record.createdMs <= subject.untilMs &&
+      (record.placed?.atMs ?? record.endedMs ?? Infinity) >= subject.sinceMs &&
+      !podsOn(subject, node).includes(record),
+  ),
+];
+
 /** Whether the node lacks a resource for the guest once `taken` is gone. */
 const lacks = ({ guest }: Subject, node: Node, name: Resource, taken: number): boolean =>
   taken + (guest.amounts[name] ?? 0) > (sizeOf(node)[name] ?? 0);
@@ -118,13 +131,13 @@ const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
     (subject, node, detail) => {
       const name = detail as Resource;
       const kept = totalOf(poolsOn(subject, node), name) + mayBeHeld(subject, name);
-      return lacks(subject, node, name, used(podsOn(subject, node), name) + kept);
+      return lacks(subject, node, name, used(chargedTo(subject, node), name) + kept);
     },
   ],
   [
     /^filled by Pods that Mezzo does not manage/,
     (subject, node) => {
-      const foreign = podsOn(subject, node).filter(({ kind }) => kind !== 'task');
+      const foreign = chargedTo(subject, node).filter(({ kind }) => kind !== 'task');
       return namesIn(subject.guest.amounts).some((name) =>
         lacks(subject, node, name, used(foreign, name)),
       );

@@ -64,6 +64,7 @@ export const victims = (books: Books): Check => ({
       };
     const needsNoTaker =
       makesWayForMezzo(facts, victim) ||
+      relievesShortage(facts, victim) ||
       followsItsGang(facts, victim) ||
       (stuckGangLeftMs(facts, victim) ?? Infinity) <= REACTION_MS ||
       isOverLimit(books, victim) ||
@@ -193,9 +194,25 @@ const makesWayForMezzo = ({ api }: Facts, { tier }: PodRecord): boolean =>
   (api.list(PODS, { namespace: 'mezzo-system' }).items as PodRecord['pod'][]).some(
     ({ metadata, spec, status }) =>
       !spec.nodeName &&
-      /^(operator|agent)$/.test(metadata.labels?.['app.kubernetes.io/component'] ?? '') &&
+      /^(operator|agent|console)$/.test(metadata.labels?.['app.kubernetes.io/component'] ?? '') &&
       status?.conditions?.some(({ message }) => message?.includes('Insufficient')),
   );
+
+/** Each report that the owners on a node lack CPU or memory costs one borrower of that node. */
+function relievesShortage(facts: Facts, victim: PodRecord): boolean {
+  const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS);
+  const reports = facts.shortages.filter(
+    ({ node, atMs }) => node === victim.node && atMs >= sinceMs,
+  );
+  const revoked = facts.live.filter(
+    (record) =>
+      record.node === victim.node &&
+      record.tier === 'revocable' &&
+      stopIntent(record) === 'preempt' &&
+      (record.stopped?.atMs ?? 0) >= (reports[0]?.atMs ?? Infinity),
+  );
+  return victim.tier === 'revocable' && reports.length >= Math.max(1, revoked.length);
+}
 
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;

@@ -17,7 +17,10 @@ import { withReceiver } from '../untidy/noticeLog.ts';
 import { ask } from './ask.ts';
 import { breakNextTemplate } from './breakNextTemplate.ts';
 import { FAULT_EVENTS } from './faultEvents.ts';
+import { reportShortage } from './reportShortage.ts';
 import { Run } from './run.ts';
+import { startLimitedJob } from './startLimitedJob.ts';
+import { startOwnPod } from './startOwnPod.ts';
 import type { Event } from './story.ts';
 
 const DRAIN_RETRY_MS = 5000;
@@ -47,7 +50,9 @@ export const EVENTS: Table = {
     act(run, { kind: 'restart', name });
   },
   ask,
-  shortage: reportShortage,
+  shortage: (run, { resource }) => reportShortage(run, resource),
+  limitedJob: startLimitedJob,
+  ownPod: startOwnPod,
   lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),
   window: (run, { name, mode, nodes: agents, seconds: durationSeconds, deadlineSeconds }) => {
     const start = new Date(run.stage.clock.nowMs()).toISOString();
@@ -141,16 +146,6 @@ function breakNextPod({ admissions }: FakeApiServer, app: string): void {
     return { ...object, metadata: { ...metadata, annotations } };
   };
   admissions.add(mark);
-}
-
-function reportShortage({ stage }: Run, { resource }: Event & { kind: 'shortage' }): void {
-  const need =
-    resource === 'cpu'
-      ? { kind: resource, wantedMillis: 500 }
-      : { kind: resource, availableBytes: 0 };
-  const borrowers = stage.facts.live.filter(({ tier }) => tier === 'revocable');
-  for (const node of new Set(borrowers.map((borrower) => borrower.node)))
-    if (stage.operator?.isLeader()) stage.operator.onLending({ node, isLimiting: true, need });
 }
 
 function evictAll(run: Run, node: string): void {

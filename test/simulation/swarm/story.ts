@@ -6,6 +6,9 @@ import type { Night } from '../untidy/night.ts';
 import type { Question } from './ask.ts';
 import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
+import type { ScarceResource } from './reportShortage.ts';
+import type { LimitedJob } from './startLimitedJob.ts';
+import type { OwnPod } from './startOwnPod.ts';
 
 type FrameworkPlan = Pick<JobPlan, 'role' | 'tier' | 'cpus' | 'framework'>;
 
@@ -30,7 +33,11 @@ export type Event =
   /** Somebody asks what would happen to this job, and why frameworks get no offers. */
   | ({ readonly kind: 'ask' } & Question)
   /** The actuator of each node with a borrower reports that the owners lack this resource. */
-  | { readonly kind: 'shortage'; readonly resource: 'cpu' | 'memory' }
+  | { readonly kind: 'shortage'; readonly resource: ScarceResource }
+  /** A batch Job with Kueue's limit on run time. `tenantDoes` acts on it. */
+  | ({ readonly kind: 'limitedJob' } & LimitedJob)
+  /** A Pod of Mezzo's chart. `tenantDoes` acts on it. */
+  | ({ readonly kind: 'ownPod' } & OwnPod)
   /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */
   | { readonly kind: 'lend'; readonly millis?: number }
   | {

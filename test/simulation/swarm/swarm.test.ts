@@ -3,7 +3,7 @@ import { Cases } from '../safety/cases.ts';
 import { countPairs } from './coverage.ts';
 import { REST, wait } from './draw/author.ts';
 import { drawStory } from './draw/drawStory.ts';
-import { LATE_FEATURES, PRESETS, referenceFor } from './draw/features.ts';
+import { LATE_FEATURES, PRESETS, referenceFor, SEPARATE_FEATURES } from './draw/features.ts';
 import { shrink } from './shrink.ts';
 import { type Action, formatStory, parseStory, type Story } from './story.ts';
 
@@ -36,13 +36,18 @@ test.each(
     'more than seven equal jobs': /name: sweep17/,
     'a wait of more than an hour': /kind: wait, seconds: 3900/,
     'a rollout that never becomes ready': /kind: brokenRollout/,
+    'a shortage on a node with borrowers': /kind: shortage/,
+    'a Job with a limit on its run time': /kind: limitedJob/,
+    'a Pod of the chart': /kind: ownPod/,
   }),
 )('the swarm draws %s', (_what, pattern) => {
   expect(TEXTS.some((text) => pattern.test(text))).toBe(true);
 });
 
 test('additions leave the rest of a story as it was', () => {
-  const off = Object.fromEntries(Object.keys(LATE_FEATURES).map((name) => [name, 0]));
+  const off = Object.fromEntries(
+    Object.keys({ ...LATE_FEATURES, ...SEPARATE_FEATURES }).map((name) => [name, 0]),
+  );
   const [plain, asking] = [off, { ...off, questions: 1 }].map(
     (chances) => drawStory({ ...PRESETS.swarm, ...chances }, '1').actions,
   );

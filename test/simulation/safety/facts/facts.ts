@@ -106,6 +106,8 @@ export class Facts {
   secretChangedMs = 0;
   /** When the network or admission failed the creation of a Pod, by the name of that Pod. */
   readonly failedCreations: { readonly name: string; readonly atMs: number }[] = [];
+  /** The reports of actuators that the owners on a node lack CPU or memory. */
+  readonly shortages: { readonly node: string; readonly atMs: number }[] = [];
   /** The operator that wrote last, and the time of its first write since another one wrote. */
   leader: { readonly name: string; readonly sinceMs: number } | undefined;
   /** The periods in which no operator is known to have led, and who led next. */

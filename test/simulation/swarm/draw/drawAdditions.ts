@@ -166,6 +166,30 @@ const longWait: Addition = (author, story) => {
   return { ...story, actions: story.actions.toSpliced(lastRestIn(story) + 1, 0, ...added) };
 };
 
+/** A Job with a limit on its run time competes for room. Some lose a Pod before the limit. */
+const runLimits: Addition = (author, story) => {
+  const [name, role] = ['limited', anyRole(author, story)];
+  const size = { cpus: author.pick([0.25, 1]), instances: author.pick([1, 2]) };
+  const job: Action = { kind: 'limitedJob', name, role, ...size, seconds: author.pick([12, 30]) };
+  const loss: Action[] = [wait(6), { kind: 'tenantDoes', name, what: 'evictPod' }];
+  return role === '*'
+    ? story
+    : inserting(author, story, [job, ...(author.chance(0.6) ? loss : [])]);
+};
+
+/** A Pod of the chart comes to the cluster as the contests have left it, and is then replaced. */
+const ownPods: Addition = (author, story) => {
+  const name = 'own';
+  const node = author.chance(0.4) && { node: 'node-1' };
+  const added: Action[] = [
+    { kind: 'ownPod', name, cpus: author.pick([0.5, 1, 2]), ...node },
+    REST,
+    { kind: 'tenantDoes', name, what: node ? 'deletePod' : 'rollOut' },
+    REST,
+  ];
+  return { ...story, actions: story.actions.toSpliced(lastRestIn(story) + 1, 0, ...added) };
+};
+
 const ADDITIONS = {
   defaultRole,
   perAgent,
@@ -177,6 +201,8 @@ const ADDITIONS = {
   stuckGang,
   placeholders,
   longWait,
+  runLimits,
+  ownPods,
 } satisfies { readonly [Name in Feature]?: Addition };
 
 /** The exact references know no addition, and a judge of past use needs its story as it is. */

@@ -9,7 +9,13 @@ import { drawNight } from './drawNight.ts';
 import { drawStandoff } from './drawStandoff.ts';
 import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventTable.ts';
 import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
-import { LATE_FEATURES, type Preset, referenceFor, WITH_WIDE_WORK } from './features.ts';
+import {
+  LATE_FEATURES,
+  type Preset,
+  referenceFor,
+  SEPARATE_FEATURES,
+  WITH_WIDE_WORK,
+} from './features.ts';
 import { drawOpening } from './openings.ts';
 import { drawPolicy, LONG_RUN_SECONDS } from './platform.ts';
 import { drawCron } from './work.ts';
@@ -26,12 +32,23 @@ import { drawCron } from './work.ts';
  * 6. Additions bring further kinds of work, broken rollouts and long waits, likewise.
  */
 export function drawStory(preset: Preset, seed: string): Story {
-  const part = (isLate: boolean): Preset =>
-    Object.fromEntries(Object.entries(preset).filter(([name]) => name in LATE_FEATURES === isLate));
-  const author = new Author(createSeededRng(`${seed}/additions`), part(true));
-  return author.has('standoff')
-    ? drawStandoff(author)
-    : drawAdditions(author, drawWithHalfLives(part(false), seed));
+  const part = (isIn: (name: string) => boolean): Preset =>
+    Object.fromEntries(Object.entries(preset).filter(([name]) => isIn(name)));
+  const early = part((name) => !(name in LATE_FEATURES || name in SEPARATE_FEATURES));
+  const late = part((name) => name in LATE_FEATURES);
+  const author = new Author(createSeededRng(`${seed}/additions`), late);
+  if (author.has('standoff')) return drawStandoff(author);
+  const others = Object.keys(SEPARATE_FEATURES).map(
+    (feature) =>
+      new Author(
+        createSeededRng(`${seed}/${feature}`),
+        part((name) => name === feature),
+      ),
+  );
+  return [author, ...others].reduce(
+    (story, each) => drawAdditions(each, story),
+    drawWithHalfLives(early, seed),
+  );
 }
 
 function drawWithHalfLives({ halfLives = 0, ...preset }: Preset, seed: string): Story {

@@ -7,8 +7,11 @@ export const LATE_FEATURES = {
   standoff: 0.07,
   // Additions. Only a small story gets its long wait, and only one with borrowers its shortage.
   defaultRole: 0.12, perAgent: 0.12, crowd: 0.06, brokenRollouts: 0.12, longWait: 0.12,
-  questions: 0.2, shortages: 0, placeholders: 0.1, deadlines: 0.25, stuckGang: 0.2,
+  questions: 0.2, shortages: 0.6, placeholders: 0.1, deadlines: 0.25, stuckGang: 0.2,
 };
+
+/** Each of these additions has random numbers of its own, so a new one changes only the stories that get it. */
+export const SEPARATE_FEATURES = { runLimits: 0.08, ownPods: 0.1 };
 
 /** The chance with which each feature is on in a story of the scenario `swarm`. */
 // biome-ignore format: one row per subject
@@ -35,7 +38,7 @@ const SWARM = {
   // Openings and endings
   gathering: 0.05, splitGuarantee: 0.02, secondDay: 0.2, wideWork: 0.06,
   duel: 0, night: 0, pipeline: 0, freshLeader: 0.1, plenty: 0.3,
-  ...LATE_FEATURES,
+  ...LATE_FEATURES, ...SEPARATE_FEATURES,
 };
 
 export type Feature = keyof typeof SWARM;
