@@ -46,21 +46,24 @@ interface YieldTerms extends Terms {
  * task counts only if its service or gang does not depend on it.
  */
 function isCheap(
-  { successors }: PlanTools['holds'],
+  { holds: { successors }, workloads }: PlanTools,
   { forecast }: GatheredState,
   { hold, held }: { readonly hold: HoldRequest; readonly held: Placed },
 ): boolean {
   if (hold.purpose === PURPOSES.comingRoom || successors.isUnusable(hold)) return true;
+  if (hold.purpose === PURPOSES.startingGang && !workloads.get(hold.jobKey)?.isUpdating)
+    return openPreemptions(workloads, hold.jobKey).length === 0;
   if (!successors.followsEviction(hold) || held.group.gang !== undefined) return false;
   return !isEssential(forecast.essentials.gradeOfWaiting(held.group, { isPlaced: held.isWhole }));
 }
 
 function findYielding(
-  { holds }: PlanTools,
+  tools: PlanTools,
   state: GatheredState,
   group: TaskGroup,
   { insteadOf, ...terms }: YieldTerms,
 ) {
+  const { holds } = tools;
   const places = startingGangs(state).flatMap((gang) => gang.places);
   const members = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
   const placedFor = (key: string) => state.placed.get(key) ?? members.get(key);
@@ -77,7 +80,7 @@ function findYielding(
     // A hold also goes before a victim of its own rank if the hold is cheap, or the victim essential.
     const sparesVictim = victims?.some(({ rank, isSpare }) => {
       const lead = compareRanks(rank, held.group);
-      return lead === 0 ? !isSpare || isCheap(holds, state, { hold, held }) : lead > 0;
+      return lead === 0 ? !isSpare || isCheap(tools, state, { hold, held }) : lead > 0;
     });
     if (sparesVictim === false) return false;
     const pool = poolOf(held.agent).name;
