@@ -3,7 +3,7 @@ import { hasMetDefect } from '../../kubelet.ts';
 import { copiesIn } from '../../safety/facts/amounts.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
-import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import { instanceOf, isActive, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { coversInForce } from '../../sharing/standings.ts';
 import { isOpen, sum } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
@@ -22,6 +22,8 @@ interface Eviction {
   readonly demand: string;
   /** Set for the first eviction that the rollout of this Deployment causes. */
   readonly turnOf: string | undefined;
+  /** Set if an update evicts for the successor of this instance. */
+  readonly stepOf: string | undefined;
 }
 
 /**
@@ -97,6 +99,20 @@ function beginsTurn(
   return rollout && !hasHadTurn ? name : undefined;
 }
 
+/** An update to a larger size takes its room instance by instance, so its demand grows with each step. */
+function stepFor(facts: Facts, victim: PodRecord): string | undefined {
+  const { metadata, status } = takerOf(facts, victim) ?? {};
+  const record = status?.preemptions?.findLast(({ victims }) =>
+    victims.some(({ uid }) => uid === victim.pod.metadata.uid),
+  );
+  const isReplacing = facts
+    .podsOf(metadata?.uid ?? '')
+    .some(
+      (old) => old.kind === 'task' && isActive(old) && instanceOf(old) === `${record?.instance}`,
+    );
+  return record && isReplacing ? `${record.preemptor}#${record.instance}` : undefined;
+}
+
 export function watchThirdEvictions(run: Run, read: () => Rest): void {
   const { api, facts } = run.stage;
   const evictions = new Map<string | undefined, Eviction>();
@@ -112,6 +128,7 @@ export function watchThirdEvictions(run: Run, read: () => Rest): void {
       atMs: facts.nowMs,
       demand: describeDemand(rest),
       turnOf: beginsTurn(rest, victim, evictions.values()),
+      stepOf: stepFor(facts, victim),
     });
     if (!coversInForce(rest.scene, victim.role ?? '').includes('entitled')) return;
     const pods = facts
@@ -120,10 +137,12 @@ export function watchThirdEvictions(run: Run, read: () => Rest): void {
     const latest = livesOf(pods, victim, (pod) => sinceEvent(pod).length > 0)
       .flatMap(sinceEvent)
       .slice(-MAX_EVICTIONS - 1);
+    const steps = latest.flatMap(({ stepOf }) => stepOf ?? []);
     const excuses = {
       'the demand or the capacity has changed':
         new Set(latest.map(({ demand }) => demand)).size > 1,
       'another rollout has its one turn': latest.some(({ turnOf }) => turnOf),
+      'an update has grown by another instance': new Set(steps).size > 1,
       'a task has failed on a broken node': facts.pods.some(
         ({ pod, endedMs = 0 }) => hasMetDefect(pod) && endedMs >= (latest[0]?.atMs ?? 0),
       ),
