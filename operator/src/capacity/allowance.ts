@@ -3,7 +3,7 @@
  * the role may lack the quota or the tier for it. A new task starts in `*` if it fits in the unused
  * part of the allowance. Every other task starts in the role of the namespace.
  */
-import { TIERS, type Tier } from '../../../common/model/job.ts';
+import { type TaskGroup, TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, fits, max, type Resources } from '../../../common/model/resources.ts';
 import type { Allowance } from '../../../common/schema/crd/allowance.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
@@ -11,11 +11,7 @@ import { formatResources, parseResources } from '../../../common/schema/quantity
 /** An allowance, whether or not a status has recorded it. */
 export type AllowedSize = Omit<Allowance, 'since'>;
 
-export interface TaskSize {
-  readonly tier: Tier;
-  readonly resources: Resources;
-  readonly revocable: Resources;
-}
+export type TaskSize = Pick<TaskGroup, 'tier' | 'resources' | 'revocable'>;
 
 const totalOf = ({ resources, revocable }: TaskSize): Resources => add(resources, revocable);
 

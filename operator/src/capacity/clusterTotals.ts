@@ -8,7 +8,7 @@ import { consumptionIn, countsPreemptible, sumConsumption } from '../allocator/q
 import { RoleSums } from '../allocator/roleSums.ts';
 import { hasTierLimits } from '../allocator/tierCheck.ts';
 import type { AgentFacts, ClusterTotals, RoleSpec, TierAmounts } from '../allocator/types.ts';
-import { freeOn, isTaken, roomBeside } from './agentRoom.ts';
+import { freeOn, isTaken, roomBeside } from './roomFor.ts';
 
 export const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };
 

@@ -1,12 +1,11 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
-import type { Resources } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
-import type { PoolQuota, RoleSpec, TierAmounts } from '../allocator/types.ts';
+import type { RoleSpec } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
@@ -164,12 +163,7 @@ export const withTopLevelSharing = (
     : specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, topLevelSharing } : spec));
 
 /** The amounts of a quota, as the allocator applies them. */
-export interface QuotaValues {
-  readonly guarantees: Resources;
-  readonly limits: Resources;
-  readonly tierLimits?: TierAmounts;
-  readonly pools?: readonly PoolQuota[];
-}
+export type QuotaValues = Pick<RoleSpec, 'guarantees' | 'limits' | 'tierLimits' | 'pools'>;
 
 /**
  * Returns the quota values currently in effect. If the spec is rejected or not yet validated, the
@@ -205,7 +199,7 @@ const valuesOf = memoize(
     limits,
     tierLimits,
     pools,
-  }: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits' | 'pools'>): QuotaValues => ({
+  }: Pick<QuotaObject['spec'], keyof QuotaValues>): QuotaValues => ({
     guarantees: parseResources(guarantees),
     limits: parseLimits(limits),
     ...(pools && {
@@ -215,13 +209,11 @@ const valuesOf = memoize(
         limits: parseLimits(pool.limits),
       })),
     }),
-    ...(tierLimits === undefined
-      ? {}
-      : {
-          tierLimits: Object.fromEntries(
-            tierLimits.map((tierLimit) => [tierLimit.tier, parseLimits(tierLimit.limits)]),
-          ),
-        }),
+    ...(tierLimits && {
+      tierLimits: Object.fromEntries(
+        tierLimits.map((tierLimit) => [tierLimit.tier, parseLimits(tierLimit.limits)]),
+      ),
+    }),
   }),
 );
 

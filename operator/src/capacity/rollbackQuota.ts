@@ -1,6 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
-import { type RolePath, rolePath } from '../../../common/model/ids.ts';
-import { jobKeyOf, type Tier } from '../../../common/model/job.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import { jobKeyOf, type TaskGroup } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
@@ -27,13 +27,8 @@ import { isInOtherPool, poolOfAgentOrDefault } from './poolBook.ts';
 import { roleTableOf } from './roleTable.ts';
 
 /** The part of a role's quota that an update keeps free, so that the job can still roll back. */
-export interface RollbackQuota {
-  readonly jobUid: string;
-  readonly jobKey: string;
-  readonly role: RolePath;
-  readonly tier: Tier;
-  readonly priority: number;
-  readonly resources: Resources;
+export interface RollbackQuota
+  extends Pick<TaskGroup, 'jobUid' | 'jobKey' | 'role' | 'tier' | 'priority' | 'resources'> {
   /** The amounts that are kept in each pool. */
   readonly inPools?: readonly PoolAmounts[] | undefined;
 }

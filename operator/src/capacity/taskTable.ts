@@ -7,9 +7,8 @@ import type { CacheReader } from '../runtime/cache.ts';
 import { forEachInSteps } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import { liveTaskOf } from './ledger.ts';
-import { type Tally, taskSums } from './sums.ts';
+import { type Tally, TaskSums, taskSums } from './sums.ts';
 import { changesCharge, type PodChange } from './taskChanges.ts';
-import { TaskSums } from './taskSums.ts';
 
 const NO_TALLIES: readonly Tally[] = [];
 

@@ -3,7 +3,7 @@ import type { Resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import type { TaskSums } from './taskSums.ts';
+import type { TaskSums } from './sums.ts';
 import { type PodRow, type TaskTable, taskTableOf } from './taskTable.ts';
 
 const MAX_AGE_MS = 60_000;

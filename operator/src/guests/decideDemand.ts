@@ -1,6 +1,7 @@
+import { largestFirst } from '../../../common/model/gang.ts';
 import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { entryOf } from '../../../common/model/memo.ts';
-import { fits } from '../../../common/model/resources.ts';
+import { fits, sumOf } from '../../../common/model/resources.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
@@ -10,11 +11,16 @@ import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { isReplica, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
-import { countLacking, type GuestGangPlan } from './decideGuestGang.ts';
+import {
+  countLacking,
+  decideGuestGang,
+  type GuestGangFacts,
+  type GuestGangPlan,
+} from './decideGuestGang.ts';
 import { fitsIn, type Rollout, replicaSetOf, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
 import { type GangBounds, guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
-import { countIn } from './rules/gangParts.ts';
+import { countIn, sizeOfPart } from './rules/gangParts.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
 import { readSettings } from './rules/settings.ts';
@@ -309,4 +315,48 @@ function expectedMembers(
           return { pod: head, expectedPod, task, templateHash: 'expected', notBeforeMs: undefined };
         });
     });
+}
+
+interface StartingMembers extends PodSetDemand {
+  readonly gang: GuestGangPlan | undefined;
+}
+
+const AWAITS_SMALLER: JobFault = {
+  reason: PENDING,
+  message: 'its gang starts with its smallest Pods, and this Pod follows once the gang runs',
+};
+
+const sizeOf = ({ parts }: GuestGangPlan) => sumOf(parts.map(sizeOfPart));
+
+/**
+ * Decides which waiting Pods ask for room. Any Pods may make up a `gang-size`. Replicas are
+ * interchangeable, so the smallest ones ask. Among other Pods the oldest may lead the rest, so the
+ * smallest ask only if the oldest can never start together. The others follow once the gang runs.
+ */
+export function decideStartingMembers(
+  facts: GuestGangFacts,
+  { gang, tickets }: Pick<StartingMembers, 'gang'> & Pick<Tickets, 'tickets'>,
+  demandFor: (gang: GuestGangPlan | undefined, tickets: Tickets['tickets']) => PodSetDemand,
+): StartingMembers {
+  const oldest = { ...demandFor(gang, tickets), gang };
+  if (!gang?.isForming || !gang.gang?.parts) return oldest;
+  const canStart = oldest.pending.length > 0;
+  if (canStart && !facts.members.gated.every(isReplica)) return oldest;
+  const { minCount, needsEachPart } = gang.gang;
+  if (needsEachPart || gang.head.guest.gang?.childResources || tickets.size <= minCount)
+    return oldest;
+  const bySize = Array.from(tickets.values(), ({ pod }) => pod).sort((left, right) =>
+    largestFirst(needsOf(right).group.resources, needsOf(left).group.resources),
+  );
+  const chosen = new Set(bySize.slice(0, minCount));
+  const smallest = decideGuestGang({ ...facts, members: { ...facts.members, gated: [...chosen] } });
+  if (smallest?.gang?.minCount !== minCount) return oldest;
+  if (canStart && fits(sizeOf(gang), sizeOf(smallest))) return oldest;
+  const { pending, blocked } = demandFor(
+    smallest,
+    new Map([...tickets].filter(([, { pod }]) => chosen.has(pod))),
+  );
+  if (pending.length === 0) return oldest;
+  const others = bySize.slice(minCount).map((pod) => [pod, AWAITS_SMALLER] as const);
+  return { gang: smallest, pending, blocked: new Map([...blocked, ...others]) };
 }

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
-import { AcceptedResources, type PartKind } from './acceptedResources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { AcceptedResources } from './acceptedResources.ts';
 
 const part = (reservationId: string, disk: number) => ({
   role: rolePath('eng'),
@@ -8,7 +9,10 @@ const part = (reservationId: string, disk: number) => ({
   reservationId,
 });
 
-const KINDS: Readonly<Record<string, PartKind>> = { own: 'volume', common: 'sharedVolume' };
+const RESERVATIONS = new Map([
+  ['own', { spec: { volume: {} } } as ReservationObject],
+  ['common', { spec: { volume: { shared: true } } } as ReservationObject],
+]);
 
 /** An offer with 10 unreserved disk, 20 reserved, a volume of 30 and a shared volume of 40. */
 const offered = (): AcceptedResources =>
@@ -27,7 +31,7 @@ const offered = (): AcceptedResources =>
         issuedAtMs: 0,
       },
     ],
-    () => (name) => KINDS[name] ?? 'plain',
+    () => RESERVATIONS,
   );
 
 test('a launch cannot use the disk of a volume that it does not name', () => {

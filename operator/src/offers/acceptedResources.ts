@@ -7,30 +7,27 @@ import {
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer, ReservedPart } from '../allocator/offerBook.ts';
 import type { Offered } from '../reservations/planOperation.ts';
 import type { LaunchRequest } from './types.ts';
 
-/** How a reservation is used: as plain resources, as an exclusive volume, or as a shared volume. */
-export type PartKind = 'plain' | 'volume' | 'sharedVolume';
+export type Reservations = () => ReadonlyMap<string, ReservationObject>;
 
 /** The resources of a launch. */
 type LaunchResources = Pick<LaunchRequest, 'resources' | 'revocable' | 'volumes'>;
 
 /** The remaining resources of accepted offers while their operations are applied in order. */
 export class AcceptedResources {
-  /**
-   * Returns a function that looks up the kind of a reservation. One such function serves all parts.
-   */
-  readonly #kinds: () => (reservation: string) => PartKind;
+  readonly #reservations: Reservations;
   #unreserved: Resources;
   #plain: readonly ReservedPart[] = [];
   #volumes: readonly ReservedPart[] = [];
   #shared: readonly ReservedPart[] = [];
   #revocable: Resources;
 
-  constructor(offers: readonly OutstandingOffer[], kinds: () => (reservation: string) => PartKind) {
-    this.#kinds = kinds;
+  constructor(offers: readonly OutstandingOffer[], reservations: Reservations) {
+    this.#reservations = reservations;
     this.#unreserved = sumOf(offers.map((offer) => subtract(offer.resources, offer.reserved)));
     this.#setParts(offers.flatMap((offer) => offer.reservedBy ?? withoutName(offer)));
     this.#revocable = sumOf(offers.map((offer) => offer.revocable));
@@ -94,11 +91,11 @@ export class AcceptedResources {
   }
 
   #setParts(parts: readonly ReservedPart[]): void {
-    const kindOf = parts.length === 0 ? () => 'plain' : this.#kinds();
-    const of = (kind: PartKind) => parts.filter((part) => kindOf(part.reservationId) === kind);
-    this.#plain = of('plain');
-    this.#volumes = of('volume');
-    this.#shared = of('sharedVolume');
+    const reservations = parts.length === 0 ? undefined : this.#reservations();
+    const volumeOf = (part: ReservedPart) => reservations?.get(part.reservationId)?.spec.volume;
+    this.#plain = parts.filter((part) => !volumeOf(part));
+    this.#volumes = parts.filter((part) => volumeOf(part) && !volumeOf(part)?.shared);
+    this.#shared = parts.filter((part) => volumeOf(part)?.shared);
   }
 }
 

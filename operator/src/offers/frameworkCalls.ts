@@ -148,7 +148,8 @@ export class FrameworkCalls implements Scheduling {
     answer: 'accepted' | 'declined',
     refuseMs: number,
   ): void {
-    this.#parts.inverse.answer(framework, ids, answer, Math.min(refuseMs, MAX_REFUSE_MS));
+    const capped = Math.min(refuseMs, MAX_REFUSE_MS);
+    this.#parts.inverse.answer({ framework, ids, answer, refuseMs: capped });
     this.#loop.trigger();
   }
 

@@ -1,4 +1,4 @@
-import type { FrameworkId, OfferId } from '../../../common/model/ids.ts';
+import type { FrameworkId } from '../../../common/model/ids.ts';
 import {
   answerInverseOffers,
   emptyInverseOfferBook,
@@ -61,15 +61,10 @@ export class InverseOffers {
       connected.callbacks(framework)?.onInverseOffers?.(offers);
   }
 
-  answer(
-    framework: FrameworkId,
-    ids: readonly OfferId[],
-    answer: 'accepted' | 'declined',
-    refuseMs: number,
-  ): void {
+  answer(answer: Omit<Parameters<typeof answerInverseOffers>[1], 'nowMs'>): void {
     if (this.#book === undefined) return;
     const nowMs = this.#options.clock.monotonicMs();
-    this.#book = answerInverseOffers(this.#book, { framework, ids, answer, nowMs, refuseMs });
+    this.#book = answerInverseOffers(this.#book, { ...answer, nowMs });
   }
 
   forget(framework: FrameworkId): void {

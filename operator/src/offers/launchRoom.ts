@@ -1,10 +1,9 @@
 import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
-import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { PodSlots } from '../capacity/podSlots.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import { AcceptedResources, type PartKind } from './acceptedResources.ts';
+import { AcceptedResources, type Reservations } from './acceptedResources.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
 
 interface LaunchRoomOptions {
@@ -14,7 +13,7 @@ interface LaunchRoomOptions {
   readonly whyOverTier: (task: TaskView) => string | undefined;
   readonly podSlots: PodSlots;
   /** Reservations by name, including those being written. */
-  readonly reservations: () => ReadonlyMap<string, ReservationObject>;
+  readonly reservations: Reservations;
 }
 
 /**
@@ -27,9 +26,7 @@ export class LaunchRoom {
 
   constructor(options: LaunchRoomOptions) {
     this.#options = options;
-    this.accepted = new AcceptedResources(options.offers, () =>
-      partKindsIn(options.reservations()),
-    );
+    this.accepted = new AcceptedResources(options.offers, options.reservations);
   }
 
   /**
@@ -56,14 +53,4 @@ export class LaunchRoom {
     if (takesSlot) podSlots.take(agent);
     return ok(this.accepted.take(launch));
   }
-}
-
-function partKindsIn(
-  reservations: ReadonlyMap<string, ReservationObject>,
-): (reservation: string) => PartKind {
-  return (name) => {
-    const volume = reservations.get(name)?.spec.volume;
-    if (volume === undefined) return 'plain';
-    return volume.shared === true ? 'sharedVolume' : 'volume';
-  };
 }

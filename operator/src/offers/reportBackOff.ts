@@ -1,12 +1,9 @@
-import type { Logger } from '../../../common/ports/logger.ts';
 import type { Recorder } from '../runtime/recorder.ts';
-import type { World } from '../runtime/world.ts';
 import type { BackOff } from './offerBackOffs.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
 
-interface Reporters {
-  readonly world: World;
+interface Reporters extends Pick<SchedulingOptions, 'world' | 'log'> {
   readonly recorder: Recorder;
-  readonly log: Logger;
 }
 
 /**

@@ -25,8 +25,7 @@ import type {
   RoleSpec,
 } from '../allocator/types.ts';
 import { unmetGuarantees } from '../allocator/unmetGuarantees.ts';
-import { isTaken } from '../capacity/agentRoom.ts';
-import { roomFor } from '../capacity/roomFor.ts';
+import { isTaken, roomFor } from '../capacity/roomFor.ts';
 import { unreserved } from '../placement/quotaUse.ts';
 
 /**

@@ -9,13 +9,13 @@ import type {
   AllocatorSnapshot,
   RoleConsumption,
 } from '../allocator/types.ts';
-import { isTaken, roomBeside } from '../capacity/agentRoom.ts';
 import {
   NO_PROMISES,
   type Promises,
   type QuotaLedger,
   quotaLedgerOf,
 } from '../capacity/quotaLedger.ts';
+import { isTaken, roomBeside } from '../capacity/roomFor.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 
 /**

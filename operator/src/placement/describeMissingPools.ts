@@ -10,16 +10,14 @@ export interface KnownPools {
 
 /** Names the pools in a task's own list that have no nodes, or that do not exist. */
 export function describeMissingPools(
-  cluster: { readonly knownPools: KnownPools | undefined },
+  cluster: { readonly knownPools: (() => KnownPools) | undefined },
   group: TaskGroup,
 ): string | undefined {
   const listed = listedPools(group);
-  const known = listed && cluster.knownPools;
+  const known = listed && cluster.knownPools?.();
   if (listed === undefined || known === undefined) return undefined;
   const missing = listed.filter((name) => !known.withAgents.some((pool) => pool.name === name));
-  return missing.length === 0
-    ? undefined
-    : missing.map((name) => whyMissing(name, known)).join('; ');
+  return missing.map((name) => whyMissing(name, known)).join('; ') || undefined;
 }
 
 function whyMissing(name: string, { objects, withAgents }: KnownPools): string {

@@ -5,8 +5,8 @@ import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing
 import type { ClusterRoom } from '../allocator/guaranteeCheck.ts';
 import { rolesIn } from '../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/types.ts';
-import { freeOn } from '../capacity/agentRoom.ts';
 import { totalsIn } from '../capacity/clusterTotals.ts';
+import { freeOn } from '../capacity/roomFor.ts';
 import { agentsByPool, clusterFigures } from './clusterFigures.ts';
 
 /**

@@ -125,11 +125,8 @@ export class Matcher {
     const hold = this.#input.holders.get(task);
     const nominate = (by: 1 | -1) =>
       hold && this.#checks().simulation.nominate(task.group, hold.agent, by);
-    const search = new StepSearch(
-      this.#input.rooms,
-      task.group,
-      this.#paidPoolOf(task.group, hold),
-    );
+    const paidIn = this.#paidPoolOf(task.group, hold);
+    const search = new StepSearch(this.#input.rooms, task.group, paidIn);
     nominate(-1);
     const found = this.#choose(task, search, scope);
     if (scope.among === undefined) this.scanned += search.scanned;

@@ -209,7 +209,7 @@ function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
   if (needsNoMore(request)) return undefined;
   const { free = NO_RESOURCES, tainted, anywhere } = use;
   const consumption = promisesFor(use, request).ofRollbacks;
-  const pools = possiblePools(use, request);
+  const pools = possiblePools(use, requestedPool(request));
   const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
   const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
   const hold =
@@ -247,8 +247,7 @@ const requestedPool = ({ agent, pool }: QuotaRequest): string | undefined =>
   agent === undefined ? pool : poolOf(agent).name;
 
 /** Returns the pools with quotas in which the task may be charged. */
-function possiblePools(use: QuotaUse, request: QuotaRequest): readonly QuotaUse[] {
-  const pool = requestedPool(request);
+function possiblePools(use: QuotaUse, pool: string | undefined): readonly QuotaUse[] {
   const names = pool === undefined ? [...poolsWithQuota(use.roles)] : [pool];
   return names.flatMap((name) => useIn(use, name) ?? []);
 }
@@ -259,7 +258,7 @@ const poolGuaranteesOf = memoize((use: QuotaUse) => {
     free: scope.free ?? NO_RESOURCES,
     tainted: scope.tainted,
   });
-  const pools = [...poolsWithQuota(use.roles)].flatMap((name) => useIn(use, name) ?? []);
+  const pools = possiblePools(use, undefined);
   return memoize(
     (consumption: RoleConsumption) =>
       new PoolGuarantees({ ...roomOf(use), consumption }, pools.map(roomOf)),

@@ -75,6 +75,8 @@ interface Step {
  */
 export class Simulation<H extends Host = AgentHost> {
   readonly hosts: readonly H[];
+  readonly occupancy: Occupancy | undefined;
+  readonly knownPools: SimulationInput<H>['knownPools'];
   readonly #input: SimulationInput<H>;
   #quota: QuotaUse | undefined;
   readonly #steps: Step[] = [];
@@ -88,19 +90,13 @@ export class Simulation<H extends Host = AgentHost> {
   constructor(input: SimulationInput<H>) {
     this.#input = input;
     this.#quota = input.quota;
+    this.occupancy = input.occupancy;
+    this.knownPools = input.knownPools;
     this.hosts = input.hosts.map((host) => ({ ...host }));
   }
 
   get quota(): QuotaUse | undefined {
     return this.#quota;
-  }
-
-  get occupancy(): Occupancy | undefined {
-    return this.#input.occupancy;
-  }
-
-  get knownPools(): KnownPools | undefined {
-    return this.#input.knownPools?.();
   }
 
   get scarceDevices(): ScarceDevices | undefined {
@@ -185,17 +181,10 @@ export class Simulation<H extends Host = AgentHost> {
    * not reduce the agent's free resources, and it uses quota only if `charged` is given.
    */
   nominate(group: TaskGroup, agent: AgentId, by: 1 | -1, charged?: ChargedTask): void {
-    const pod = {
-      node: agent,
-      leaving: false,
-      isNominated: true,
-      placement: groupPlacement(group),
-    };
-    this.#apply(charged ?? { ...group, resources: {}, revocable: {} }, undefined, {
-      by,
-      agent,
-      pod,
-    });
+    const placement = groupPlacement(group);
+    const pod = { node: agent, leaving: false, isNominated: true, placement };
+    const task = charged ?? { ...group, resources: {}, revocable: {} };
+    this.#apply(task, undefined, { by, agent, pod });
   }
 
   /**

@@ -128,7 +128,7 @@ export const areSameClasses = (left: readonly CountedClass[], right: readonly Co
     );
   });
 
-export const usesDevices = ({ resources }: TaskClass): boolean =>
+export const usesDevices = ({ resources }: Pick<TaskClass, 'resources'>): boolean =>
   Object.keys(resources).some(isDevice);
 
 /** The order in which classes fill an entitlement: by tier, priority, grade, devices, fewer pools, size. */

@@ -95,11 +95,8 @@ function whyExempt(staying: readonly GuestPod[]): string | undefined {
 }
 
 function decideTimeout(facts: Facts, pod: GuestPod): StuckPlan {
-  const {
-    members: { staying },
-    record: old,
-    nowMs,
-  } = facts;
+  const { members, record: old, nowMs } = facts;
+  const { staying } = members;
   const message = `member ${pod.metadata.name} on ${pod.spec.nodeName} is stuck (${waitingErrorOf(pod)})`;
   const warn = (outcome: string) =>
     ({ pod, reason: 'GangIncomplete', message: `${message}; ${outcome}` }) as const;
@@ -150,11 +147,8 @@ function decideRecovery(facts: Facts): StuckPlan {
 
 /** The back-off begins when the last member has ended. A gang whose stop fails may fill up again. */
 function decideStop(facts: Facts, record: StuckRecord, stoppedMs: number): StuckPlan {
-  const {
-    members: { staying, leaving },
-    leadsSinceMs,
-    nowMs,
-  } = facts;
+  const { members, leadsSinceMs, nowMs } = facts;
+  const { staying, leaving } = members;
   const { message, timeouts } = record;
   if (staying.length === 0 && leaving.every((pod) => isStuckTerminating(pod, nowMs)))
     return decideBackOff(facts, record, isoTime(nowMs + backOffMs(GANG_BACK_OFF, timeouts)));

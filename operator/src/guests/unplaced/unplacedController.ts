@@ -12,14 +12,13 @@ import { occupiedAgentOf } from '../../capacity/ledger.ts';
 import { afterStart } from '../../capacity/quotaLedger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { allowsNode, gatherOpenNodes } from '../../placement/gather/openNodes.ts';
 import { pinUnplaced } from '../../placement/gather/pinToPools.ts';
+import { allowsNode, gatherOpenNodes } from '../../placement/gather/possibleNodes.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
 import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import type { World } from '../../runtime/world.ts';
 import type { Holds } from '../../scheduler/holds/holds.ts';
 import { tasksBehind } from '../../scheduler/queue/backlogs.ts';
 import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
@@ -34,9 +33,10 @@ import { type Candidate, GROUNDS, Grounds, type Site } from './decideGround.ts';
 import { decideReleases, RELEASES_PER_ROUND, type Release } from './decideReleases.ts';
 import type { UnplacedGuests } from './unplacedGuests.ts';
 
-interface Options extends GuestTools, SiteSources {
+interface Options extends GuestTools {
   readonly config: { readonly placeholders?: object | undefined };
   readonly allocation: AllocationState;
+  readonly inMaintenance: () => ReadonlySet<string>;
   readonly scheduler: Pick<WorkloadScheduler, 'front' | 'backlogs'>;
   readonly holds: Pick<Holds, 'list'>;
   readonly unplaced: UnplacedGuests;
@@ -104,15 +104,7 @@ export class UnplacedController implements Controller {
   /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
   #lines(due: readonly PendingTask[]): readonly Candidate[][] {
     const { world, holds } = this.#options;
-    const held = lazy(
-      () =>
-        new Set(
-          holds
-            .list()
-            .filter((hold) => isWhole(hold))
-            .map(holdKey),
-        ),
-    );
+    const held = lazy(() => new Set(holds.list().filter(isWhole).map(holdKey)));
     const candidates = due.flatMap((task) => {
       const { group, instance, podName: name, gatedUid } = task;
       if (!gatedUid || group.gang || group.tier === 'revocable') return [];
@@ -157,12 +149,6 @@ export class UnplacedController implements Controller {
 const unbounded = (resources: Resources): Resources =>
   Object.fromEntries(Object.keys(resources).map((name) => [name, 2 ** 52]));
 
-export interface SiteSources {
-  readonly world: World;
-  readonly allocation: Pick<AllocationState, 'records'>;
-  readonly inMaintenance: () => ReadonlySet<string>;
-}
-
 /** Such a kubelet still starts some Pods, for example the one that sets up the node's network. */
 const reportsNotReady = ({ spec }: Node): boolean =>
   spec?.taints?.some(
@@ -170,7 +156,7 @@ const reportsNotReady = ({ spec }: Node): boolean =>
   ) === true;
 
 /** Returns a site for each node. The Pods and the ledger of a node are read only when needed. */
-export function gatherSites({ world, allocation, inMaintenance }: SiteSources): readonly Site[] {
+function gatherSites({ world, allocation, inMaintenance }: Options): readonly Site[] {
   const isOpen = gatherOpenNodes(world, inMaintenance);
   const records = lazy(() => allocation.records());
   return world.nodes.list().map((node) => {

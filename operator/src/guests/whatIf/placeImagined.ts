@@ -51,13 +51,8 @@ export async function placeImagined(
   const answer = await inSlices(placeSets(options, question), { clock, sliceMs });
   if (tasks.some(({ group }) => group !== first)) return answer;
   const counts = { running: 0, wanted: tasks.length, asked: tasks.length };
-  return withoutCounts(
-    await withMoves(
-      options,
-      { ...counts, ...answer },
-      { group: first, together: first.gang?.minCount ?? 0 },
-    ),
-  );
+  const asked = { group: first, together: first.gang?.minCount ?? 0 };
+  return withoutCounts(await withMoves(options, { ...counts, ...answer }, asked));
 }
 
 const withoutCounts = ({

@@ -10,10 +10,10 @@ import type {
   RoleSpec,
   SnapshotSums,
 } from '../../allocator/types.ts';
-import { isTaken, roomBeside } from '../../capacity/agentRoom.ts';
 import { type AgentChange, totalsAfter } from '../../capacity/clusterTotals.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { NO_PROMISES, type Promises } from '../../capacity/quotaLedger.ts';
+import { isTaken, roomBeside } from '../../capacity/roomFor.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AgentCache, AgentRecord } from './agentCache.ts';
 

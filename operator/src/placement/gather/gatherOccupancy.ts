@@ -85,8 +85,7 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
           .filter((pod) => isStuckTerminating(pod, nowMs)),
         agentOfPod,
       );
-      const here = stuck.get(agent.id);
-      return here === undefined ? [] : occupantsOf(here);
+      return occupantsOf(stuck.get(agent.id) ?? []);
     },
     foreignRequestsOn(agent) {
       const known =

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import type { HostPort, PodPlacement } from '../../../../common/model/podPlacement.ts';
 import type { Veto } from '../vetoes.ts';
@@ -61,9 +62,6 @@ export class HostPorts {
 }
 
 function withoutOne(ports: readonly HostPort[], gone: HostPort): readonly HostPort[] {
-  const at = ports.findIndex(
-    ({ port, protocol, address }) =>
-      port === gone.port && protocol === gone.protocol && address === gone.address,
-  );
+  const at = ports.findIndex((port) => equalJson(port, gone));
   return at < 0 ? ports : ports.toSpliced(at, 1);
 }

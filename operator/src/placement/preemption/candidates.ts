@@ -1,4 +1,4 @@
-import { type Gang } from '../../../../common/model/gang.ts';
+import type { Gang } from '../../../../common/model/gang.ts';
 import { GRADE } from '../../../../common/model/grade.ts';
 import { NAMESPACE_TIER } from '../../../../common/model/guest.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
@@ -26,13 +26,14 @@ import { sentenceOf } from '../vetoes.ts';
 import type { AgentObstacle, Failure } from './agentObstacle.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { EvictionLimit } from './budgets.ts';
+import { sortAgents } from './damage.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import { isReachable } from './isReachable.ts';
 import type { Rights } from './rights.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
-import { type PreemptionState } from './state.ts';
+import type { PreemptionState } from './state.ts';
 import { compareDamage, type Damage } from './victimOrder.ts';
 
 /** A quick estimate of the victims on one agent. It considers only resources. */
@@ -193,7 +194,7 @@ export class Candidates {
   }
 
   domainOf(agent: AgentId, label: string): string | undefined {
-    return this.forecast.labelsOf(agent)?.[label];
+    return this.forecast.cluster?.node(agent)?.labels[label];
   }
 
   /**
@@ -245,19 +246,10 @@ export class Candidates {
     const { forecast, group } = this;
     const hasDevices = mainDeviceOf(group.resources) !== undefined;
     this.#roomy ??= new Set(
-      (this.#screening ??= this.#screen()).first
-        .map((agent) => ({
-          agent,
-          fit: [
-            -forecast.reservedPartOn(agent, group),
-            ...(hasDevices ? forecast.deviceFitOn(agent, group) : []),
-          ],
-        }))
-        .sort(
-          (left, right) =>
-            compareDamage(left.fit, right.fit) || comparePaths(left.agent.id, right.agent.id),
-        )
-        .map(({ agent }) => agent),
+      sortAgents((this.#screening ??= this.#screen()).first, (agent) => [
+        -forecast.reservedPartOn(agent, group),
+        ...(hasDevices ? forecast.deviceFitOn(agent, group) : []),
+      ]),
     );
     const none = this.#state.order.damageOf([]);
     let failures = 0;

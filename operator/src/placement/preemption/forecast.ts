@@ -242,10 +242,6 @@ export class Forecast {
     return this.#offersOn.size > 0;
   }
 
-  labelsOf(agent: AgentId): Readonly<Record<string, string>> | undefined {
-    return this.cluster?.node(agent)?.labels;
-  }
-
   isRefusedSomewhere({ jobUid }: TaskGroup): boolean {
     return [...(this.#input.refusedBy?.(jobUid).values() ?? [])].some(({ isFresh }) => isFresh);
   }
@@ -261,14 +257,8 @@ export class Forecast {
 
   /** Returns one victim of each gang, or declared part, that loses members in the forecast. */
   oneVictimPerGang(): readonly TaskView[] {
-    return [
-      ...new Map(
-        Array.from(this.#gangVictims, (task) => [
-          `${task.jobUid} ${task.pod.guest?.gang?.part}`,
-          task,
-        ]),
-      ).values(),
-    ];
+    const partOf = ({ jobUid, pod }: TaskView) => `${jobUid} ${pod.guest?.gang?.part}`;
+    return [...new Map(Array.from(this.#gangVictims, (task) => [partOf(task), task])).values()];
   }
 
   /**
@@ -354,13 +344,9 @@ export class Forecast {
     const { role, resources, revocable } = group;
     const reserved = min(resources, this.hostFor(agent, group).reserved ?? NO_RESOURCES);
     const holder = { agent: agent.id, framework: JOBS_FRAMEWORK, role, kind: 'task' } as const;
-    const placed = {
-      group,
-      agent,
-      isWhole,
-      allocation: { ...holder, resources, revocable, reserved },
-    };
-    this.#placedOn.set(agent.id, [...(this.#placedOn.get(agent.id) ?? []), placed.allocation]);
+    const allocation = { ...holder, resources, revocable, reserved };
+    const placed = { group, agent, isWhole, allocation };
+    this.#placedOn.set(agent.id, [...(this.#placedOn.get(agent.id) ?? []), allocation]);
     this.#changed.add(agent.id);
     this.#charge(placed, 1);
     return placed;
@@ -368,10 +354,8 @@ export class Forecast {
 
   unplace(placed: Placed): void {
     const { id } = placed.agent;
-    this.#placedOn.set(
-      id,
-      this.#placedOn.get(id)?.filter((allocation) => allocation !== placed.allocation) ?? [],
-    );
+    const others = this.#placedOn.get(id)?.filter((each) => each !== placed.allocation);
+    this.#placedOn.set(id, others ?? []);
     this.#charge(placed, -1);
   }
 
@@ -383,11 +367,8 @@ export class Forecast {
   #charge(placed: Placed, by: 1 | -1): void {
     this.#placed[by === 1 ? 'add' : 'delete'](placed);
     const { group, allocation } = placed;
-    const task = {
-      ...group,
-      agent: allocation.agent,
-      reserved: allocation.reserved ?? NO_RESOURCES,
-    };
+    const { agent, reserved = NO_RESOURCES } = allocation;
+    const task = { ...group, agent, reserved };
     if (placed.isWhole) this.#book(placed, by, this.essentials.place(group, by));
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
     this.anchors?.change(placed, by);
@@ -419,11 +400,8 @@ export class Forecast {
     // Victims and terminating tasks still occupy their part of a reservation. A task that starts
     // before they end must use unreserved room instead, and that room needs quota.
     const leaving = agent.reservations.length === 0 ? [] : this.leavingFrom(agent.id);
-    const host = this.hostFor(
-      agent,
-      group,
-      leaving.length === 0 ? undefined : leaving.map(taskAllocation),
-    );
+    const more = leaving.length === 0 ? undefined : leaving.map(taskAllocation);
+    const host = this.hostFor(agent, group, more);
     return quotaVeto(this.#quotaNow, requestOn(host, group)) !== undefined;
   }
 

@@ -1,7 +1,7 @@
 import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { lazy, memoize } from '../../../../common/model/memo.ts';
+import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { coverAt, type Level } from '../../sharing/levels.ts';
@@ -21,8 +21,7 @@ import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
-import { ruleForMember } from './ruleForMember.ts';
-import { ruleInFamily } from './ruleInFamily.ts';
+import { ruleForMember, ruleInFamily } from './ruleInFamily.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
 import type { Terms } from './terms.ts';
@@ -516,7 +515,6 @@ const isOwedAt = (level: Level): boolean => coverAt(level) !== undefined;
 export const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {
   const byPath = new Map<string, TaskKind[]>();
   for (const kind of kinds)
-    for (const path of pathAndAncestors(kind.rank.role))
-      if (byPath.get(path)?.push(kind) === undefined) byPath.set(path, [kind]);
+    for (const path of pathAndAncestors(kind.rank.role)) entryOf(byPath, path, () => []).push(kind);
   return byPath;
 });

@@ -1,3 +1,4 @@
+import { entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -57,9 +58,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
   const failures: Failures = new Map();
   const fail = (failure: Failure, agents = 1): void => {
     const key = `${failure.needsTooMany ? 'TooManyVictims/' : ''}${vetoText(failure.veto)}`;
-    const row = failures.get(key);
-    if (row === undefined) failures.set(key, { failure, agents });
-    else row.agents += agents;
+    entryOf(failures, key, () => ({ failure, agents: 0 })).agents += agents;
   };
   const walls = new Walls(candidates);
   let best: Found | undefined;

@@ -1,11 +1,7 @@
 import { amountOf, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
+import type { TierTask } from '../../allocator/tierCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-
-interface Victim {
-  readonly role: string;
-  readonly resources: Resources;
-}
 
 interface GuaranteeFacts {
   readonly roles: readonly RoleSpec[];
@@ -24,7 +20,7 @@ interface GuaranteeFacts {
  * unmet. If the other victims ended first, the guarantee would still be met. Their replacements
  * could then take the room that the guarantee will soon need.
  */
-export function decideFirstVictims<V extends Victim>(
+export function decideFirstVictims<V extends Pick<TierTask, 'role' | 'resources'>>(
   victims: readonly V[],
   { roles, preemptor, consumedBy }: GuaranteeFacts,
 ): ReadonlySet<V> {

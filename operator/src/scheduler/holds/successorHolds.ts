@@ -15,7 +15,7 @@ import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { allowsNode } from '../../placement/gather/openNodes.ts';
+import { allowsNode } from '../../placement/gather/possibleNodes.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';

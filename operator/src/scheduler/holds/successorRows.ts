@@ -1,6 +1,6 @@
 import { memoize } from '../../../../common/model/memo.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { allowsNode } from '../../placement/gather/openNodes.ts';
+import { allowsNode } from '../../placement/gather/possibleNodes.ts';
 import { guestRulesOf } from '../../placement/guestRules.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';

@@ -26,6 +26,7 @@ import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Verdict } from '../holds/holds.ts';
 import { withoutRevocable } from '../holds/moveHolds.ts';
 import { VICTIM_STUCK } from '../records/decidePause.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
 import { GatheredPlaces } from './gathering/gatheredPlaces.ts';
 import { Handovers } from './handovers.ts';
@@ -53,9 +54,7 @@ export interface EnteredHolds {
   readonly gathered: GatheredPlaces;
 }
 
-interface Sources {
-  readonly world: Pick<World, 'pods'>;
-  readonly workloads: Workloads;
+interface Sources extends WorkloadSources {
   readonly gathered: Pick<GatheredHolds, 'gatherers'>;
 }
 

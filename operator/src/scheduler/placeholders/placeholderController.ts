@@ -27,13 +27,11 @@ import type { Reason } from '../../../../common/model/reason.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { within } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { explainRefusal } from '../../runtime/explainRefusal.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
@@ -41,6 +39,7 @@ import { UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { frameworkKey } from '../frameworks/needs.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
 import { AdmittedWorkloads } from './admittedWorkloads.ts';
 import { ASKING_MINUTES, AskingOrder } from './askingOrder.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
@@ -54,10 +53,9 @@ import {
 
 interface Options
   extends Pick<DemandSources, 'world' | 'allocation' | 'holds' | 'preemption' | 'demands'>,
+    Pick<SchedulerTools, 'log' | 'recorder'>,
     AdmissionOptions {
   readonly kube: KubeApi;
-  readonly log: Logger;
-  readonly recorder: Recorder;
   readonly settings: PlaceholderSettings;
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'heldUpdates'>;
   readonly knowsWaiting: () => boolean;

@@ -1,21 +1,18 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { isDevice, type Resources } from '../../../../common/model/resources.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { GangInput } from '../../placement/gangStarts.ts';
 import type { MatchInput } from '../../placement/matcher.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
+import { usesDevices } from '../../sharing/taskClasses.ts';
 import { kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { revisionOf } from '../holds/storedReplacements.ts';
 
 /** A Pod that is never bound delays the next trial of an agent by this much. */
 const MAX_TRIAL_MS = 5_000;
-
-const hasDevices = ({ resources }: { readonly resources: Resources }): boolean =>
-  Object.keys(resources).some(isDevice);
 
 /**
  * Returns the functions that the scheduler needs to choose agents. They look up an agent's
@@ -48,14 +45,14 @@ export function gatherJobAgents(
       [...launching.values()].some(({ task }) => task.group.jobUid === jobUid),
     awaitsKubelet: (agent) =>
       [...launching.values()].some(
-        (launch) => launch.agent === agent && hasDevices(launch.task.group),
+        (launch) => launch.agent === agent && usesDevices(launch.task.group),
       ) ||
       pods
         .byIndex('node', agent)
         .map(taskViewOf)
         .some(
           (task) =>
-            hasDevices(task) &&
+            usesDevices(task) &&
             !kubeletAnswerOf(task.pod) &&
             nowMs < task.createdAtMs + MAX_TRIAL_MS,
         ),

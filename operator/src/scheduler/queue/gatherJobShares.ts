@@ -1,5 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
@@ -28,7 +28,7 @@ export function gatherJobShares(
 ): JobShares {
   const roleOf = gatherRoles(world);
   const lacked = new Map<TaskGroup, number>();
-  let byJob: ReadonlyMap<string, readonly Launch[]> | undefined;
+  const byJob = lazy(() => Map.groupBy(launching.values(), ({ task }) => task.group.jobUid));
   return {
     lackedBy: (group) =>
       entryOf(lacked, group, () => countLacked({ world, workloads }, group, launching)),
@@ -36,8 +36,7 @@ export function gatherJobShares(
     total: shareTree().total,
     isFair: (role) => roleOf.get(role)?.spec.jobOrder === 'fair',
     heldBy(jobUid) {
-      byJob ??= Map.groupBy(launching.values(), ({ task }) => task.group.jobUid);
-      const coming = byJob.get(jobUid) ?? [];
+      const coming = byJob().get(jobUid) ?? [];
       const amounts = coming.flatMap(({ task: { group } }) => [group.resources, group.revocable]);
       return sumOf([jobUse.held(jobUid), ...amounts]);
     },

@@ -10,7 +10,7 @@ import { poolsWithQuota } from '../../allocator/poolRoles.ts';
 import { nodeCapacity, nodeFault } from '../../capacity/agents.ts';
 import { isNodeChange, isQuotaChange } from '../../capacity/changes.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { allowsNode } from '../../placement/gather/openNodes.ts';
+import { allowsNode } from '../../placement/gather/possibleNodes.ts';
 import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
 import { fitKeyOf } from '../../placement/preemption/possibleAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';

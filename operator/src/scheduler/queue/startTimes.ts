@@ -5,15 +5,11 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
+import type { Demand } from '../workload.ts';
 
 interface Tools {
   readonly clock: Clock;
   readonly metrics: Pick<Metrics, 'taskAssigned' | 'taskRunning'>;
-}
-
-interface WantedTask {
-  readonly task: Pick<PendingTask, 'podName'>;
-  readonly notBeforeMs: number | undefined;
 }
 
 /** Maximum size of `#starting`. When that map is full, its oldest entry is dropped. */
@@ -41,7 +37,7 @@ export class StartTimes {
    * Replaces the job's pending tasks. The measured wait of a task does not restart if the task was
    * already pending.
    */
-  want(jobKey: string, wanted: readonly WantedTask[]): void {
+  want(jobKey: string, wanted: readonly Pick<Demand, 'task' | 'notBeforeMs'>[]): void {
     const nowMs = this.#tools.clock.nowMs();
     const before = this.#waiting.get(jobKey);
     if (wanted.length === 0) this.#waiting.delete(jobKey);

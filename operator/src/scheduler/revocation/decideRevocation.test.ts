@@ -12,7 +12,11 @@ function borrowing(
 ): BorrowingTask {
   const usual = { tier: 'revocable', priority: 0, deleting: false, terminal: false } as const;
   const idle = { usedMillis: 0, usedBytes: 0, isGreedy: false, isEssential: false };
-  return { task: { key, createdAtMs: 0, ...usual, ...task }, ...idle, ...use };
+  return {
+    task: { key, createdAtMs: 0, ...usual, ...task } as BorrowingTask['task'],
+    ...idle,
+    ...use,
+  };
 }
 
 const chosen = (need: RevocationNeed, tasks: readonly BorrowingTask[]): readonly string[] =>

@@ -6,10 +6,7 @@ export type RevocationNeed =
   | { readonly kind: 'memory'; readonly availableBytes: number };
 
 export interface BorrowingTask {
-  readonly task: Pick<
-    TaskView,
-    'key' | 'tier' | 'priority' | 'deleting' | 'terminal' | 'createdAtMs'
-  >;
+  readonly task: TaskView;
   /** The task's recent usage, or 0 if unknown. */
   readonly usedMillis: number;
   readonly usedBytes: number;
@@ -21,12 +18,12 @@ export interface BorrowingTask {
   readonly isEssential: boolean;
 }
 
-export interface Revocation<Task extends BorrowingTask> {
+export interface Revocation {
   /**
    * Tasks in order of preference. If a PodDisruptionBudget protects a task, the next task is
    * evicted instead.
    */
-  readonly victims: readonly Task[];
+  readonly victims: readonly BorrowingTask[];
   /** The reason for the eviction, shown in the statuses of the task and of its job. */
   readonly why: string;
 }
@@ -46,17 +43,18 @@ const NOTICEABLE_MILLIS = 50;
  *
  * A task that uses little CPU, and less than half as much as the busiest, is not evicted for CPU.
  */
-export function decideRevocation<Task extends BorrowingTask>(
+export function decideRevocation(
   need: RevocationNeed,
-  tasks: readonly Task[],
-): Revocation<Task> | undefined {
+  tasks: readonly BorrowingTask[],
+): Revocation | undefined {
   const borrowing = tasks.filter(({ task }) => task.tier === 'revocable' && !task.terminal);
   const staying = borrowing.filter(({ task }) => !task.deleting);
   const waits = need.kind === 'cpu' && staying.length < borrowing.length;
   if (staying.length === 0 || waits) return undefined;
-  const usedOf = (borrower: Task): number =>
+  const usedOf = (borrower: BorrowingTask): number =>
     need.kind === 'cpu' ? borrower.usedMillis : borrower.usedBytes;
-  const isFirst = ({ isGreedy }: Task): number => Number(need.kind === 'memory' && isGreedy);
+  const isFirst = ({ isGreedy }: BorrowingTask): number =>
+    Number(need.kind === 'memory' && isGreedy);
   const minMillis = Math.min(
     NOTICEABLE_MILLIS,
     Math.max(...staying.map(({ usedMillis }) => usedMillis)) / 2,

@@ -33,9 +33,6 @@ interface Cause {
   readonly need: Need;
   readonly why: string;
 }
-interface Borrower extends BorrowingTask {
-  readonly task: TaskView;
-}
 
 /**
  * Grace period for evictions under memory pressure. It is short, because the kernel kills processes
@@ -113,7 +110,7 @@ export class Revoker {
     return isEssential(essentials.judge(task).grade);
   }
 
-  #borrowing(node: string): readonly Omit<Borrower, 'isEssential'>[] {
+  #borrowing(node: string): readonly Omit<BorrowingTask, 'isEssential'>[] {
     return this.#options.world.pods
       .byIndex('node', node)
       .filter(hasNode)

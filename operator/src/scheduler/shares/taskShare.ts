@@ -1,11 +1,7 @@
 import { dominantShare, formatShare } from '../../../../common/model/dominantShare.ts';
 import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-
-interface Holding {
-  readonly role: string;
-  readonly resources: Resources;
-}
+import type { TierTask } from '../../allocator/tierCheck.ts';
 
 /**
  * Returns the dominant share that the tasks of a role and its sub-roles hold, such as `12.5%`.
@@ -13,7 +9,7 @@ interface Holding {
  */
 export function taskShareOf(
   role: string,
-  tasks: readonly Holding[],
+  tasks: readonly Pick<TierTask, 'role' | 'resources'>[],
   agents: readonly { readonly total: Resources }[],
 ): string {
   const held = sumOf(

@@ -30,14 +30,17 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { frameworkKeyOf, type Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
-import { type BurstHistory, describePause, NO_HISTORY, withBurst } from './burstHistory.ts';
 import {
+  type BurstHistory,
   type BurstStep,
   type BurstWork,
   decideBurstStep,
+  describePause,
   describeTaker,
+  NO_HISTORY,
   type StepFacts,
   startBurst,
+  withBurst,
 } from './decideBurstStep.ts';
 import { endsIn, type Outlook } from './runTimes.ts';
 
