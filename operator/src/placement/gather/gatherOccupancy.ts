@@ -14,7 +14,7 @@ import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../alloca
 import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { World } from '../../runtime/world.ts';
-import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { agentOfPod, hasNode } from '../../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import { clusterFigures } from '../clusterFigures.ts';
@@ -94,10 +94,12 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       return known;
     },
     foreignOn,
-    countedOn: ({ id }) =>
-      occupantsOf(world.pods.byIndex('node', id).filter(({ guest }) => guest?.isOnlyCounted)),
+    countedOn: ({ id }) => occupantsOf(world.pods.byIndex('node', id).filter(runsCounted)),
   };
 }
+
+/** The index by node also has the Pods that only wait for it, such as those of a DaemonSet. */
+const runsCounted = (pod: Pod): boolean => pod.guest?.isOnlyCounted === true && hasNode(pod);
 
 const isHold = (allocation: Allocation): boolean => allocation.kind === 'hold';
 
