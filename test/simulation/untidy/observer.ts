@@ -129,7 +129,10 @@ export class Observer {
     const { name } = job.metadata;
     if (change.type === 'deleted') this.#updates.delete(name);
     if (change.type !== 'modified') return;
-    if (templateOf(job) === templateOf(change.previous as ServiceJobObject)) return;
+    const previous = change.previous as ServiceJobObject;
+    if (job.status?.update?.finishedAt && !previous.status?.update?.finishedAt)
+      this.#endUpdates(name);
+    if (templateOf(job) === templateOf(previous)) return;
     const pods = this.cluster.pods.filter(({ task }) => task?.job === name);
     if (pods.length === 0 && this.#awaitsParent(job)) return;
     const former = this.#updates.get(name)?.held;
@@ -150,14 +153,17 @@ export class Observer {
     });
   }
 
-  /** An update is over when all instances run in new Pods. */
-  #endUpdates(): void {
+  /**
+   * An update is over when all instances run in new Pods. It need not wait for instances without
+   * room, so the job `reported` may also end it once all the Pods that it has are new and run.
+   */
+  #endUpdates(reported?: string): void {
     const { jobs, pods } = readCluster(this.api);
     for (const [name, { old }] of this.#updates) {
-      const replaced = pods.filter(
-        ({ task, state, uid }) => task?.job === name && state === 'running' && !old.has(uid),
-      );
-      if (replaced.length >= (jobs.find((job) => job.name === name)?.instances ?? 0))
+      const own = pods.filter(({ task }) => task?.job === name);
+      const replaced = own.filter(({ state, uid }) => state === 'running' && !old.has(uid));
+      const all = jobs.find((job) => job.name === name)?.instances ?? 0;
+      if (replaced.length >= (name === reported ? Math.min(all, own.length) : all))
         this.#updates.delete(name);
     }
   }
