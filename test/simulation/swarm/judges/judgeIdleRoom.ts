@@ -2,7 +2,7 @@ import { jobNameOf } from '../../guests/guestJobs.ts';
 import type { PodRecord } from '../../safety/facts/podRecord.ts';
 import { branch, ownerOf, policyBetween } from '../../sharing/scene.ts';
 import { copies } from '../../sharing/taskClasses.ts';
-import { isOpen } from '../../untidy/cluster.ts';
+import { isOpen, type LivePod } from '../../untidy/cluster.ts';
 import { outranks } from '../../untidy/reference.ts';
 import type { Run } from '../run.ts';
 import { canStart, type Demand, demandsOf, isFor } from './demands.ts';
@@ -18,13 +18,17 @@ const DECIDED_MS = 11_000;
 const OVERTIME_MS = 25_000;
 /** A hold that has kept work waiting for this long is not given up without a cause. */
 const LONG_MS = 60_000;
+/** A hold without a known start is given up if it has not grown for this long. */
+const STALLED_MS = 1_800_000;
 
 /** The time since room began to idle for a workload. A start of the workload ends it, and so does any event. */
 interface Spell {
   readonly sinceMs: number;
   idleMs: number;
   overtimeMs: number;
+  /** When room was last held, and where. */
   heldMs: number;
+  nodes: readonly string[];
 }
 
 /** The status of a gang of several parts is in its PodSet, and in none of its jobs. */
@@ -50,8 +54,26 @@ const keptOutBy = (rest: Rest, holder: Demand, nodes: readonly string[]): Demand
 const startsSince = ({ facts }: Rest, sinceMs: number): readonly PodRecord[] =>
   facts.pods.filter(({ placed }) => placed && placed.atMs >= sinceMs);
 
-function excuseFor(rest: Rest, holder: Demand, { sinceMs }: Spell): string | undefined {
-  const [{ scene, facts }, { job }] = [rest, holder];
+/** Whether the hold has waited `STALLED_MS` for a batch task without a time limit, while nothing ended beside it. */
+function hasStalled({ run, facts, scene }: Rest, { sinceMs, heldMs, nodes }: Spell): boolean {
+  const fromMs = heldMs - STALLED_MS + DECIDED_MS;
+  const isEndless = (pod: LivePod): boolean => {
+    const { name = '', isAdhoc } = ownerOf(scene, pod) ?? {};
+    const spec = run.plans.get(name)?.spec ?? {};
+    const hasLimit = 'maxRunSeconds' in spec || 'activeDeadlineSeconds' in spec;
+    return isAdhoc === true && !hasLimit && (recordOf(facts, pod).placed?.atMs ?? 0) < fromMs;
+  };
+  return (
+    sinceMs < fromMs &&
+    scene.pods.some((pod) => nodes.includes(pod.node) && isEndless(pod)) &&
+    !facts.pods.some(
+      ({ node, endedMs = 0 }) => nodes.includes(node) && fromMs < endedMs && endedMs < heldMs,
+    )
+  );
+}
+
+function excuseFor(rest: Rest, holder: Demand, spell: Spell): string | undefined {
+  const [{ scene, facts }, { job }, { sinceMs }] = [rest, holder, spell];
   const names = new Set(startsSince(rest, sinceMs).map(({ pod }) => jobNameOf(pod)));
   const started = scene.jobs.filter(({ name }) => names.has(name));
   const victims = statusesOf(rest, holder)
@@ -77,6 +99,7 @@ function excuseFor(rest: Rest, holder: Demand, { sinceMs }: Spell): string | und
     "a framework's task has notice": scene.pods.some(
       (pod) => ownerOf(scene, pod)?.framework && victims.some(({ uid }) => uid === pod.uid),
     ),
+    'a task without a time limit has not ended for 30 minutes': hasStalled(rest, spell),
     'a Pod is slow to stop': scene.pods.some(
       ({ state, node }) => state === 'terminating' && heldNodes(rest, holder).includes(node),
     ),
@@ -89,6 +112,7 @@ const beginSpell = (nowMs: number): Spell => ({
   idleMs: 0,
   overtimeMs: 0,
   heldMs: nowMs,
+  nodes: [],
 });
 
 const awaitsBatch = ({ facts, scene }: Rest, { name }: Demand, { sinceMs }: Spell): boolean =>
@@ -126,7 +150,7 @@ export function judgeIdleRoom(run: Run, stepMs: number): Sampler {
       const spell = spells.get(holder.name) ?? (waiter && beginSpell(facts.nowMs));
       if (!spell) continue;
       spells.set(holder.name, spell);
-      if (nodes.length > 0) spell.heldMs = facts.nowMs;
+      if (nodes.length > 0) Object.assign(spell, { heldMs: facts.nowMs, nodes });
       if (waiter) spell.idleMs += stepMs;
       if (waiter && !awaitsBatch(rest, holder, spell)) spell.overtimeMs += stepMs;
       const fault = faultOf(spell, facts.nowMs);
