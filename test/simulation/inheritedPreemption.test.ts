@@ -1,4 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../common/model/labels.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { role } from '../support/trial.ts';
 import { KEY, Shop } from './shop.ts';
@@ -58,4 +61,33 @@ test.each([
     (pattern) => history.filter((line) => pattern.test(line)).length,
   );
   expect(counts).toEqual([1, 3, 0]);
+});
+
+test.each([
+  ['spares the victim if room has come free', 2, 0],
+  ['still evicts it if none has', 0.5, 1],
+])('a leader that finds a kill reason without an eviction %s', async (_, cpus, evictions) => {
+  const stage = new Stage({ seed: 'marked', keepsHistory: true });
+  stage.apply([
+    { kind: 'node', name: 'n1', cpus: 2 },
+    role('batch'),
+    { kind: 'job', name: 'filler', role: 'batch', instances: 1, cpus: 2, isAdhoc: true },
+  ]);
+  await stage.clock.advance(5_000);
+  const isMarked = ({ metadata: { annotations = {}, deletionTimestamp } }: KubeObject) =>
+    ANNOTATION.intent in annotations && deletionTimestamp === undefined;
+  stage.api.onCommit(({ change }) => {
+    if (stage.killedMs < 0 && isMarked(change.object)) stage.killOperator();
+  });
+  const vip = { name: 'vip', role: 'batch', tier: 'production', instances: 1, cpus: 2 } as const;
+  stage.apply([{ kind: 'job', ...vip }]);
+  await stage.clock.advance(4_000);
+  stage.apply([{ kind: 'node', name: 'n2', cpus }]);
+  await stage.clock.advance(60_000);
+  const { history, violations } = stage.close([]);
+  const counts = [/operator is killed/, /Pod vip-.* is placed/, /filler.* is terminating/].map(
+    (pattern) => history.filter((line) => pattern.test(line)).length,
+  );
+  expect({ counts, violations }).toEqual({ counts: [1, 1, evictions], violations: [] });
+  expect([...stage.api.all(PODS)].filter(isMarked)).toEqual([]);
 });

@@ -5,7 +5,7 @@ import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
-import { isOfFramework } from './jobOfPod.ts';
+import { isOfFramework, jobOfPod } from './jobOfPod.ts';
 import { timeOf } from './podTimes.ts';
 import { taskViewOf } from './taskView.ts';
 import { spareTask } from './taskWrites.ts';
@@ -21,15 +21,18 @@ interface Options {
 
 function awaitsEviction(pod: Pod): boolean {
   const intent = pod.metadata.annotations?.[ANNOTATION.intent];
-  if ((intent !== 'preempt' && intent !== 'drain') || !isOfFramework(pod)) return false;
+  const isEviction = isOfFramework(pod)
+    ? intent === 'preempt' || intent === 'drain'
+    : intent === 'preempt' && pod.guest === undefined && jobOfPod(pod) !== undefined;
+  if (!isEviction) return false;
   const { deleting, terminal } = taskViewOf(pod);
   return !deleting && !terminal;
 }
 
 /**
- * Clears the kill reason of a framework's task whose eviction never came, for example because the
- * leader failed between the two writes. Drains and statuses would otherwise take the task for one
- * that is stopping. A job's own controller handles the tasks of that job.
+ * Clears the kill reason of a task whose eviction never came, for example because the leader failed
+ * between the two writes. Drains and statuses would otherwise take the task for one that is stopping.
+ * Whoever still needs the room evicts it again. A job's own controller handles a drain of its tasks.
  */
 export const interruptedEvictions = ({ world: { pods }, kube, clock }: Options): Controller => ({
   name: 'interruptedEviction',

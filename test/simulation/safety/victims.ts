@@ -40,8 +40,6 @@ import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.
 
 /** A preemption whose victims all still run after this time is decided again. */
 const DECISION_MS = 3000;
-/** A job completes the stop of a task that has had its kill reason for this long. */
-const INTERRUPTED_KILL_MS = 5000;
 /** The operator waits for a terminating Pod whose grace period ends within this time. */
 const LONG_GRACE_MS = 120_000;
 
@@ -200,15 +198,12 @@ const makesWayForMezzo = ({ api }: Facts, { tier }: PodRecord): boolean =>
       status?.conditions?.some(({ message }) => message?.includes('Insufficient')),
   );
 
-/**
- * Each report that the owners on a node lack CPU or memory costs one borrower of that node. The
- * eviction for the last report may have failed once, so that the borrower's job completes it.
- */
+/** Each report that the owners on a node lack CPU or memory costs one borrower of that node. */
 function relievesShortage(facts: Facts, victim: PodRecord): boolean {
   const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS);
-  const reports = facts.shortages
-    .filter(({ node, atMs }) => node === victim.node && atMs >= sinceMs - INTERRUPTED_KILL_MS)
-    .filter(({ atMs }, at, all) => atMs >= sinceMs || at === all.length - 1);
+  const reports = facts.shortages.filter(
+    ({ node, atMs }) => node === victim.node && atMs >= sinceMs,
+  );
   const revoked = facts.live.filter(
     (record) =>
       record.node === victim.node &&

@@ -207,7 +207,7 @@ const INTERRUPTED_KILL_MS = 5_000;
 
 /**
  * Returns tasks that have a kill reason but were not deleted, because the operator stopped between
- * the two writes.
+ * the two writes. A preemption is never completed here, because it may no longer be needed.
  */
 function begunKills<Spec, Status>(
   facts: JobFacts<Spec, Status>,
@@ -216,7 +216,7 @@ function begunKills<Spec, Status>(
     const annotations = task.pod.metadata.annotations ?? {};
     const intent = annotations[ANNOTATION.intent];
     const isBegun = intent !== undefined && !task.terminal && !task.deleting;
-    if (!isBegun || !Object.hasOwn(INTENT_STATES, intent)) return [];
+    if (!isBegun || intent === 'preempt' || !Object.hasOwn(INTENT_STATES, intent)) return [];
     const sinceMs = parseTime(annotations[ANNOTATION.killedAt] ?? '') || 0;
     const why = annotations[ANNOTATION.killReason] ?? 'an earlier stop request was not completed';
     const graceSeconds = isStoppedByDeadline(task.pod)
