@@ -88,3 +88,37 @@ test('no task starts in room from which a waiting task evicts it', async () => {
   });
   expect(contested).toBeGreaterThan(20);
 }, 300_000);
+
+test('a freed place goes to guaranteed production, then to production, then to a guarantee', async () => {
+  const task = { kind: 'job', instances: 1, cpus: 1, isAdhoc: true, runSeconds: 5 } as const;
+  const contested = { ...task, nodeSelector: { p: 'yes' } };
+  const guarantee = (name: string, cpus: number): Action => ({
+    kind: 'create',
+    of: 'quota',
+    name,
+    spec: { role: name, guarantees: { cpus } },
+  });
+  const story: Story = {
+    actions: [
+      ...ROLES.map((name) => role(name)),
+      { kind: 'node', name: 'shared', cpus: 1, labels: { p: 'yes' } },
+      { kind: 'node', name: 'idle', cpus: 8 },
+      { kind: 'wait', seconds: 3 },
+      guarantee('a', 1),
+      guarantee('c', 4),
+      { ...contested, name: 'filler', role: 'b', tier: 'production' },
+      { ...task, name: 'ahead', role: 'c', cpus: 2, runSeconds: 600 },
+      { kind: 'wait', seconds: 2 },
+      { ...contested, name: 'third', role: 'a' },
+      { ...contested, name: 'second', role: 'b', tier: 'production' },
+      { ...contested, name: 'first', role: 'c', tier: 'production' },
+      { kind: 'wait', seconds: 30 },
+    ],
+  };
+  const { history, violations } = await runOne({ story, seed: 1, keepsHistory: true });
+  expect(violations).toEqual([]);
+  const started = history.flatMap(
+    (line) => /Pod (\w+)-\S+ is placed on shared/.exec(line)?.[1] ?? [],
+  );
+  expect(started).toEqual(['filler', 'first', 'second', 'third']);
+});

@@ -188,8 +188,8 @@ export interface TurnOptions extends RunOptions {
   /** True while a client gets no turn beyond its guarantee. Never true for all roles of the scheduler. */
   readonly defers: (client: Client) => boolean;
   /**
-   * Returns the external frameworks that get offers before a client has such a turn. Without a
-   * client, those that go before any other framework: the turns go on until these are served.
+   * Returns the clients that go before a client has any turn, even for its guarantee. Without a
+   * client, the frameworks that go before any other: the turns go on until these are served.
    */
   readonly yieldsTo?: (client?: Client) => readonly Client[];
   /** Returns `part` if the turn took only a part of the offer, so that the next one may take more. */

@@ -71,26 +71,31 @@ function serve(core: Core, stage: Stage, clients: Clients): boolean {
   });
   const isCandidate = (row: number): boolean =>
     !passed.has(row) && !(stage === 'rest' && defers(clientAt(row)));
-  const firstOf = (some: readonly Client[] = []): number => {
+  const firstOf = (some: readonly Client[], by: Stage): number => {
     const isListed = ({ role, framework }: Client): boolean =>
       some.some((each) => each.role === role && each.framework === framework);
     if (some.length === 0) return NONE;
-    return cycle.first(stage, (row) => !passed.has(row) && isListed(clientAt(row)));
+    return cycle.first(by, (row) => !passed.has(row) && isListed(clientAt(row)));
   };
-  const next = (): number => {
+  /** Returns the client of the cycle's last search, and the stage by which it has the turn. */
+  const next = (): readonly [number, Stage] => {
     const first = cycle.first(stage, isCandidate);
-    const before = stage === 'rest' && first !== NONE ? firstOf(yieldsTo?.(clientAt(first))) : NONE;
-    return before === NONE ? first : before;
+    const ahead = (first !== NONE && yieldsTo?.(clientAt(first))) || [];
+    if (ahead.length === 0) return [first, stage];
+    for (const by of new Set<Stage>([stage, 'rest'])) {
+      const client = firstOf(ahead, by);
+      if (client !== NONE) return [client, by];
+    }
+    return [cycle.first(stage, (row) => row === first), stage];
   };
-  while (own.size > 0 || firstOf(yieldsTo?.()) !== NONE) {
-    const client = next();
+  while (own.size > 0 || firstOf(yieldsTo?.() ?? [], stage) !== NONE) {
+    const [client, by] = next();
     if (client === NONE) break;
     if (!own.has(client)) {
       if (!offerTo(client)) passed.add(client);
       continue;
     }
-    const claim = stage === 'guarantees' ? cycle.claim() : undefined;
-    const answer = ask(roleOf(client), claim);
+    const answer = ask(roleOf(client), by === 'guarantees' ? cycle.claim() : undefined);
     if (answer === 'stop') return false;
     if (answer === 'missed') continue;
     if (answer === 'placed') ledger.addCount(client, 1, pool);

@@ -166,16 +166,20 @@ class Placing {
       roles: this.#queues.rolesIn(pool),
       ask: (role, claim) => this.#answer(role, claim, { pool, isOver }),
       defers: (client) => this.#defers(client, pool),
-      yieldsTo: (client) => {
-        const { precedence } = this.#input;
-        const starting = client ? [this.#nextOf(client, pool)] : precedence?.exposedFrameworks();
-        return (
-          starting?.flatMap(
-            (group) => (group && precedence?.frameworksBefore(group, pool)) ?? [],
-          ) ?? []
-        );
-      },
+      yieldsTo: (client) => this.#before(client, pool),
     });
+  }
+
+  /** Returns the clients whose next task could evict that of `client`, even within its guarantee. */
+  #before(client: Client | undefined, pool: string): readonly Client[] {
+    const { precedence } = this.#input;
+    const own = client && this.#nextOf(client, pool);
+    const starting = client ? [own ?? []].flat() : (precedence?.exposedFrameworks() ?? []);
+    const frameworks = starting.flatMap((group) => precedence?.frameworksBefore(group, pool) ?? []);
+    if (own === undefined || own.tier === 'production') return frameworks;
+    return Array.from(this.#preempting, ({ group: { role } }): Client => ({ role }))
+      .filter(({ role }) => this.#nextIn(pool, role)?.group.tier === 'production')
+      .concat(frameworks);
   }
 
   #nextIn(pool: string, role: RolePath): PendingTask | undefined {
