@@ -189,7 +189,7 @@ describe.each(ROWS)('the rule "$title"', ({ title, delays, protectedPods, burst,
     expect(evicts(scene, { change: young })).toBe(delays !== 'yes');
   });
 
-  test(`evicts protected Pods: ${protectedPods}`, () => {
+  test(`evicts essential Pods of other controllers: ${protectedPods}`, () => {
     expect(evicts(scene, { change: unrepeatable })).toBe(protectedPods === 'yes');
   });
 
