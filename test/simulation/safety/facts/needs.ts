@@ -11,6 +11,7 @@ import { type Job, readJob } from '../../untidy/cluster.ts';
 import { readRequests } from './amounts.ts';
 import {
   countFinished,
+  jobRank,
   neededMembers,
   roleIn,
   sizeOf,
@@ -142,11 +143,33 @@ function needOf(facts: Facts, waiter: Waiter, sinceMs: number): Need {
   return jobs ? ofJob(facts, waiter, jobs) : ofSize(waiter);
 }
 
+/**
+ * A service whose minimum lets no instance stop asks for one more while a task of it is on a closed
+ * node. Source: docs/concepts/maintenance.md.
+ */
+const drainWaiters = (facts: Facts, sinceMs: number): readonly Waiter[] =>
+  [...facts.jobs].flatMap(([owner, versions]) => {
+    const job = versions.latest;
+    const { instances = 1, sla } = (job as ServiceJobObject | undefined)?.spec ?? {};
+    if (job === undefined || (sla?.minAvailable ?? 0) < instances) return [];
+    const tasks = facts.podsOf(owner).filter((pod) => isActive(pod) && pod.createdMs < sinceMs);
+    if (tasks.length > instances || tasks.every(({ node }) => facts.isOpen(node, sinceMs)))
+      return [];
+    const [ranks, sizes] = [[jobRank(facts, job)], [sizeOf(job)]];
+    return { owner, count: 1, ranks, sizes, isUpdating: true, createdMs: 0 };
+  });
+
 /** Returns all work that may have asked for room since `sinceMs`. */
-export const needsSince = (facts: Facts, sinceMs: number): readonly Need[] => [
-  ...waitersSince(facts, sinceMs).map((waiter) => ({
-    ...needOf(facts, waiter, sinceMs),
-    rejectedBy: rejectingNodes(facts, waiter, sinceMs),
-  })),
-  ...frameworkNeeds(facts, sinceMs),
-];
+export function needsSince(facts: Facts, sinceMs: number): readonly Need[] {
+  const waiters = waitersSince(facts, sinceMs);
+  const extra = drainWaiters(facts, sinceMs).filter(({ owner }) =>
+    waiters.every((other) => other.owner !== owner),
+  );
+  return [
+    ...[...waiters, ...extra].map((waiter) => ({
+      ...needOf(facts, waiter, sinceMs),
+      rejectedBy: rejectingNodes(facts, waiter, sinceMs),
+    })),
+    ...frameworkNeeds(facts, sinceMs),
+  ];
+}
