@@ -22,6 +22,7 @@ export interface Occupant {
   readonly resources: Resources;
   /** The role that pays for the Pod, if one does. */
   readonly role?: string | undefined;
+  readonly kubePriority: number;
 }
 
 /** Returns the node's allocatable resources, without subtracting what unmanaged Pods request. */
@@ -86,13 +87,17 @@ export function shortageOn(
   const stuck = occupancy.stuckOn(agent);
   const describe = (pods: readonly Occupant[], kind: string): string | undefined =>
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
-  if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
+  const fitsWithout = (pods: readonly Occupant[]): boolean =>
+    !isShort(add(room, sumOf(pods.map((pod) => pod.resources))));
+  if (stuck.length > 0 && fitsWithout(stuck))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
   const describeCounted = (): string | undefined => {
     const pods = occupancy.countedOn(agent);
-    if (isShort(add(room, sumOf(pods.map((pod) => pod.resources))))) return undefined;
-    const text = describe(pods, 'counted');
-    return text && `${text}; Mezzo evicts no Pod that is only counted`;
+    const text = fitsWithout(pods) ? describe(pods, 'counted') : undefined;
+    const rule = fitsWithout(pods.filter(({ kubePriority }) => kubePriority < 0))
+      ? 'kube-scheduler may preempt those of negative priority, but not for a gang, a Mezzo job or a framework'
+      : 'Mezzo evicts no Pod that is only counted';
+    return text && `${text}; ${rule}`;
   };
   // Blame unmanaged Pods only if they alone leave too little room. A small `agent.total` does not
   // prove that, because lost tasks reduce it too.

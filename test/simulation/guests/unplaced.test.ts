@@ -125,6 +125,33 @@ describe('counted Pods', () => {
     expect([runners.running.length, runners.created - 6, shop.created]).toEqual([4, 2, 2]);
   });
 
+  test('of negative priority stay for a job and a gang, and the reason says so', async () => {
+    const { world, runners } = await withRunners();
+    const gang = world.run(Deployment, 'web/gang', 2, {
+      annotations: { 'mezzo.dev/gang-size': '2' },
+    });
+    world.service('api', 'web', 1, { tier: 'production' });
+    await world.pass(20);
+    const sentence =
+      'kube-scheduler may preempt those of negative priority, but not for a gang, a Mezzo job or a framework';
+    expect([counts(gang, runners), runners.created]).toEqual([[0, 6], 6]);
+    expect(world.events(gang.pods[0])).toContain(sentence);
+    expect(world.why('api')).toContain(sentence);
+  });
+
+  test.each([
+    { cpus: 2, says: 'kube-scheduler may preempt those' },
+    { cpus: 3, says: 'Mezzo evicts no Pod that is only counted' },
+  ])('of which two have a negative priority: a task of $cpus CPUs reads "$says"', async (row) => {
+    const world = await GuestWorld.start({ nodes: [6] });
+    world.namespace('ci', 'batch', 'counted');
+    await world.deploy('ci/runners', 2, RUNNER);
+    await world.deploy('ci/cache', 4);
+    world.service('api', 'web', 1, { cpus: row.cpus });
+    await world.pass(20);
+    expect(world.why('api')).toContain(row.says);
+  });
+
   test('of any other priority stay, and the reason names them', async () => {
     const { world, runners } = await withRunners({});
     const shop = world.run(Deployment, 'web/shop', 1, HIGH);

@@ -110,5 +110,6 @@ const occupantsOf = (pods: readonly Pod[]): readonly Occupant[] =>
       namespace: pod.metadata.namespace ?? '',
       name: pod.metadata.name,
       role: pod.guest?.role,
+      kubePriority: pod.spec.priority ?? 0,
       resources: chargedTaskOf(pod)?.resources ?? podRequests(pod),
     }));
