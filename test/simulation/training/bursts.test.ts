@@ -194,6 +194,19 @@ test('a gang waits only once for tasks that do not end', async () => {
   expect(why('wide')).toContain('only if the tasks in the way are expected to end');
 });
 
+test('a new gang says that it has not waited long enough for a burst', async () => {
+  await fill();
+  await trial.play([wideGang('wide', 3, LONG)], 15);
+  expect(why('wide')).toMatch(/; it may get a burst once it has waited 30 s$/);
+});
+
+test('after that wait, a gang says that the tasks in its way must be expected to end', async () => {
+  await fill([], [job('a', 4, { gpus: 8 })]);
+  await trial.play([wideGang('wide', 3, LONG)], 15);
+  await trial.play([], 45);
+  expect(why('wide')).toContain('only if the tasks in the way are expected to end');
+});
+
 test('a gang keeps its gathered room when its share shrinks', async () => {
   await fill([role('c', { weight: 4 })], backlog(3, 200, { spec: { parallelism: 3 } }));
   trial.apply([wideGang('wide', 3, { ...LONG, role: 'c' })]);

@@ -28,6 +28,7 @@ import { ownPath } from '../../../sharing/decideEntitlements.ts';
 import type { ShareBooks } from '../../../sharing/shareBooks.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
+import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { frameworkKeyOf, type Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import {
@@ -46,8 +47,9 @@ import { endsIn, type Outlook } from './runTimes.ts';
 
 const MAX_REMEMBERED = 10_000;
 const AWAITS_OTHER = 'it waits for the burst that other work of its role or branch has';
+const AWAITS_TIME = `it may get a burst once it has waited ${GATHER_AFTER_MS / 1000} s`;
 const AWAITS_ENDS =
-  'a burst stops no task, so it begins only if the tasks in the way are expected to end, which those of services are not';
+  'a burst stops no task, so it begins in its turn, and only if the tasks in the way are expected to end';
 
 /** What the status of a workload with a burst does not say. */
 interface Memory {
@@ -68,6 +70,7 @@ interface Grant {
   /** Roles against which it holds, although they may not be ahead now. */
   readonly carried: Burst['against'];
   readonly patienceMs: number;
+  readonly waitedMs: number;
   readonly after?: Workload;
 }
 
@@ -118,9 +121,9 @@ export class Bursts {
     const { last, pausedUntilMs, missedAtMs, usualEndMs } = history;
     const nowMs = clock.nowMs();
     const hasRest = history.hasRest && last?.role === role && nowMs < usualEndMs;
-    const grant = { facts, carried: hasRest ? last.against : [] };
     const { sinceMs = nowMs } =
       (pending.find(({ task }) => task.group === group) ?? pending[0])?.task ?? {};
+    const grant = { facts, waitedMs: nowMs - sinceMs, carried: hasRest ? last.against : [] };
     const refusal = hasRest
       ? decideNextBurst(facts)
       : decideBurst(facts, nowMs - Math.max(sinceMs, pausedUntilMs));
@@ -137,8 +140,9 @@ export class Bursts {
   /** Says why work that is larger than its share has no burst. */
   whyNot(group: TaskGroup, books: ShareBooks): string | undefined {
     const verdict = this.#judge(group, books.pools.size < 2 ? undefined : books.poolsOf(group)[0]);
-    const why =
-      typeof verdict === 'object' ? (verdict.after ? AWAITS_OTHER : AWAITS_ENDS) : verdict;
+    const awaited = ({ after, waitedMs }: Grant): string =>
+      after ? AWAITS_OTHER : waitedMs < GATHER_AFTER_MS ? AWAITS_TIME : AWAITS_ENDS;
+    const why = typeof verdict === 'object' ? awaited(verdict) : verdict;
     const taker = this.#memories.get(group.jobUid)?.takers?.at(-1);
     return why && taker ? `a burst has ended because ${describeTaker(taker)}; ${why}` : why;
   }
