@@ -49,13 +49,13 @@ export const BurstRecord = z
     since: time('When the phase began.'),
     until: time('When the burst ends, unless the work starts or ends before.'),
     against: z
-      .array(text(255, 'A role with its sub-roles, or with /. at the end only its own tasks.'))
+      .array(text(255, 'Path of a role.'))
       .max(MAX_ROLES_AHEAD)
       .optional()
       .meta(
         kube({
           description:
-            'Roles that were ahead, and whose fair shares must wait. Others take the room if they find no other. Default: all roles.',
+            'Roles that were ahead, and whose fair shares must wait. Each includes its sub-roles, unless it is a parent of the role with the burst. Others take the room if they find no other. Default: all roles.',
           list: 'atomic',
         }),
       ),

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
 import { DEFAULT_SHARING } from '../../../common/model/sharing.ts';
-import { burstLengthMs, decideBurst, excessesOf, rolesAhead } from './decideBurst.ts';
+import type { Burst } from '../../../common/schema/crd/gathering.ts';
+import { burstLengthMs, decideBurst, excessesOf, holdsAgainst, rolesAhead } from './decideBurst.ts';
 import { decideEntitlements } from './decideEntitlements.ts';
 import { ShareBook } from './shareBook.ts';
 import type { CountedClass } from './taskClasses.ts';
@@ -106,6 +107,20 @@ test.each<[string, Scene, readonly string[]]>([
   ['has had much, and wants nothing now', { used: { a: 25, c: 35 } }, ['a', 'c']],
 ])('the roles that are ahead if c %s', (_name, scene, expected) => {
   expect(rolesAhead(factsOf(scene))).toEqual(expected.map((name) => `org/${name}`));
+});
+
+test('a parent whose own tasks are ahead is named by its path', () => {
+  expect(rolesAhead(factsOf({ used: { a: 25, '.': 35 } }))).toEqual(['org', 'org/a']);
+});
+
+test.each([
+  { named: 'org/a', role: 'org/a', holds: true },
+  { named: 'org/a', role: 'org/a/x', holds: true },
+  { named: 'org/a', role: 'org/c', holds: false },
+  { named: 'org', role: 'org', holds: true },
+  { named: 'org', role: 'org/c', holds: false },
+])('a burst of org/b that names $named holds against $role: $holds', ({ named, role, holds }) => {
+  expect(holdsAgainst({ role: 'org/b', against: [named] } as Burst, role)).toBe(holds);
 });
 
 test('the past use of the siblings is read once for all waiting work', () => {

@@ -57,8 +57,9 @@ interface Excess {
   readonly isShrinking: boolean;
 }
 
-/** Names a branch in a sentence. */
-export const roleAt = (path: string): string => `role ${path.replace(/\/\.$/, '')}`;
+/** Returns the role of a branch. Users never see an `ownPath`. */
+const roleOf = (path: string): string => path.replace(/\/\.$/, '');
+export const roleAt = (path: string): string => `role ${roleOf(path)}`;
 
 const hadShare = ({ path }: Excess): string =>
   `it gets no burst yet, because ${roleAt(path)} has lately had its part`;
@@ -171,7 +172,7 @@ export function rolesAhead(facts: BurstFacts): readonly string[] {
   const weightOf = (path: string) => effectiveWeightMilli(book.roles, path);
   const paths = book.roles.flatMap(({ path }) => pathAndAncestors(ownPath(path)));
   const byParent = Map.groupBy(new Set(paths), parentPath);
-  return pathAndAncestors(ownPath(role)).flatMap((own) => {
+  const ahead = pathAndAncestors(ownPath(role)).flatMap((own) => {
     const perWeight = amountOf(book.entitlementOf(own), resource) / weightOf(own);
     const siblings = (byParent.get(parentPath(own)) ?? []).filter((path) => path !== own);
     return siblings.filter((path) => {
@@ -180,11 +181,16 @@ export function rolesAhead(facts: BurstFacts): readonly string[] {
       return holdsShare(facts, standing) || !isBehind(facts, { ...standing, path: own });
     });
   });
+  return ahead.map(roleOf);
 }
 
-/** A burst that an earlier release has stored names no roles, and holds against all. */
-export const holdsAgainst = (burst: Burst, role: string): boolean =>
-  role === burst.role || (burst.against?.some((path) => isWithin(ownPath(role), path)) ?? true);
+/**
+ * A named role includes its sub-roles, unless it is a parent of the burst's role: those are judged
+ * one by one. A burst that an earlier release has stored names no roles, and holds against all.
+ */
+export const holdsAgainst = ({ role: own, against }: Burst, role: string): boolean =>
+  role === own ||
+  (against?.some((path) => (isWithin(own, path) ? role === path : isWithin(role, path))) ?? true);
 
 /** Returns a time within the bounds of a phase. */
 export const asPhaseMs = (ms: number): number =>

@@ -21,9 +21,14 @@ export const isFollowing = (scene: Scene, job: Job): boolean =>
       activeTasks(scene, other).length > 0,
   );
 
+/** Returns the branches that a burst names. A parent of its role stands only for its own tasks. */
+export const branchesAgainst = ({ role, against }: Burst): readonly string[] | undefined =>
+  against?.map((path) => (isWithin(role, path) ? leafOf(path) : path));
+
 /** Whether the burst is claimed to hold against a role. One that names no roles holds against all. */
-export const holdsAgainst = ({ role: own, against }: Burst, role: string): boolean =>
-  role === own || (against?.some((path) => isWithin(leafOf(role), path)) ?? true);
+export const holdsAgainst = (burst: Burst, role: string): boolean =>
+  role === burst.role ||
+  (branchesAgainst(burst)?.some((path) => isWithin(leafOf(role), path)) ?? true);
 
 /**
  * Whether the job's fair share may take the room of a burst, by default of any: its next task is an

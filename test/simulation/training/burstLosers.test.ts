@@ -125,6 +125,7 @@ test('each role ends the burst of a gang only once, and the gang then finishes',
     for (let tries = 0; tries < 4 && wide() < 32; tries++) await trial.until(() => wide() === 32);
     await trial.play([]);
   }
+  expect(burst()?.against).toEqual(['c', 'd', 'a']);
   await trial.play([notebook('c-again'), notebook('d-again')], 900);
   expect([statusOf(trial, 'wide').finished, trial.started('wide'), lostMinutes]).toEqual([
     '0-3',

@@ -782,12 +782,13 @@ spec:
                       maxLength: 64
                     against:
                       description: >-
-                        Roles that were ahead, and whose fair shares must wait. Others take the room if they
-                        find no other. Default: all roles.
+                        Roles that were ahead, and whose fair shares must wait. Each includes its sub-roles,
+                        unless it is a parent of the role with the burst. Others take the room if they find no
+                        other. Default: all roles.
                       type: array
                       maxItems: 1000
                       items:
-                        description: A role with its sub-roles, or with /. at the end only its own tasks.
+                        description: Path of a role.
                         type: string
                         maxLength: 255
                       x-kubernetes-list-type: atomic

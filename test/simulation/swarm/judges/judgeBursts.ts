@@ -2,7 +2,13 @@ import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { isActive, type PodRecord } from '../../safety/facts/podRecord.ts';
-import { type Burst, burstOf, holdsAgainst, passesBursts } from '../../sharing/bursts.ts';
+import {
+  type Burst,
+  branchesAgainst,
+  burstOf,
+  holdsAgainst,
+  passesBursts,
+} from '../../sharing/bursts.ts';
 import { entitlements, used } from '../../sharing/entitlements.ts';
 import { leafOf, lineage } from '../../sharing/scene.ts';
 import { coversInForce } from '../../sharing/standings.ts';
@@ -50,7 +56,7 @@ function faultByShares(rest: Rest, { job, tasks }: Demand, burst: Burst): Verdic
   const isLeftOut = levelsOf(rest, job.role).some(({ path, siblings }) =>
     siblings.some(
       (other) =>
-        !burst.against?.includes(other) &&
+        !branchesAgainst(burst)?.includes(other) &&
         names.every(
           (name) =>
             used(scene, other)[name] / weightOf(other) > shareOf(path, name) / weightOf(path),
@@ -79,7 +85,7 @@ function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'
   if (!coversInForce(scene, job.role).includes('entitled')) return 'a burst without FairShare';
   const hasHadTasks = (path: string): boolean =>
     rest.facts.pods.some(({ role }) => role && isWithin(leafOf(role), path));
-  if (!burst.against?.every(hasHadTasks))
+  if (!branchesAgainst(burst)?.every(hasHadTasks))
     return 'a burst holds against a role that has had nothing';
   // The role of a follower still holds the burst before it.
   if (burst.follows !== undefined) return undefined;

@@ -178,7 +178,7 @@ export class Bursts {
   }
 
   #against(uid: string, facts: BurstFacts, carried: Burst['against'] = []): string[] {
-    const takers = (this.#memories.get(uid)?.takers ?? []).map(ownPath);
+    const takers = this.#memories.get(uid)?.takers ?? [];
     return [...new Set([...takers, ...rolesAhead(facts), ...carried])].slice(0, MAX_ROLES_AHEAD);
   }
 
