@@ -132,7 +132,7 @@ describe('preemption', () => {
       const front = (await all.notesOn('front')).join('\n');
       const cheap = (await all.notesOn('cheap')).join('\n');
       expect(front).toMatch(
-        /PreemptionStarted: evicts team\/cheap-\S+ on mezzo-fake-\d for instance 0/,
+        /PreemptionStarted: evicts team\/cheap-\S+ to make room on mezzo-fake-\d for instance 0/,
       );
       expect(front).toMatch(/PreemptionCompleted: instance 0 was placed on mezzo-fake-\d/);
       expect(cheap).toMatch(

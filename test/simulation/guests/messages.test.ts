@@ -180,6 +180,15 @@ test.each([
   }
 });
 
+test('an eviction of a gang does not say that all its members ran on one node', async () => {
+  const world = await GuestWorld.start({ nodes: [1, 1, 1, 1] });
+  await world.deploy('batch/train', 4, { ...GANG, podSpec: { terminationGracePeriodSeconds: 0 } });
+  await world.deploy('web/shop', 1, { tier: 'production' });
+  expect(notesOf(world, 'PreemptionStarted')).toMatch(
+    /^evicts (batch\/train\S+ ){4}to make room on node-\d for a Pod/,
+  );
+});
+
 function notesOf({ api }: GuestWorld, wanted: string): string {
   const events = [...api.all(EVENTS)] as readonly { reason?: string; note?: string }[];
   return events.flatMap(({ reason, note }) => (reason === wanted ? note : [])).join('\n');

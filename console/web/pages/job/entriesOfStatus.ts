@@ -82,7 +82,7 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
             {
               kind: 'preemption',
               status: 'Preempts',
-              message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} on ${agent}: ${ruleText(rule)}`,
+              message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} to make room on ${agent}: ${ruleText(rule)}`,
             },
             { id },
           ),

@@ -107,7 +107,7 @@ const END_REASONS = {
  * new phases. A record is ignored unless the workload's status lists it as an unfinished preemption.
  */
 export async function saveChanges(
-  { world, workloads, metrics, recorder }: RecordTools,
+  { workloads, metrics, recorder }: RecordTools,
   key: string,
   records: readonly Preemption[],
 ): Promise<void> {
@@ -130,10 +130,8 @@ export async function saveChanges(
     if (phase !== 'Evicting' || moves !== undefined) continue;
     const pods = victims.slice(0, 8).map(({ pod }) => pod);
     if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
-    const live = liveVictims(world, { victims });
     const ground = rulesOf({ message });
-    const isHere = live.every((task) => task.agent === agent);
-    const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for ${subjectOf(key, instance)} (${rule})`;
+    const note = `evicts ${pods.join(', ')} to make room on ${agent} for ${subjectOf(key, instance)} (${rule})`;
     recorder.event(workload.object, 'Normal', 'PreemptionStarted', withGround(note, ground));
   }
 }
