@@ -140,3 +140,30 @@ test.each(['Job', 'AdhocJob'])(
     expect(answer?.text).toContain(`\nthe oldest similar job, ${kind} first, waits: at its limit`);
   },
 );
+
+test.each([
+  { name: 'deployment/web', created: '10:00', says: 'for Deployment/b/whole; a rule' },
+  { name: 'deployment/web', created: '10:00', message: 'a rule', says: 'for PodSet/b/x; a rule' },
+  { name: 'deployment/web', created: '10:06', says: undefined },
+  { name: 'pod/web-b', created: '10:06', says: 'for Deployment/b/whole; a rule' },
+])('the eviction of 10:05, for $name that was created at $created: $says', async (row) => {
+  const { name, created, message = 'for Deployment/b/whole; a rule', says } = row;
+  const creationTimestamp = `2026-01-01T${created}:00Z`;
+  const pod = ownedPod('web-b', { gates });
+  const eviction = { pod: 'a/web-a', by: 'PodSet/b/x', at: '2026-01-01T10:05:00Z', message };
+  const objects: typeof OBJECTS = {
+    pods: [{ ...pod, kind: 'Pod', metadata: { ...pod.metadata, creationTimestamp } }],
+    'deployments.apps/web': [{ kind: 'Deployment', metadata: { name: 'web', creationTimestamp } }],
+    'podsets.mezzo.dev': [
+      { spec: { owner: { kind: 'Deployment', name: 'web' } }, status: { preempted: [eviction] } },
+    ],
+  };
+  const list = (resource: string) => Promise.resolve(objects[resource] ?? []);
+  const answer = await WHY_COMMAND.run({
+    cluster: { list, find: list, resources: () => Promise.resolve([]) } as unknown as Cluster,
+    args: [name],
+    options: {},
+    now: new Date('2026-01-01T10:07:00Z'),
+  });
+  expect(/last eviction: 2m ago, Pod a\/web-a (.*)/.exec(answer?.text ?? '')?.[1]).toBe(says);
+});

@@ -10,7 +10,7 @@ import { describeLastEviction } from '../job/lastEviction.ts';
 import { explainPods, isUnschedulable, type PodEvent, waitsForMezzo } from './explainPods.ts';
 import type { Owners } from './orOwner.ts';
 import { obstacleOf } from './ownerState.ts';
-import { type Listed, ownersOf } from './owners.ts';
+import { type Listed, type Owner, ownersOf } from './owners.ts';
 
 /**
  * Explains why a Pod, or the Pods of an owner, wait.
@@ -50,13 +50,18 @@ export async function whyPods(owners: Owners, { cluster, now }: Call): Promise<A
   );
   const evictions = stored
     .filter(({ spec }) => own.has(ownerKeyOf('', spec.owner)))
-    .flatMap(({ status }) => status?.preempted ?? []);
+    .flatMap(({ status }) => status?.preempted ?? [])
+    .filter(({ at }) => owners.some((owner) => !wasCreatedAfter(owner, at)));
   const lost = describeLastEviction(evictions, now);
   const text = [...ofPods, ...ofStuck, ...new Set(ofFronts.flat()), ...obstacles, ...lost].join(
     '\n',
   );
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
 }
+
+/** A PodSet outlives its owner, and passes its records on to a new owner of the same name. */
+const wasCreatedAfter = ({ object: { kind, metadata } }: Owner, time: string): boolean =>
+  kind !== 'Pod' && Date.parse(metadata.creationTimestamp ?? '') > Date.parse(time);
 
 /** The fault may be that of another member. */
 const hasFault = ({ status }: PodSetObject): boolean =>

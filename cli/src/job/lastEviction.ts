@@ -14,8 +14,9 @@ export function describeLastEviction(evictions: readonly Eviction[], now: Date):
   return evictions
     .toSorted((left, right) => Date.parse(left.at) - Date.parse(right.at))
     .slice(-1)
-    .map(
-      ({ pod, by, rule, at, message = rule }) =>
-        `last eviction: ${since(at, now)} ago, Pod ${pod} for ${by}; ${message}`,
-    );
+    .map(({ pod, by, rule, at, message = rule }) => {
+      // The message of a preemption begins with the preemptor, and names a PodSet by its owner.
+      const cause = message.startsWith('for ') ? message : `for ${by}; ${message}`;
+      return `last eviction: ${since(at, now)} ago, Pod ${pod} ${cause}`;
+    });
 }

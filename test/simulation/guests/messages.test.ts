@@ -189,6 +189,18 @@ test('an eviction of a gang does not say that all its members ran on one node', 
   );
 });
 
+test('the record of a victim names the owner of the Pod that got its room', async () => {
+  const world = await GuestWorld.start({ nodes: [1] });
+  await world.deploy('batch/old', 1);
+  await world.deploy('web/shop', 1, { tier: 'production' });
+  expect(world.podSets('batch').flatMap(({ preempted = [] }) => preempted)).toMatchObject([
+    {
+      by: expect.stringMatching(/^PodSet\/web\//),
+      message: expect.stringMatching(/^for Deployment\/web\/shop; eviction rule "higher tier"/),
+    },
+  ]);
+});
+
 function notesOf({ api }: GuestWorld, wanted: string): string {
   const events = [...api.all(EVENTS)] as readonly { reason?: string; note?: string }[];
   return events.flatMap(({ reason, note }) => (reason === wanted ? note : [])).join('\n');

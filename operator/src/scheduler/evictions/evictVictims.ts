@@ -9,7 +9,7 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask, spareTask } from '../../tasks/taskWrites.ts';
-import { describeGround, rulesAgainst, withGround } from '../records/describeGround.ts';
+import { rulesAgainst, withGround } from '../records/describeGround.ts';
 import { MAX_RECORDS, openVictimsOf, unendedTaskOf } from '../records/preemptionRecords.ts';
 import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
@@ -162,7 +162,8 @@ export class Evictions {
     openVictims: Parameters<typeof stopsGang>[2],
   ): Eviction & Loss {
     const [tools, preemptor, { id, rule, instance }] = [this.#tools, this.#preemptor, order.record];
-    const what = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
+    const title = preemptor.titleOf?.(instance) ?? preemptor.key;
+    const what = `preempted by ${title} (${rule}, record ${id})`;
     const rules = rulesAgainst(
       tools.workloads,
       { ...order.record, preemptor: preemptor.key },
@@ -176,7 +177,8 @@ export class Evictions {
         by: preemptor.key,
         rule,
         at: isoTime(tools.clock.nowMs()),
-        ...(rules.length > 0 && { message: describeGround(rules) }),
+        // `mezzo job why` prints this in place of `by`, which does not name the owner of a PodSet.
+        message: withGround(`for ${title}`, rules),
         ...(stopsGang(tools, task, openVictims) && { stopsGang: true }),
       },
       event: { reason: 'TaskPreempted', why: withGround(what, rules) },

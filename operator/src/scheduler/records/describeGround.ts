@@ -30,8 +30,7 @@ export function rulesAgainst(
   return own.length > 0 ? own : all;
 }
 
-export const describeGround = (rules: readonly EvictionRule[]): string | undefined =>
-  rules[0] && (rules[1] ? nameRules(rules) : `${nameRules(rules)}: ${rules[0].sentence}`);
-
-export const withGround = (message: string, rules: readonly EvictionRule[]): string =>
-  rules.length === 0 ? message : `${message}; ${describeGround(rules)}`;
+export function withGround(message: string, rules: readonly EvictionRule[]): string {
+  if (rules[0] === undefined) return message;
+  return `${message}; ${nameRules(rules)}${rules[1] ? '' : `: ${rules[0].sentence}`}`;
+}
