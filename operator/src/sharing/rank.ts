@@ -70,13 +70,13 @@ export const EVICTION_RULES = {
   },
   guarantee: {
     title: 'guarantee',
-    sentence: 'a guarantee takes the room of tasks that no guarantee covers there',
+    sentence: "a task within its role's guarantee goes before a task whose room is not guaranteed",
     recordedAs: 'ReclaimGuarantee',
     applies: ({ cover }, running) => cover === 'guaranteed' && running.tier === 'preemptible',
   },
   fairShare: {
     title: 'fair share',
-    sentence: 'a fair share takes the room of tasks that no share covers there',
+    sentence: "a task within its role's fair share goes before a task whose room is borrowed",
     recordedAs: 'ReclaimFairShare',
     applies: ({ cover }, running) => !!cover && !running.cover && running.tier === 'preemptible',
   },

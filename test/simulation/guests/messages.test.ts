@@ -201,6 +201,15 @@ test('the record of a victim names the owner of the Pod that got its room', asyn
   ]);
 });
 
+test('a victim of reclaim learns that its room was borrowed', async () => {
+  const world = await GuestWorld.start({ nodes: [2], config: { sharing } });
+  await world.launch(BatchJob, 'batch/work', 2);
+  await world.deploy('web/shop', 1);
+  expect(notesOf(world, 'TaskPreempted')).toContain(
+    "a task within its role's fair share goes before a task whose room is borrowed",
+  );
+});
+
 function notesOf({ api }: GuestWorld, wanted: string): string {
   const events = [...api.all(EVENTS)] as readonly { reason?: string; note?: string }[];
   return events.flatMap(({ reason, note }) => (reason === wanted ? note : [])).join('\n');
