@@ -67,8 +67,10 @@ export function decideRolloutState(facts: RolloutStateFacts): RolloutState {
 
   // Readiness is not asked: a Pod that flaps, or that nobody promotes, replaces no old Pod either.
   const hasExtraPod = staying.length >= size && new Set(staying.map(replicaSetOf)).size > 1;
-  const stallsAtMs = hasExtraPod ? Math.max(...staying.map(startOf)) + deadlineMs : Infinity;
-  const last = staying.length <= size ? lastWithoutResult(facts, template, deadlineMs) : undefined;
+  const extraSinceMs = hasExtraPod ? Math.max(...staying.map(startOf)) : Infinity;
+  const stallsAtMs = extraSinceMs + deadlineMs;
+  const times = { deadlineMs, extraSinceMs };
+  const last = staying.length <= size ? lastWithoutResult(facts, template, times) : undefined;
   const turn = last && judgeTurn(last, { staying, newest }, deadlineMs);
   const ended = turn && nowMs >= turn.endMs ? turn : undefined;
   const failure = last && isFor(last, template) ? ended?.failure : undefined;
@@ -99,10 +101,11 @@ function judgeTurn(
   { staying, newest }: { staying: readonly GuestPod[]; newest: GuestPod },
   deadlineMs: number,
 ) {
-  const sinceMs = parseTime(record.finishedAt ?? record.startedAt);
+  const starts = staying.map(startOf).filter((atMs) => atMs >= parseTime(record.startedAt));
+  // The record ends after the Pod starts. A pause that began after the stall would let the next rollout in.
+  const sinceMs = Math.min(parseTime(record.finishedAt ?? record.startedAt), ...starts);
   // If the Pod is gone, the newest Pod was created in its place.
-  const isGone = staying.every((pod) => startOf(pod) < parseTime(record.startedAt));
-  const endMs = Math.min(sinceMs + deadlineMs, isGone ? createdMsOf(newest) : Infinity);
+  const endMs = Math.min(sinceMs + deadlineMs, starts.length > 0 ? Infinity : createdMsOf(newest));
   const untilMs = endMs + (endMs - sinceMs);
   const cause = `because Pod ${podNameOf(record)} got room by preemption and replaced no old Pod`;
   const why = `no rollout may exceed the fair share of role ${newest.guest.role} until ${isoTime(untilMs)}, ${cause}`;
@@ -111,13 +114,13 @@ function judgeTurn(
 }
 
 /**
- * Returns the last preemption whose Pod has started, and after which no Pod has come to serve. A
- * record for an old template that still serves is from before the rollout.
+ * Returns the last preemption whose Pod has started, and after which no Pod but the extra one has
+ * come to serve. A record for an old template that still serves is from before the rollout.
  */
 function lastWithoutResult(
   { records, preempted, ofOwner: { gated, staying } }: RolloutStateFacts,
   template: string,
-  deadlineMs: number,
+  { deadlineMs, extraSinceMs }: { deadlineMs: number; extraSinceMs: number },
 ): Preemption | undefined {
   const serving = staying.filter((pod) => isServing(taskViewOf(pod)));
   const old = serving.map(replicaSetOf).filter((each) => each !== template);
@@ -138,5 +141,6 @@ function lastWithoutResult(
       parseTime(at) >= atMs &&
       parseTime(at) < atMs + deadlineMs,
   );
-  return isBack || wasCutShort || serving.some((pod) => startOf(pod) >= atMs) ? undefined : last;
+  const hasResult = serving.some((pod) => startOf(pod) >= atMs && startOf(pod) < extraSinceMs);
+  return isBack || wasCutShort || hasResult ? undefined : last;
 }

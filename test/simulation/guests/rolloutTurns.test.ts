@@ -13,18 +13,21 @@ interface Plan {
   readonly services: number;
   readonly deadline?: number | undefined;
   readonly minRunMs?: number;
+  /** The CPUs of each service's Pod. The default is 1, as for each Pod of the Job. */
+  readonly sizes?: readonly number[];
 }
 
 /** Two equal teams fill a cluster: `shop` with services of one Pod, and `data` with a Job. */
-async function start({ services: count, deadline, minRunMs = 0 }: Plan) {
+async function start({ services: length, deadline, minRunMs = 0, sizes }: Plan) {
+  const count = sizes?.reduce((sum, size) => sum + size) ?? length;
   const sharing = { ...DEFAULT_SHARING, reclaim: 'FairShare', minRunMs } as const;
   const world = await GuestWorld.start({
     nodes: [count, count],
     roles: { shop: {}, data: {} },
     config: { sharing },
   });
-  const services = Array.from({ length: count }, (_, at) => {
-    const service = world.run(Deployment, `shop/web${at}`, 1);
+  const services = Array.from({ length }, (_, at) => {
+    const service = world.run(Deployment, `shop/web${at}`, 1, { cpus: sizes?.[at] ?? 1 });
     service.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
     service.progressDeadlineSeconds = deadline;
     return service;
@@ -66,6 +69,37 @@ describe('the other team', () => {
     expect([job.running.length, fewestServing()]).toEqual([3, 1]);
     expect(loss).toMatchObject({ most: 1, evictions: 3 });
     expect(loss.seconds).toBeLessThan(3 * 110);
+  });
+
+  test.each([
+    { when: 'the preemption ends after the start of its Pod', patchMs: 2500 },
+    { when: 'the stalled Pod is ready, but replaces no old Pod', isReady: true },
+    { when: 'minRunSeconds is longer than a turn and its pause', minRunMs: 150_000 },
+  ])('has its room back between two turns if $when', async ({ patchMs, isReady, minRunMs = 0 }) => {
+    // The second rollout needs the room of the stalled Pod and one more CPU.
+    const plan = { services: 2, deadline: 60, minRunMs, sizes: [1, 2] };
+    const { world, first, second, job } = await start(plan);
+    if (patchMs) world.network.webhook = { calls: /^patch pods /, delayMs: patchMs, fails: false };
+    breakIt(first);
+    await world.until(() => extraPodOf(first)?.spec.nodeName !== undefined, 70);
+    await world.pass(2);
+    const lastTransitionTime = isoTime(world.clock.nowMs());
+    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime }];
+    if (isReady) world.setStatus(PODS, keyOf(extraPodOf(first) as never), { conditions });
+    second.rollOut();
+    await world.pass(70);
+    expect([job.running.length, second.renewed.length]).toEqual([3, 0]);
+    await world.pass(35);
+    expect([job.running.length, second.renewed.length]).toEqual([3, 0]);
+    await world.until(() => second.renewed.length === 1, 200);
+  });
+
+  test('loses no second Pod while the release of an extra Pod is slow', async () => {
+    const { world, services, loss } = await start({ services: 2, deadline: 100 });
+    world.network.webhook = { calls: /^patch pods /, delayMs: 2500, fails: false };
+    for (const service of services) breakIt(service);
+    await world.pass(90);
+    expect(loss.evictions).toBe(1);
   });
 
   test('waits at most 600 s, whatever the deadline is', async () => {

@@ -115,13 +115,17 @@ export const reclaim: SharingOracle = {
   },
 };
 
-/** A gang has run as long as `minCount` of its members. */
+/**
+ * A gang has run as long as `minCount` of its members. The unready Pod of a stalled rollout has no
+ * minimum run time. Source: docs/concepts/who-can-evict-whom.md, "Delays".
+ */
 function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): boolean {
   const owner = ownerOf(scene, victim);
   const { minRunSeconds } = policyBetween(scene, taker.role, owner?.role ?? '');
   const hasRun = (pod: LivePod): boolean => ageSeconds(scene, pod) >= minRunSeconds;
   return (
     hasRun(victim) ||
+    (owner?.rollout?.stalledReplicas !== undefined && victim.state === 'starting') ||
     (owner?.gang !== undefined && activeTasks(scene, owner).filter(hasRun).length >= quorum(owner))
   );
 }

@@ -22,8 +22,6 @@ export class Essentials {
   /** The removed members and the number of placed ones, by the key of their quorum. */
   readonly #removed = new Map<string, Members>();
   readonly #placed = new Map<string, number>();
-  /** The role of each service whose extra Pod is placed. */
-  readonly #surging = new Map<string | undefined, string>();
 
   constructor(quorums: Quorums) {
     this.#quorums = quorums;
@@ -54,10 +52,8 @@ export class Essentials {
   /** Places a task of the group, or takes it out again. Returns its grade. */
   place(group: TaskGroup, by: 1 | -1): Grade {
     const grade = this.gradeOfWaiting(group, { isPlaced: by === -1 });
-    if (by === 1 && this.#lacksExtraPod(group)) this.#surging.set(group.service, group.role);
     for (const { key } of this.#quorumsFor(group))
       this.#placed.set(key, (this.#placed.get(key) ?? 0) + by);
-    if (by === -1 && this.#lacksExtraPod(group)) this.#surging.delete(group.service);
     return grade;
   }
 
@@ -87,11 +83,13 @@ export class Essentials {
     });
   }
 
-  /** True if a rollout has the turn in its role, and its extra Pod is no larger than a live one. */
+  /** True if a rollout of exempt guests has the turn, and its extra Pod is no larger than a live one. */
   lacksSurge(group: TaskGroup): boolean {
-    // `awaitsTurn` knows the extra Pods that have started, and not those for which room is held.
-    const isAnotherPlaced = [...this.#surging.values()].includes(group.role);
-    if (!this.#lacksExtraPod(group) || this.#awaitsTurn(group) || isAnotherPlaced) return false;
+    const { key = '', minimum = 0, wanted = 0, grade } = this.#quorumsFor(group).at(-1) ?? {};
+    const lacksOnlyExtraPod = wanted > minimum && this.#liveIn(key) === wanted - 1;
+    if (grade !== GRADE.exempt || !lacksOnlyExtraPod) return false;
+    // `awaitsTurn` does not know an extra Pod for which room is held, or which is being released.
+    if (this.#awaitsTurn(group) || this.surgingIn(group.role, { takesTurns: true })) return false;
     return [...this.#quorums.membersOf(group.service ?? '').tasks].some(({ resources }) =>
       fits(group.resources, resources),
     );
@@ -103,13 +101,15 @@ export class Essentials {
     return quorum && marginGradeOf(quorum) < quorum.grade ? this.#memberOf(service) : undefined;
   }
 
-  /** Returns one Pod of a rollout in the role whose extra Pod runs or has a place. */
-  surgingIn(role: string): TaskView | undefined {
+  /** Returns one Pod of a rollout in the role whose extra Pod runs or has a place. Only exempt, preemptible ones take turns. */
+  surgingIn(role: string, { takesTurns = false } = {}): TaskView | undefined {
     for (const key of this.#quorums.rollingOut) {
-      const { minimum = 0, wanted = 0 } = this.#quorums.stakeIn(key).service ?? {};
+      const { minimum = 0, wanted = 0, grade } = this.#quorums.stakeIn(key).service ?? {};
+      const member = this.#memberOf(key);
+      if (takesTurns && (grade !== GRADE.exempt || member?.tier !== 'preemptible')) continue;
       const beyond = this.#liveIn(key) - wanted;
       const hasExtraPod = this.withWideMargin(key) ? beyond >= 0 : beyond === 0 && wanted > minimum;
-      if (hasExtraPod && this.#memberOf(key)?.role === role) return this.#memberOf(key);
+      if (hasExtraPod && member?.role === role) return member;
     }
     return undefined;
   }
@@ -120,18 +120,15 @@ export class Essentials {
 
   /** The room of a stalled rollout goes back to the role that lent it, and not to the next rollout. */
   awaitsReturnOf(task: TaskView, group: TaskGroup): boolean {
-    const isStalled = this.#quorums.stakeOf(task).stalledReplicas !== undefined;
-    return isStalled && task.role === group.role && this.#awaitsTurn(group);
+    return this.isStalled(task) && task.role === group.role && this.#awaitsTurn(group);
+  }
+
+  isStalled(task: TaskView): boolean {
+    return this.#quorums.stakeOf(task).stalledReplicas !== undefined;
   }
 
   #awaitsTurn({ jobKey }: TaskGroup): boolean {
     return this.#quorums.termsOf?.(jobKey)?.awaitsTurn?.() === true;
-  }
-
-  /** True if a rollout of exempt guests lacks only its one extra Pod. */
-  #lacksExtraPod(group: TaskGroup): boolean {
-    const { key = '', minimum = 0, wanted = 0, grade } = this.#quorumsFor(group).at(-1) ?? {};
-    return grade === GRADE.exempt && wanted > minimum && this.#liveIn(key) === wanted - 1;
   }
 
   /** Returns how many waiting tasks of the group are essential. */

@@ -367,7 +367,8 @@ export class Rights {
     if (isInBurst && !this.#passesBurstOf(task)) return undefined;
     if (!isReclaim(rule) || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
-    if (this.#isUrgent) return rule;
+    // The unready Pod of a stalled rollout has had its time, and would keep the room beyond the pause.
+    if (this.#isUrgent || (forecast.essentials.isStalled(task) && !task.readySinceMs)) return rule;
     const { minRunMs } = this.taker.sharingWith(task.role);
     // A Pod that is still being created has no timestamps, and counts as started now.
     const sinceMs = order.runsSinceMs(task) || times.nowMs;

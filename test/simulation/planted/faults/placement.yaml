@@ -204,8 +204,8 @@
 - name: rolloutsTakeNoTurns
   bug: all rollouts of a role exceed its share at the same time
   file: placement/preemption/essentials.ts
-  text: " || this.#awaitsTurn(group) || isAnotherPlaced"
-  replacement: ""
+  text: "this.#awaitsTurn(group) || this.surgingIn(group.role, { takesTurns: true })"
+  replacement: "false"
   scenario: sharing
   caughtBy: reclaim
 
