@@ -13,6 +13,7 @@ import type { World } from '../runtime/world.ts';
 import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import { roomBeingMade } from '../scheduler/records/roomBeingMade.ts';
 import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { isReplica } from '../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
@@ -123,8 +124,15 @@ function explainShape(
     gathering,
     preemption,
   });
-  const ofRollout = () =>
-    queue.rollout ? (sources.whyRolloutWaits(queue.rollout) ?? []) : rolloutNote(world, pod);
+  const ofRollout = () => {
+    if (queue.rollout) return sources.whyRolloutWaits(queue.rollout) ?? [];
+    // `rolloutNote` suggests downtime, which is bad advice while waiting may bring room.
+    if (queue.turn?.why || roomBeingMade(preemptions)) return [];
+    const mayPreempt = queue.turn?.needsTurn && !preemption.forgoesVictims(group.jobKey);
+    return mayPreempt && preemption.propose(group, []).plans.length > 0
+      ? 'the rollout needs no action, because preemption makes room for its extra Pod after the delays of reclaim (afterSeconds, minRunSeconds)'
+      : rolloutNote(world, pod);
+  };
   const message = [
     main?.isExpected
       ? `for part ${group.gang?.part} of its gang, which starts later: ${summary}`

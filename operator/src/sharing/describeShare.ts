@@ -57,7 +57,7 @@ export function describeShare(
   return isBlocked ? fact : `${fact}, ${coming ? whenItComes(level) : ONLY_WITH_CONSENT} (${rule})`;
 }
 
-const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes them only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption`;
+const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: the extra Pod of a rollout gives its room back after at most 600 s, but a fair share takes others only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption`;
 
 const isExempt = (book: ShareBook, taskClass: TaskClass): boolean =>
   book.countOf(taskClass, GRADE.exempt) === book.countOf(taskClass);

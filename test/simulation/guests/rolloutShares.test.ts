@@ -101,7 +101,7 @@ describe('a Deployment that may not shrink', () => {
     broken.rollOut(guestTemplate('web', BROKEN));
     await world.pass(60);
     expect(fewest).toEqual([1, 3, 3]);
-    expect(world.podSets('data')[0]?.pending?.summary).toContain('essential');
+    expect(world.podSets('data')[0]?.pending?.summary).toContain('rollout of Deployment/shop/web');
   });
 
   test('is cut down to its share, and rolls out once the other team has finished', async () => {

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { DEFAULT_SHARING } from '../../../common/model/sharing.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { keyOf } from '../jobs.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
 import { BatchJob, Deployment } from './controllers.ts';
@@ -100,6 +101,16 @@ describe('the other team', () => {
     for (const service of services) breakIt(service);
     await world.pass(90);
     expect(loss.evictions).toBe(1);
+  });
+
+  test('reads that a rollout holds its room, and for how long', async () => {
+    const { world, first, job } = await start({ services: 2, deadline: 100 });
+    breakIt(first);
+    await world.until(() => extraPodOf(first) !== undefined, 70);
+    await world.pass(60);
+    const events = world.events(job.gated[0]).split('\n');
+    expect(events.at(-1)).toMatch(/blocked by the rollout of Deployment\/shop\/web0, .* 600 s/);
+    for (const event of events) expect(event).toMatch(/rollout.* 600 s/);
   });
 
   test('waits at most 600 s, whatever the deadline is', async () => {
@@ -206,6 +217,29 @@ describe('the role that rolls out', () => {
     await world.until(() => second.renewed.length === 1, 90);
     first.rollOut(guestTemplate('web0', {}));
     await world.until(() => first.renewed.length === 1, 90);
+  });
+
+  test('is advised to accept downtime only if waiting brings no room', async () => {
+    const { world, first, second } = await start({ services: 2, deadline: 100 });
+    breakIt(first);
+    await world.pass(10);
+    const waiting = first.gated[0];
+    expect(world.events(waiting)).toContain('the rollout needs no action');
+    await world.until(() => extraPodOf(first) !== undefined, 70);
+    second.rollOut();
+    await world.pass(150);
+    expect(world.events(waiting) + world.events(second.gated[0])).not.toContain('maxUnavailable');
+    expect(world.events(first.gated[0])).toMatch(/no second turn.*maxUnavailable/);
+  });
+
+  test('is promised no room if it may not preempt', async () => {
+    const { world, first } = await start({ services: 1 });
+    world.edit(ROLES, 'shop', { preemption: { enabled: false } });
+    await world.pass(2);
+    first.rollOut();
+    await world.pass(10);
+    expect(world.events(first.gated[0])).toContain('a higher maxUnavailable');
+    expect(world.events(first.gated[0])).not.toContain('needs no action');
   });
 
   test('gets its turn again if other work evicts the Pod before the deadline', async () => {

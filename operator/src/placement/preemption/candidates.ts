@@ -16,6 +16,7 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL } from '../../../../common/model/sharing.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { EvictionRule } from '../../sharing/rank.ts';
+import { serviceOfGuest } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { mainDeviceOf } from '../commonSizes.ts';
 import { blameOn } from '../failures.ts';
@@ -175,6 +176,9 @@ export class Candidates {
   exemptionOf(task: TaskView): string | undefined {
     const { why, isForBudget } = this.forecast.essentials.judge(task);
     if (!this.#rights.isExempt(task) || this.#rights.ruleFor(task) !== undefined) return undefined;
+    const extra = this.forecast.essentials.surgingIn(task.role, { takesTurns: true });
+    if (extra && this.#rights.isExempt(extra))
+      return `by the rollout of ${serviceOfGuest(extra.pod)}, whose extra Pod keeps its room until it replaces an old Pod, or until its progress deadline of at most 600 s`;
     const remedy = isForBudget
       ? 'relax that budget'
       : `allow their eviction with the label ${NAMESPACE_TIER}=preemptible on namespace ${task.pod.metadata.namespace},`;
