@@ -65,6 +65,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly #views = new WeakMap<FrameworkObject, Workload>();
   /** The frameworks of which a task has finished by itself. */
   readonly #finishing = new Set<FrameworkId>();
+  /** The latest tasks that each framework has lost. Its status has no field for them. */
+  readonly #preempted = new Map<FrameworkId, Workload['records']['preempted']>();
   /** The frameworks of the former leader, and until when this one waits to learn their demand. */
   readonly #awaitedUntilMs = new Map<FrameworkId, number>();
 
@@ -79,6 +81,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       if (before === undefined || subscriberId(before) === (after && subscriberId(after))) return;
       this.#demands.delete(subscriberId(before));
       this.#finishing.delete(subscriberId(before));
+      this.#preempted.delete(subscriberId(before));
     });
   }
 
@@ -276,10 +279,14 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       needs: (instance) => (demand === undefined ? id !== '' : roles().has(instance)),
       records: {
         preemptions: storedPreemptions(object),
-        preempted: [],
+        preempted: this.#preempted.get(id) ?? [],
         ...roomRecordsOf(status.reclaim),
       },
       saveRecords: async (records) => {
+        if (records.preempted !== undefined) {
+          this.#preempted.set(id, records.preempted);
+          return void this.#views.delete(object);
+        }
         const backOffs =
           demand?.histories.flatMap(({ backOff }) => backOff ?? []) ??
           status.reclaim?.backOffs ??

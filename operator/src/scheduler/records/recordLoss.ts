@@ -3,7 +3,7 @@ import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
 import { arePeers } from '../../sharing/rank.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import type { Preempted } from '../workload.ts';
+import { frameworkKeyOf, type Preempted } from '../workload.ts';
 import { type RecordTools, type WorkloadSources, withPreempted } from './preemptionRecords.ts';
 
 export interface Loss {
@@ -23,8 +23,8 @@ export async function recordLoss(
   { workloads, recorder }: Pick<RecordTools, 'workloads' | 'recorder'>,
   ...losses: readonly Loss[]
 ): Promise<void> {
-  const jobKey = losses[0]?.task.jobKey;
-  const workload = jobKey === undefined ? undefined : workloads.get(jobKey);
+  const first = losses[0]?.task;
+  const workload = first && workloads.get(first.jobKey ?? frameworkKeyOf(first.pod));
   const stored = workload?.records.preempted ?? [];
   const added = losses.filter(
     ({ task, record }) => !stored.some(({ id, pod }) => id === record.id && pod === task.key),
