@@ -1,3 +1,4 @@
+import { isOfService } from '../../guests/guestFacts.ts';
 import { copiesIn, namesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
 import { waitersSince } from '../../safety/facts/demand.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
@@ -81,7 +82,18 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
         namesIn(amounts).some((name) => consumed(cluster, path, name) <= (guarantees[name] ?? 0)),
     );
   const later = facts.live.filter(({ placed }) => (placed?.atMs ?? -1) >= startMs);
-  const yields = gang.missing.every(({ isLate }) => isLate) && later.some(isGuaranteed);
+  const yieldsTo = (mayTake: (record: PodRecord) => boolean): boolean =>
+    gang.missing.every(({ isLate }) => isLate) && later.some(mayTake);
+  // Source: docs/reference/scheduling-rules.md, "Gathering".
+  const restartsService = ({ pod, owner = '' }: PodRecord): boolean =>
+    owner !== first.owner &&
+    isOfService(pod) &&
+    facts
+      .podsOf(owner)
+      .some(
+        ({ placed, endedMs = -Infinity }) =>
+          (placed?.atMs ?? Infinity) < startMs && endedMs >= startMs - START_MS,
+      );
   const hasLostRoom = facts.edits.some(
     ({ atMs, plural }) =>
       atMs >= startMs - facts.lagMs && atMs <= run.editedMs && !plural.endsWith('jobs'),
@@ -94,7 +106,8 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
       (first.tier !== 'production' &&
         hasLostQuota(run, gang) &&
         'production work is promised the quota') ||
-      (yields && 'work within a guarantee has started') ||
+      (yieldsTo(isGuaranteed) && 'work within a guarantee has started') ||
+      (yieldsTo(restartsService) && 'an older service has replaced a Pod') ||
       (hasLostRoom && 'a node or a setting has changed'),
   };
 }
