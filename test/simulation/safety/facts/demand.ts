@@ -66,7 +66,10 @@ function usesAllowance(facts: Facts, job: JobObject): boolean {
     ({ tier, amounts }) =>
       (tier === 'production' || spec.tier !== 'production') && copiesIn(amounts, sizeOf(job)) > 0,
   );
-  const tasks = ('allowance' in status ? status.allowance?.tasks : undefined) ?? Infinity;
+  // Until its status says so, a service is allowed the instances that it has run. A run has no bound.
+  const stored = 'allowance' in status ? status.allowance?.tasks : undefined;
+  const tasks =
+    stored ?? (job.kind === 'ServiceJob' ? new Set(pods.map(instanceOf)).size : Infinity);
   const live = pods.filter(({ endedMs }) => endedMs === undefined);
   return isCovered && ((spec.instances ?? 1) <= tasks || live.length < tasks);
 }
