@@ -15,8 +15,7 @@ import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
-import type { TaskView } from '../tasks/taskView.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import type { GuestDemand } from './decideDemand.ts';
 import {

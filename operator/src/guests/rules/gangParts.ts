@@ -1,8 +1,7 @@
 import { largestFirst } from '../../../../common/model/gang.ts';
 import type { GuestGang, GuestGangPart } from '../../../../common/model/guest.ts';
 import type { GangPart, TaskGroup } from '../../../../common/model/job.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
-import { times } from '../../../../common/model/resources.ts';
+import { type Resources, times } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';

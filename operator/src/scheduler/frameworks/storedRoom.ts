@@ -1,7 +1,6 @@
 import { agentId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
-import { NO_RESOURCES } from '../../../../common/model/resources.ts';
+import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import {
   MAX_BACK_OFFS,
   MAX_FIRST_RECORDS,

@@ -1,6 +1,5 @@
 import { podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId } from '../../../../common/model/ids.ts';
-import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasOtherScheduler } from '../../../../common/schema/guestTier.ts';
@@ -13,19 +12,17 @@ import { quotaUseOf } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { isReplica } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import { decideMissedVacancies, type FreeAgent } from './decideMissedVacancies.ts';
 import { FIRST_SUCCESSOR, type OldGuest } from './replacements.ts';
-import type { Vacancy } from './vacancy.ts';
+import type { SuccessorHolds } from './successorHolds.ts';
 
 interface Sources {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes'>;
   readonly allocation: Pick<AllocationState, 'agent' | 'snapshot'>;
   readonly holds: readonly Hold[];
-  readonly vacancies: readonly Vacancy[];
+  readonly successors: Pick<SuccessorHolds, 'vacanciesOfOwner' | 'vacanciesOfPodSet'>;
 }
-
-const ownerKey = ({ metadata, guest }: Vacancy['old']['pod']): string =>
-  guest === undefined ? '' : ownerKeyOf(metadata.namespace ?? '', guest.owner);
 
 const podSetOf = ({ metadata, guest }: Pod): string =>
   podSetKeyOf(metadata.namespace ?? '', guest?.set ?? '');
@@ -36,15 +33,15 @@ const isOfService = (pod: Pod): boolean =>
 /** Returns the guests that probably ended while no operator ran; see `decideMissedVacancies`. */
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
   const { pods, podSets } = sources.world;
-  const known = Map.groupBy(sources.vacancies, ({ old }) => ownerKey(old.pod));
   const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
-  for (const { jobKey } of sources.vacancies) withHolds.delete(jobKey);
+  for (const key of withHolds)
+    if (sources.successors.vacanciesOfPodSet(key).length > 0) withHolds.delete(key);
   // Skip the PodSets in `withHolds`. They are preempting or gathering, so their status already says
   // where their Pods will run.
   const needy = pods
     .byIndex('unboundGuest', 'gated')
     .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
-  const byOwner = Map.groupBy(needy, ownerKey);
+  const byOwner = Map.groupBy(needy, (pod) => ownerKeyOfPod(pod) ?? '');
   const services = [...byOwner].map(([owner, waiting]) => {
     const placed = pods
       .byIndex('guestOwner', owner)
@@ -57,7 +54,7 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
       lastSuccessionMs: Math.max(...successors.map((pod) => pod.guest?.releasedAtMs ?? 0)),
       lastPreemptedMs: Math.max(...(status?.preempted ?? []).map(({ at }) => timeOf(at) ?? 0)),
       placed: placed[0],
-      vacancies: known.get(owner)?.length ?? 0,
+      vacancies: sources.successors.vacanciesOfOwner(owner).length,
     };
   });
   const free = (gathered = sources.allocation.snapshot()) => ({

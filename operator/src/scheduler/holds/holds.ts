@@ -142,8 +142,7 @@ export class Holds {
     this.#doubted = new Set(this.requests().map(waiterKey));
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
-    const known = { holds: this.list(), vacancies: successors.vacancies() };
-    const sources = { ...known, world, allocation: allocation() };
+    const sources = { holds: this.list(), successors, world, allocation: allocation() };
     for (const old of gatherMissedVacancies(sources, awayFromMs)) successors.presume(old);
   }
 

@@ -1,11 +1,7 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
-import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
+import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import type { OldTask } from './storedReplacements.ts';
-
-/** Returns the key of a guest's owner, or undefined for the task of a job. */
-export const ownerOfOld = ({ pod: { metadata, guest } }: OldTask): string | undefined =>
-  guest && ownerKeyOf(metadata.namespace ?? '', guest.owner);
 
 interface Indexed {
   readonly jobKey: string;
@@ -67,7 +63,7 @@ export class ReplacementTable<Entry extends Indexed> extends BoundedMap<string, 
   #placesOf({ jobKey, old }: Entry) {
     return [
       [this.#byJob, jobKey],
-      [this.#byOwner, ownerOfOld(old)],
+      [this.#byOwner, ownerKeyOfPod(old.pod)],
     ] as const;
   }
 }

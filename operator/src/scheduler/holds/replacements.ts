@@ -16,6 +16,7 @@ import { neverRuns } from '../../tasks/agentOfPod.ts';
 import { isEvicted as isEvictedPod, isLostWithNode } from '../../tasks/endCause.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs } from '../../tasks/podTimes.ts';
+import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import {
   evictionOf,
   isReplaced,
@@ -25,7 +26,7 @@ import {
 } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from './holdBook.ts';
-import { ownerOfOld, ReplacementTable } from './replacementTable.ts';
+import { ReplacementTable } from './replacementTable.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
 /** The replacement of one old task by a successor. It lasts until the successor is placed. */
@@ -306,7 +307,7 @@ export class Replacements {
     const { uid = '' } = old.pod.metadata;
     if (!isTakenGuest(old.pod)) this.addGuest(old, old.agent);
     else if (this.#sources.hasEvicted?.(uid)) {
-      const ofOwner = this.byInstance.ofOwner(ownerOfOld(old) ?? '');
+      const ofOwner = this.byInstance.ofOwner(ownerKeyOfPod(old.pod) ?? '');
       if (!ofOwner.some((each) => each.old.pod.metadata.uid === uid)) this.#countTaken(old);
     } else if (!this.#stored.has(uid) && this.#leavesAnything(old))
       this.addGuest(old, old.agent, evictionOf(old.pod));
@@ -344,7 +345,7 @@ export class Replacements {
   }
 
   #countTaken(old: OldTask): void {
-    const key = ownerOfOld(old);
+    const key = ownerKeyOfPod(old.pod);
     if (key !== undefined) this.taken.set(key, (this.taken.get(key) ?? 0) + 1);
   }
 

@@ -242,11 +242,7 @@ export class SuccessorHolds implements HoldSource {
     return stored.length === 0 ? undefined : stored;
   }
 
-  /** Returns the room that guests have left to their successors, oldest first. */
-  vacancies(): readonly Vacancy[] {
-    return vacanciesAmong([...this.#replacements.byInstance.values()]);
-  }
-
+  /** Returns the room that an owner's Pods have left to their successors, oldest first. */
   vacanciesOfOwner(ownerKey: string): readonly Vacancy[] {
     return vacanciesAmong(this.#replacements.byInstance.ofOwner(ownerKey));
   }

@@ -7,13 +7,11 @@ export interface Vacancy
 }
 
 export const vacanciesAmong = (replacements: readonly Replacement[]): readonly Vacancy[] =>
-  replacements
-    .filter(({ old }) => old.pod.guest !== undefined)
-    .map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
-      heir,
-      jobKey,
-      old,
-      isRoomless,
-      isUnusable,
-      instance: old.instance,
-    }));
+  replacements.map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
+    heir,
+    jobKey,
+    old,
+    isRoomless,
+    isUnusable,
+    instance: old.instance,
+  }));

@@ -13,8 +13,7 @@ import { precedes } from '../../../placement/gathering/rules.ts';
 import { domainsOf } from '../../../placement/preemption/draftGang.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
-import type { Outlook } from './runTimes.ts';
-import { placesInput } from './runTimes.ts';
+import { type Outlook, placesInput } from './runTimes.ts';
 
 /**
  * At most a tenth of the agents may gather room at one time, and no more than this constant. Each

@@ -10,8 +10,7 @@ import { membersOf } from '../gangs.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import { decideReview, type Review } from './decideReview.ts';
 import type { JudgedGatherer, JudgedPlace } from './gatheredPlaces.ts';
-import type { Outlook } from './runTimes.ts';
-import { placesInput } from './runTimes.ts';
+import { type Outlook, placesInput } from './runTimes.ts';
 
 /**
  * Decides whether a workload goes on gathering room. An instance keeps its hold if the instance
