@@ -178,7 +178,7 @@ function withExtraPods(
   pending: readonly GuestDemand[],
   { succession: { rollout, own }, mayStartOn }: DemandFacts,
 ): readonly GuestDemand[] {
-  if (rollout === undefined) return pending;
+  if (rollout === undefined || rollout.deployment.fallsBack) return pending;
   const held = new Set(own.map(({ instance }) => instance));
   const roomless = pending.filter(({ task, pod }) => isReplica(pod) && !held.has(task.instance));
   const needed = roomless.filter(({ task }) => !task.group.isOutdated).slice(0, rollout.lacking);

@@ -11,13 +11,11 @@
  */
 
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
-import { isServing } from '../placement/preemption/quorums.ts';
 import { MAX_ROLLOUT_MS } from '../scheduler/holds/successorRows.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import type { Preempted, Preemption } from '../scheduler/workload.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
 import { decideRolloutSize, replicaSetOf, type SuccessionFacts } from './decideSuccession.ts';
-import { createdMsOf, type GuestPod } from './rules/members.ts';
+import { createdMsOf, type GuestPod, serves, startOf } from './rules/members.ts';
 
 export interface RolloutStateFacts extends Pick<SuccessionFacts, 'ofOwner' | 'owner'> {
   /** The preemptions for the Pods of the service, in all its PodSets. */
@@ -47,8 +45,6 @@ export interface RolloutState {
 
 /** Kubernetes cuts the start of a generated name to this length. */
 const MAX_NAME_PREFIX = 58;
-
-const startOf = (pod: GuestPod): number => taskViewOf(pod).createdAtMs;
 
 const isFor = (record: Preemption, replicaSet: string): boolean =>
   podNameOf(record).startsWith(`${replicaSet}-`.slice(0, MAX_NAME_PREFIX));
@@ -122,7 +118,7 @@ function lastWithoutResult(
   template: string,
   { deadlineMs, extraSinceMs }: { deadlineMs: number; extraSinceMs: number },
 ): Preemption | undefined {
-  const serving = staying.filter((pod) => isServing(taskViewOf(pod)));
+  const serving = staying.filter(serves);
   const old = serving.map(replicaSetOf).filter((each) => each !== template);
   const last = records
     .filter(({ phase, moves }) => phase === 'Completed' && moves === undefined)

@@ -1,8 +1,6 @@
-import { isServing } from '../placement/preemption/quorums.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
 import { replicaSetOf } from './decideSuccession.ts';
-import type { GuestPod, Members } from './rules/members.ts';
+import { type GuestPod, type Members, serves } from './rules/members.ts';
 
 /** The number of a Deployment's Pods that serve, and how many of them have the new template. */
 export interface Progress {
@@ -27,8 +25,6 @@ export interface RolloutFacts {
 export type RolloutStep =
   | { readonly kind: 'evict'; readonly candidates: readonly GuestPod[] }
   | { readonly kind: 'wait'; readonly note?: string };
-
-const serves = (pod: GuestPod): boolean => isServing(taskViewOf(pod));
 
 export function progressOf({ ofOwner, current, taken }: RolloutFacts): Progress {
   const serving = ofOwner.staying.filter(serves);

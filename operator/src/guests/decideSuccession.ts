@@ -3,7 +3,6 @@ import { fits } from '../../../common/model/resources.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
-import { isServing } from '../placement/preemption/quorums.ts';
 import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
@@ -11,7 +10,7 @@ import type { GangKind } from '../tasks/gangKinds/gangKind.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { podSetKeysOf } from './guestBook.ts';
-import type { GuestPod, Members } from './rules/members.ts';
+import { type GuestPod, type Members, serves } from './rules/members.ts';
 import { ordinalOf } from './rules/owners.ts';
 
 export interface SuccessionFacts {
@@ -25,20 +24,20 @@ export interface SuccessionFacts {
   readonly owner: Owner | 'gone' | undefined;
 }
 
-interface Owner extends OwnerObject {
+export interface Owner extends OwnerObject {
   /** The name of the ReplicaSet of the new template, while a Pod of a rolling Deployment waits. */
   readonly current?: string | undefined;
+  /** True if `current` names the template that served last instead. See `withFallback`. */
+  readonly fallsBack?: boolean;
 }
 
-export interface SuccessionPlan {
+export interface SuccessionPlan extends Pick<Owner, 'current'> {
   /** The vacancies for which no successor will come. */
   readonly unneeded: readonly Vacancy[];
   /** The vacancies that a rollout has left. */
   readonly ofRollout: readonly Vacancy[];
   /** The vacancies for the Pods of this PodSet. Some may have to move here from another PodSet. */
   readonly own: readonly OfferedVacancy[];
-  /** The ReplicaSet of the new template, while a Pod of a rolling Deployment waits. */
-  readonly current?: string | undefined;
   /** The waiting Pods of old templates that the new Pods pass in the queue. */
   readonly overtaken: readonly GuestPod[];
   /** Set during a rollout that can go on in the room of the Deployment's old Pods. */
@@ -70,9 +69,9 @@ export interface Rollout {
  * for the next new Pod. After a scale-down to 3, the room is free for others at once.
  */
 export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
-  const { key, ofOwner, vacancies } = facts;
+  const { key, vacancies } = facts;
   const due = dueVacancies(facts);
-  const offered = due.map((vacancy) => ({ ...vacancy, takers: takersOf(vacancy, ofOwner) }));
+  const offered = due.map((vacancy) => ({ ...vacancy, takers: takersOf(vacancy, facts) }));
   const isOwn = ({ jobKey, takers: [first] }: OfferedVacancy): boolean =>
     ((first && podSetKeysOf(first)[0]) ?? jobKey) === key;
   return {
@@ -89,8 +88,7 @@ function templateOrderOf({ owner, ofOwner }: SuccessionFacts) {
   if (typeof owner !== 'object' || owner.current === undefined) return { overtaken: [] };
   const { current, spec } = owner;
   const isOld = (pod: GuestPod) => replicaSetOf(pod) !== current;
-  const goesOn =
-    !spec?.paused && ofOwner.staying.every((pod) => isOld(pod) || isServing(taskViewOf(pod)));
+  const goesOn = !spec?.paused && ofOwner.staying.every((pod) => isOld(pod) || serves(pod));
   return { current, overtaken: goesOn ? ofOwner.gated.filter(isOld) : [] };
 }
 
@@ -177,17 +175,18 @@ function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts):
  */
 function takersOf(
   { old, instance, isUnusable, heir }: Vacancy,
-  { gated }: Members,
+  { owner, ofOwner: { gated } }: SuccessionFacts,
 ): readonly GuestPod[] {
   const { succession, gangs } = ownerKindOf(old.pod.guest?.owner);
   if (gangs) return gated.filter((pod) => followsMember(pod, old) && !pod.guest.fault);
-  const { isNumbered } = succession;
-  const mayFollow = (pod: GuestPod) => !isNumbered || pod.guest.instance === instance;
+  const mayFollow = (pod: GuestPod) => !succession.isNumbered || pod.guest.instance === instance;
   const { same = [], other = [] } = Object.groupBy(
     gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),
     (pod) => (revisionOf(pod) === revisionOf(old.pod) ? 'same' : 'other'),
   );
   if (isUnusable === true && same.length > 0) return same;
+  if (typeof owner === 'object' && owner.fallsBack)
+    return [...other, ...same].filter((pod) => replicaSetOf(pod) === owner.current);
   const heirs = other.filter((pod) => replicaSetOf(pod) === heir);
   return heirs.length > 0 ? heirs : [...other, ...same];
 }
@@ -265,7 +264,8 @@ function rolloutOf(
   { owner, ofOwner }: SuccessionFacts,
   vacancies: readonly Vacancy[],
 ): Rollout | undefined {
-  if (typeof owner !== 'object' || !isRollingOut(ofOwner) || !canShrink(owner)) return undefined;
+  if (typeof owner !== 'object' || !isRollingOut(ofOwner)) return undefined;
+  if (!canShrink(owner) && !owner.fallsBack) return undefined;
   const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;
   const placed = staying.length + vacancies.length;

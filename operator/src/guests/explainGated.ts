@@ -24,7 +24,7 @@ import { fitsIn, type Rollout, replicaSetOf } from './decideSuccession.ts';
 import { replicasOf } from './guestBook.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
-import type { GuestPod } from './rules/members.ts';
+import { type GuestPod, serves } from './rules/members.ts';
 
 export interface ExplainSources extends ClusterSources {
   readonly preemption: PreemptionAnswers;
@@ -181,7 +181,7 @@ function rolloutNote(world: World, waiting: GuestPod): readonly string[] {
   };
   if (leaving.length > 0 || staying.length === 0 || !staying.every(couldMakeRoom)) return [];
   const cost =
-    staying.length === 1
+    staying.length === 1 && staying.every(serves)
       ? `, but the service is then down until ${pod === waiting ? 'this' : 'a new'} Pod is ready`
       : '';
   const state =

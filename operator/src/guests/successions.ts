@@ -1,12 +1,14 @@
 import type { GuestOwner } from '../../../common/model/guest.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import { ignoring, isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { hasFairShare } from '../allocator/sharingAt.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
+import { MAX_ROLLOUT_MS } from '../scheduler/holds/successorRows.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
+import { isEvicted } from '../tasks/endCause.ts';
 import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { decideRolloutState, type RolloutState } from './decideRolloutState.ts';
 import {
@@ -15,17 +17,20 @@ import {
   hasGap,
   hasRevisions,
   isRollingOut,
+  type Owner,
   replicaSetOf,
   type SuccessionFacts,
   type SuccessionPlan,
 } from './decideSuccession.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestTools } from './guestTools.ts';
-import { type Members, membersAmong } from './rules/members.ts';
+import { createdMsOf, type Members, membersAmong, serves, startOf } from './rules/members.ts';
 import { awaitsOwner } from './rules/readings.ts';
 
 export interface SuccessionOptions extends GuestTools, Pick<ClusterSources, 'snapshot'> {
   readonly successors: SuccessorHolds;
+  /** By the uid of a Deployment: its revision, and the Pod that served last during that revision. */
+  readonly served: Map<string, readonly [revision: string, replicaSet?: string, startMs?: number]>;
 }
 
 /** A PodSet's owner is read only while it has left room or rolls out, so no owner is watched. */
@@ -48,14 +53,39 @@ export async function gatherOwner(
     if (!isKubeError(error)) throw error;
     return error.code === 'notFound' && group !== undefined ? ('gone' as const) : undefined;
   });
-  if (typeof object !== 'object' || !isRollingOut(ofOwner)) return object;
-  return { ...object, current: await readCurrent(options.kube, object, ofOwner) };
+  if (typeof object !== 'object' || owner.kind !== 'Deployment') return object;
+  const current = isRollingOut(ofOwner) ? await readCurrent(options, object, ofOwner) : undefined;
+  return withFallback(options, { ...object, current }, ofOwner);
+}
+
+/**
+ * A rollout turns round if it loses its last serving Pod: that Pod's template counts as the new one
+ * until a Pod serves again, so its next Pod goes first, and may evict an unready one. Otherwise a
+ * template that never becomes ready would get the room, and keep it as the service's minimum.
+ * A Pod that only stops serving is not lost, and a template whose next Pod is overdue is forgotten.
+ */
+function withFallback({ served, clock }: SuccessionOptions, owner: Owner, pods: Members): Owner {
+  const { uid = '', annotations: { [REVISION]: revision = '' } = {} } = owner.metadata;
+  const live = [...pods.gated, ...pods.staying, ...pods.leaving.filter(isEvicted)];
+  const podsOf = (name?: string) => live.filter((pod) => replicaSetOf(pod) === name);
+  // A new leader presumes that an old Pod which is younger than all new ones replaces a serving one.
+  const newestMs = Math.max(...podsOf(owner.current).map(createdMsOf));
+  const younger = owner.current ? live.find((pod) => createdMsOf(pod) > newestMs) : undefined;
+  if (!served.has(uid)) served.set(uid, younger ? [revision, replicaSetOf(younger)] : [revision]);
+  const serving = pods.staying.find(serves);
+  if (serving) served.set(uid, [revision, replicaSetOf(serving), startOf(serving)]);
+  const [seenIn, current, servedMs = 0] = served.get(uid) ?? [];
+  if (serving || seenIn !== revision || podsOf(current).length === 0) return owner;
+  const starts = pods.staying.filter((pod) => replicaSetOf(pod) === current).map(startOf);
+  if (starts.some((ms) => ms <= servedMs)) return owner;
+  if (starts.some((ms) => clock.nowMs() - ms >= MAX_ROLLOUT_MS)) served.set(uid, [revision]);
+  return { ...owner, spec: { ...owner.spec, paused: false }, current, fallsBack: true };
 }
 
 const REVISION = 'deployment.kubernetes.io/revision';
 
 /** Returns the ReplicaSet of a Deployment's template. After an undo, that is not the youngest one. */
-async function readCurrent(kube: KubeApi, { metadata }: OwnerObject, { gated, staying }: Members) {
+async function readCurrent({ kube }: GuestTools, { metadata }: Owner, { gated, staying }: Members) {
   const { namespace = '', annotations } = metadata;
   for (const name of new Set([...gated, ...staying].map(replicaSetOf))) {
     const replicaSet = await kube

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { DeadlineController } from '../guests/deadlines/deadlineController.ts';
 import { MissedAgents } from '../guests/missedAgents.ts';
@@ -19,6 +20,9 @@ import type { StandIns } from '../scheduler/standIns/standIns.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
+
+/** The most Deployments whose last serving Pod is remembered. */
+const MAX_ROLLOUTS = 10_000;
 
 type Options = Pick<
   ConstructorParameters<typeof PodSetController>[0],
@@ -52,6 +56,7 @@ export function guestControllers(
   return [
     new PodSetController({
       ...options,
+      served: new BoundedMap(MAX_ROLLOUTS),
       allocation,
       launcher,
       scheduler,

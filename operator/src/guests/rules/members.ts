@@ -2,7 +2,9 @@ import type { Guest } from '../../../../common/model/guest.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
+import { isServing } from '../../placement/preemption/quorums.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 
 export type GuestPod = Pod & { readonly guest: Guest };
 
@@ -18,6 +20,10 @@ export const isLive = (pod: Pod): boolean =>
 
 export const createdMsOf = ({ metadata }: KubeObject): number =>
   timeOf(metadata.creationTimestamp) ?? 0;
+
+export const startOf = (pod: GuestPod): number => taskViewOf(pod).createdAtMs;
+
+export const serves = (pod: GuestPod): boolean => isServing(taskViewOf(pod));
 
 export function stateOf(pod: GuestPod): keyof Members {
   if (hasEnded(pod)) return 'ended';
