@@ -162,7 +162,17 @@ export class Facts {
   /** Returns the move for which an operator has stopped a Pod. */
   moveOf(record: PodRecord): MoveClaim | undefined {
     const intent = record.kind === 'guest' ? 'preempt' : 'drain';
-    return stopIntent(record) === intent ? this.moves.of(record) : undefined;
+    const move = stopIntent(record) === intent ? this.moves.of(record) : undefined;
+    return move && record.kind !== 'guest' && this.#isStoppedByWindow(record) ? undefined : move;
+  }
+
+  /** A window may drain a task whose move has been planned. Both stops have the same intent. */
+  #isStoppedByWindow({ pod, node, stopped }: PodRecord): boolean {
+    const why = pod.metadata.annotations?.[ANNOTATION.killReason] ?? '';
+    return (
+      !why.startsWith('moved to') &&
+      this.windows.on(this.node(node)).some(({ fromMs }) => fromMs <= (stopped?.atMs ?? 0))
+    );
   }
 
   /** The names of all Nodes that have existed. */
