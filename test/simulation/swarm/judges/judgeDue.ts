@@ -174,8 +174,8 @@ export const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
       pod.spec.affinity?.nodeAffinity,
   );
 
-/** Closes the nodes for which two guests of the job were released, bound elsewhere and evicted of late. */
-export function withoutMissed({ facts, scene }: Rest, { job }: Demand): Scene {
+/** Returns the nodes for which two guests of the job were released, bound elsewhere and evicted of late. */
+export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly string[] {
   const missed = (job.isGuest ? historyOf(facts, job) : []).filter(
     ({ node, firstNode, stopped }) =>
       node !== firstNode &&
@@ -183,13 +183,16 @@ export function withoutMissed({ facts, scene }: Rest, { job }: Demand): Scene {
       isOperator(stopped.by) &&
       stopped.atMs > facts.nowMs - 610_000,
   );
-  const agents = scene.agents.map((agent) =>
-    missed.filter(({ firstNode }) => firstNode === agent.name).length > 1
-      ? { ...agent, isCordoned: true }
-      : agent,
-  );
-  return { ...scene, agents };
+  return scene.agents
+    .map(({ name }) => name)
+    .filter((name) => missed.filter(({ firstNode }) => firstNode === name).length > 1);
 }
+
+/** The demand avoids those nodes. To cordon them would free the quota of their Reservations. */
+export const withoutMissed = (rest: Rest, demand: Demand): Demand => ({
+  ...demand,
+  avoided: [...(demand.avoided ?? []), ...missedNodes(rest, demand)],
+});
 
 /** Work starts if it has free room, plain victims, a guarantee or one simple move. */
 export const judgeDue = (rest: Rest): readonly Verdict[] =>
@@ -201,7 +204,7 @@ export const judgeDue = (rest: Rest): readonly Verdict[] =>
       return judgeRollout(rest, job);
     const helper = helperOf(rest, demand);
     const plain = roomFor(rest, demand);
-    const isMissed = plain !== undefined && !roomFor(rest, demand, withoutMissed(rest, demand));
+    const isMissed = plain !== undefined && !roomFor(rest, withoutMissed(rest, demand));
     const room =
       plain ??
       (isOwedGuarantee(rest, demand) ? 'its guarantee back' : helper && 'the room of one move');

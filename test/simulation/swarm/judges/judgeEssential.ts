@@ -68,8 +68,8 @@ export const judgeEssentialDue = (rest: Rest): readonly Verdict[] =>
       const spare = sparesFor(rest, demand.job).find((pod) =>
         canStart(
           rest,
-          demand,
-          dropping(withoutMissed(rest, demand), (other) => other === pod),
+          withoutMissed(rest, demand),
+          dropping(rest.scene, (other) => other === pod),
         ),
       );
       return {

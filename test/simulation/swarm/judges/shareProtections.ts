@@ -16,7 +16,7 @@ import { isWithin, type LivePod } from '../../untidy/cluster.ts';
 import { hasExempt, isInWideMargin } from '../../untidy/essential.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
-import { isPinned, withoutMissed } from './judgeDue.ts';
+import { isPinned, missedNodes } from './judgeDue.ts';
 import { outdatedTasks } from './judgeServices.ts';
 import { type Rest, recordOf } from './restScene.ts';
 
@@ -145,7 +145,10 @@ export function protectionsAgainst(
   const { scene } = view;
   const minimums = { ...withMinimums(scene), budgets: [] };
   const onlyBudgets = { ...scene, jobs: [] };
-  const { agents } = withoutMissed(rest, demand);
+  const missed = missedNodes(rest, demand);
+  const agents = rest.scene.agents.map((agent) =>
+    missed.includes(agent.name) ? { ...agent, isCordoned: true } : agent,
+  );
   return choicesOfExtraPods(rest).map((extra) => [
     {
       name: 'one extra Pod of a rollout, for at most 600 s',
