@@ -45,7 +45,11 @@ export class DividedAgents {
     const size = this.#demand?.taskSizeFor(offer) ?? NO_RESOURCES;
     const tasks = isEmpty(size) ? 0 : Math.ceil(copiesIn(offer.resources, size) * SMALLEST_PART);
     const resources = isEmpty(fromHold) ? times(size, tasks) : fromHold;
-    if (isEmpty(resources)) return false;
+    if (isEmpty(resources)) {
+      // The turn has charged the planned offer, which will not be sent.
+      this.#updater.amend(agent, (before) => before);
+      return false;
+    }
     const amounts = { resources, reserved: min(resources, reserved), revocable: NO_RESOURCES };
     const part: Allocation = { kind: 'offer', agent, framework, role, fromHold, ...amounts };
     this.#setAside.set(part, { ...offer, ...amounts });
