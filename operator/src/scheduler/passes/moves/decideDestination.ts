@@ -23,6 +23,11 @@ export interface Mover extends Mobility {
   readonly task: TaskView;
 }
 
+interface OtherMovers {
+  readonly earlier: readonly (Mover & { readonly to: AllocatorAgent })[];
+  readonly later: readonly Mover[];
+}
+
 /** True if the extra instance will make the task's PodDisruptionBudget allow the eviction. */
 export const earnsEviction = (budgets: Budgets, { task, order }: Mover): boolean =>
   order === 'StartFirst' && budgets.limitOf(task.pod)?.growsWithPods === true;
@@ -46,13 +51,13 @@ export function mayFitElsewhere(forecast: Forecast): (mover: Mover) => boolean {
  * Returns the best agent that has room for a moved task now. The task stays in its pool, so that no
  * share changes, and in the topology domain of its gang. A spreading service that has several agents
  * keeps at least two.
- * Assumes: the forecast has removed the task, and has placed the `earlier` ones.
+ * Assumes: the forecast has removed the task and the `later` ones, and has placed the `earlier` ones.
  */
 export function decideDestination(
   forecast: Forecast,
   mover: Mover,
   closed: ReadonlySet<AgentId>,
-  earlier: readonly (Mover & { readonly to: AllocatorAgent })[],
+  { earlier, later }: OtherMovers,
 ): AllocatorAgent | Hindrance {
   const { task, group } = mover;
   const from = forecast.agents.get(task.agent);
@@ -93,7 +98,7 @@ export function decideDestination(
   let closest: Hindrance = { kind: 'noPlace', detail: task.key };
   const best = ranked.find((agent) => {
     const hindrance: Hindrance | undefined =
-      hindranceOn(forecast, mover, agent) ??
+      hindranceOn(forecast, mover, agent, later) ??
       (wasSpread && getsAll(agent) ? { kind: 'oneAgent', detail: task.key } : undefined);
     if (hindrance && closest.kind === 'noPlace') closest = hindrance;
     return hindrance === undefined;
@@ -102,17 +107,24 @@ export function decideDestination(
   return best ?? closest;
 }
 
-/** The replacement must wait for no other task. If it starts first, it must fit beside the old one. */
+/**
+ * The replacement must wait for no other task. If it starts first, it must fit beside the old one.
+ * If its job moves one by one, the job's `later` movers still run, and may be those that it must be near.
+ */
 function hindranceOn(
   forecast: Forecast,
   { task, group, order }: Mover,
   agent: AllocatorAgent,
+  later: readonly Mover[],
 ): Hindrance | undefined {
   const startsFirst = order === 'StartFirst';
-  const later = obstacleOn(forecast, group, agent);
-  const running = [...forecast.leavingFrom(agent.id), ...(startsFirst ? [task] : [])];
+  const inTheEnd = obstacleOn(forecast, group, agent);
+  const siblings = later.flatMap((other) =>
+    order === 'OneByOne' && other.task.jobUid === task.jobUid ? other.task : [],
+  );
+  const running = [...forecast.leavingFrom(agent.id), ...siblings, ...(startsFirst ? [task] : [])];
   for (const other of running) forecast.toggle(other);
-  const obstacle = later ?? obstacleOn(forecast, group, agent);
+  const obstacle = inTheEnd ?? obstacleOn(forecast, group, agent);
   for (const _other of running) forecast.undo();
   if (obstacle?.limitOf !== undefined)
     return { kind: 'limit', detail: `${task.key} ${obstacle.sentence[0]}` };

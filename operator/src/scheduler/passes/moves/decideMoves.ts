@@ -285,8 +285,9 @@ class MoveSearch {
     const placed: Placed[] = [];
     let stuck: Mover | undefined;
     for (const { task } of movers) forecast.toggle(task);
-    for (const mover of movers) {
-      const to = decideDestination(forecast, mover, closed, [...this.#moves, ...moves]);
+    for (const [at, mover] of movers.entries()) {
+      const others = { earlier: [...this.#moves, ...moves], later: movers.slice(at + 1) };
+      const to = decideDestination(forecast, mover, closed, others);
       if ('kind' in to) {
         this.met.push(to);
         stuck = mover;
