@@ -1,14 +1,15 @@
-import { isOfService } from '../../guests/guestFacts.ts';
 import { copiesIn, namesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
 import { waitersSince } from '../../safety/facts/demand.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
 import { type PodRecord } from '../../safety/facts/podRecord.ts';
+import { entitlements, used } from '../../sharing/entitlements.ts';
+import { branch, policyBetween } from '../../sharing/scene.ts';
 import type { GangController } from '../../training/story/gangController.ts';
 import { consumed } from '../../untidy/books.ts';
 import { isOpen, isWithin } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
-import { objectOf } from './restScene.ts';
+import { objectOf, readRest } from './restScene.ts';
 
 /** The first part of a gang starts, and the late part is created and released, within this time. */
 const START_MS = 10_000;
@@ -61,6 +62,20 @@ function hasLostQuota(
   );
 }
 
+/** Whether the late parts would be borrowed, and the fair share that covers `taker` could reclaim them. */
+function couldReclaim(run: Run, gang: GangController, { role = '', tier }: PodRecord): boolean {
+  const { scene } = readRest(run, { awaitedParents: () => [] });
+  const [[own], [other]] = [branch(gang.plan.role, role), branch(role, gang.plan.role)];
+  if (tier !== 'preemptible' || own === undefined || other === undefined) return false;
+  const leftOf = (path: string): number =>
+    (entitlements(scene).ofBranch('entitled', path).cpus ?? 0) - used(scene, path).cpus;
+  return (
+    policyBetween(scene, role, gang.plan.role).reclaim === 'FairShare' &&
+    leftOf(other) >= 0 &&
+    leftOf(own) < sum(gang.missing, ({ minCount, cpus }) => 1000 * minCount * cpus)
+  );
+}
+
 /** Judges a gang once its first members have run for `START_MS`: the others must have followed. */
 function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
   const [{ facts }, { cluster }] = [run.stage, run.observer];
@@ -83,17 +98,7 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
     );
   const later = facts.live.filter(({ placed }) => (placed?.atMs ?? -1) >= startMs);
   const yieldsTo = (mayTake: (record: PodRecord) => boolean): boolean =>
-    gang.missing.every(({ isLate }) => isLate) && later.some(mayTake);
-  // Source: docs/reference/scheduling-rules.md, "Gathering".
-  const restartsService = ({ pod, owner = '' }: PodRecord): boolean =>
-    owner !== first.owner &&
-    isOfService(pod) &&
-    facts
-      .podsOf(owner)
-      .some(
-        ({ placed, endedMs = -Infinity }) =>
-          (placed?.atMs ?? Infinity) < startMs && endedMs >= startMs - START_MS,
-      );
+    gang.missing.length > 0 && gang.missing.every(({ isLate }) => isLate) && later.some(mayTake);
   const hasLostRoom = facts.edits.some(
     ({ atMs, plural }) =>
       atMs >= startMs - facts.lagMs && atMs <= run.editedMs && !plural.endsWith('jobs'),
@@ -107,7 +112,9 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
         hasLostQuota(run, gang) &&
         'production work is promised the quota') ||
       (yieldsTo(isGuaranteed) && 'work within a guarantee has started') ||
-      (yieldsTo(restartsService) && 'an older service has replaced a Pod') ||
+      (first.tier === 'preemptible' &&
+        yieldsTo((taker) => couldReclaim(run, gang, taker)) &&
+        'work that could reclaim the part has started') ||
       (hasLostRoom && 'a node or a setting has changed'),
   };
 }

@@ -33,14 +33,18 @@ export function splitGatherers(
     state.forecast.bursts.keepsRoomFor(gatherer) &&
     !(rights ??= new Rights(state, group, terms)).hasWaitedFor(gatherer.role);
   let goneMs: number | undefined;
-  const mayUse = ({ workload, record, pool, group: gatherer }: JudgedGatherer): boolean =>
+  const mayUse = ({ workload, record, pool, open, group: gatherer }: JudgedGatherer): boolean =>
     workload.key === group.jobKey ||
     mayUseGathered({
       state,
       group,
       gatherer,
       pool,
-      isEstablished: mustStayUp && hasRunWholeSince(own, parseTime(record.since)),
+      // Age takes no room from a running task, and so none from the late part of a gang that runs.
+      isEstablished:
+        mustStayUp &&
+        !open.some(({ isIdle }) => isIdle) &&
+        hasRunWholeSince(own, parseTime(record.since)),
       awaitsOtherRoom: awaitsOtherRoom(gatherer),
       startsByMs: timeOf(record.startsBy),
       goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),
