@@ -2,17 +2,22 @@ import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { borrowedBy, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { borrowedBy, instanceOf, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../../sharing/scene.ts';
 import { type Amounts, type Job, type LivePod, waitingCount } from '../../untidy/cluster.ts';
 import { templateOf } from '../../untidy/observer.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, demandOf, roomFor } from './demands.ts';
 import type { Verdict } from './judge.ts';
-import { historyOf, objectOf, openWindows, type Rest, recordOf } from './restScene.ts';
+import { historyOf, neverStarts, objectOf, openWindows, type Rest, recordOf } from './restScene.ts';
 
 // Judges updates, rollouts and drains at rest.
 // Source: docs/reference/{update,guest}-rules.md and docs/concepts/maintenance.md.
+
+/** The default of `update.progressDeadlineSeconds`. */
+const PROGRESS_DEADLINE_MS = 600_000;
+/** Pods store whole seconds, and the operator's clock may be ahead. */
+const SLACK_MS = 5000;
 
 const revisionOf = ({ pod: { metadata } }: PodRecord): string | undefined =>
   metadata.labels?.['pod-template-hash'] ?? metadata.labels?.[LABEL.templateHash];
@@ -131,6 +136,20 @@ function fitsAsBefore(rest: Rest, job: SharedJob): boolean {
   return canStartAs(last.amounts) && !canStartAs(job.amounts);
 }
 
+/** An update fails for good once all instances of the present template have missed the progress deadline. */
+function hasFailedEverywhere({ facts }: Rest, job: SharedJob): boolean {
+  const failed = historyOf(facts, job).filter((record) => {
+    const specs = facts.jobs.get(record.owner ?? '')?.since(record.createdMs + 1) ?? [];
+    const livedMs = (record.stopped?.atMs ?? facts.nowMs) - record.createdMs;
+    return (
+      neverStarts(record) &&
+      livedMs >= PROGRESS_DEADLINE_MS - SLACK_MS &&
+      new Set((specs as ServiceJobObject[]).map(templateOf)).size === 1
+    );
+  });
+  return new Set(failed.map(instanceOf)).size >= job.instances;
+}
+
 function faultOfService(rest: Rest, job: SharedJob): Verdict['fault'] {
   const { scene } = rest;
   const missing = waitingCount(scene, job);
@@ -141,7 +160,7 @@ function faultOfService(rest: Rest, job: SharedJob): Verdict['fault'] {
   );
   // An extra instance is needed while a wanted instance is still old, or may be drained.
   if (-missing > (old.length > 1 || leaving.length > 0 ? 1 : 0)) return 'an extra instance remains';
-  const room = old.length > 0 && roomOfUpdate(rest, job, old);
+  const room = old.length > 0 && !hasFailedEverywhere(rest, job) && roomOfUpdate(rest, job, old);
   return room && `an update does not use ${room}`;
 }
 
