@@ -17,6 +17,7 @@ import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce } from './judge.ts';
 import { hasBrokenNodes } from './judgeBrokenNodes.ts';
+import { isDeselected } from './perAgent.ts';
 import { neverStarts, workloads } from './restScene.ts';
 
 /** Without a new event, an instance may be updated, moved and preempted. More stops are a loop. */
@@ -43,6 +44,7 @@ function promiseFor(facts: Facts, old: PodRecord): readonly [string, number] | u
   if (intent === 'drain' && isOverdue) return undefined;
   if (intent === 'drain') return [facts.moveOf(old) ? 'a move' : 'a drain', minimum];
   if (intent === 'restart') return ['an update', minimum];
+  if (intent === 'kill' && isDeselected(facts, old)) return undefined;
   // In a job that was never edited, only the extra instance of a move or a drain is surplus.
   if (intent === 'kill' && !job.latest.spec.gang)
     return [

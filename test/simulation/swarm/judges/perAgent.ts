@@ -1,7 +1,8 @@
-import type { Facts } from '../../safety/facts/facts.ts';
-import { hasFinished } from '../../safety/facts/podRecord.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import { hasFinished, type PodRecord } from '../../safety/facts/podRecord.ts';
 import type { Scene, SharedJob } from '../../sharing/scene.ts';
-import type { Agent } from '../../untidy/cluster.ts';
+import { type Agent, matches } from '../../untidy/cluster.ts';
 import { nodeFaults } from '../../untidy/reference.ts';
 
 // Source: docs/guide/placement.md, "Run one instance per agent", and docs/guide/batch.md.
@@ -52,4 +53,16 @@ export function withPerAgentJob(
         : agent,
     ),
   };
+}
+
+/** Whether a task with `perAgent` runs on a node that its template has just ceased to select. */
+export function isDeselected(facts: Facts, { owner = '', node }: PodRecord): boolean {
+  const { spec } = facts.jobs.get(owner)?.latest ?? {};
+  const selector = { ...(spec?.podTemplate?.spec as Pod['spec'] | undefined)?.nodeSelector };
+  return (
+    spec?.perAgent === true &&
+    facts
+      .nodeVersions(node, facts.nowMs - facts.lagMs - REACTION_MS)
+      .some(({ metadata }) => !matches(selector, metadata.labels ?? {}))
+  );
 }

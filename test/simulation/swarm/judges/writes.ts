@@ -29,6 +29,7 @@ import {
 import type { JudgeOf, Run } from '../run.ts';
 import { pronounce } from './judge.ts';
 import { leavesRoom } from './leftovers.ts';
+import { isDeselected } from './perAgent.ts';
 
 /** A leader creates a scheduled run within this time. */
 const CRON_MS = 20_000;
@@ -71,7 +72,7 @@ const judgeFinished: JudgeOf = (run) => {
   return {};
 };
 
-/** Whether a task is outdated, surplus, or what is left of a gang. */
+/** Whether a task is outdated, surplus, on a node that it no longer selects, or what is left of a gang. */
 function hasCause(facts: Facts, record: PodRecord): boolean {
   const { owner = '', createdMs } = record;
   const versions = facts.jobs.get(owner)?.since(createdMs - facts.lagMs - REACTION_MS) ?? [];
@@ -82,6 +83,7 @@ function hasCause(facts: Facts, record: PodRecord): boolean {
   return (
     new Set(versions.map(revisionOf)).size > 1 ||
     facts.podsOf(owner).filter(isActive).length >= wanted ||
+    isDeselected(facts, record) ||
     (gang !== undefined && gang.members.filter(isSpared).length < gang.quorum)
   );
 }
