@@ -100,8 +100,13 @@ export function judgeHeldShares(rest: Rest): readonly Verdict[] {
       fault: SHORT,
       excuse: 'no reference for the shares',
     }));
+  // The plain entitlements leave out the memory of revocable tasks, so a role's use must do so too.
+  const pods = scene.pods.map((pod): LivePod => {
+    const { task, ...foreign } = pod;
+    return task?.tier === 'revocable' ? foreign : pod;
+  });
   const views = withExtremeFactors({ ...rest, scene: plain }).map((each) => ({
-    scene,
+    scene: { ...scene, pods },
     entitled: entitlements(each),
   }));
   return demands.map((demand) => judgeDemand(rest, views, demand));
