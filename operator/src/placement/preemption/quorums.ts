@@ -137,7 +137,8 @@ export class Quorums {
   /** A task that both a budget and its service need counts once. */
   #subtractServices(budget: QuorumMembers | undefined): void {
     if (!budget?.services.size) return;
-    const left = new Map(budget.allotted.map(([running, , count]) => [running, count]));
+    const left = new Map<GradedClass, number>();
+    for (const [running, , count] of budget.allotted) adjust(left, running, count);
     const allotted = [...budget.services.keys()]
       .flatMap((key) => this.#members.get(key)?.allotted ?? [])
       .map(([running, grade, count]) => {
