@@ -183,3 +183,16 @@ test('a lost instance gets the former template while the new one finds no room',
   await shop.until('replaced', () => shop.ready().length === 2, 30_000);
   expect(shop.images).toEqual(['good:1', 'good:1']);
 });
+
+test('a lost instance gets the former template after the new one has used up the room', async () => {
+  const shop = await Shop.running();
+  shop.change({ template: { image: 'good:2', resources: { cpus: '6' } } });
+  await shop.clock.advance(90_000);
+  const halfway = ['good:1', 'good:1', 'good:2', 'good:2'];
+  expect(shop.images.toSorted()).toEqual(halfway);
+  await shop.lose(1);
+  await shop.until('replaced', () => shop.ready().length === 4, 30_000);
+  const restored = shop.readyUids;
+  await shop.clock.advance(120_000);
+  expect([shop.images.toSorted(), shop.readyUids]).toEqual([halfway, restored]);
+});

@@ -148,15 +148,18 @@ function successorsWithoutRoom(
   );
 }
 
-/** True if the former template has room, while the new one waits for victims or never had room. */
+/** True if the former template has room, while the new one waits for victims or finds none. */
 function hasRoomOnlyForFormer(cluster: ClusterSources, facts: SharedFacts): boolean {
-  const { former, tasks, templateHash, nowMs } = facts;
+  const { former, spec, tasks, templateHash, nowMs } = facts;
   if (former === undefined || nowMs < (fallsBackAtMs(facts) ?? Number.POSITIVE_INFINITY))
     return false;
   // `restoresGang` decides for a gang without tasks.
   if (isIdleGang(facts)) return false;
   if (facts.status.preemptions?.some(({ phase }) => phase === 'Evicting'))
     return fitsInOwnHolds(cluster, former.group);
-  if (tasks.some((task) => !task.terminal && task.templateHash === templateHash)) return false;
+  // If only an extra instance waits, a new template that has had room may still find more in place.
+  const live = tasks.filter(({ terminal }) => !terminal);
+  const isWhole = live.length >= (spec.instances ?? 1);
+  if (isWhole && live.some((task) => task.templateHash === templateHash)) return false;
   return explainWaiting(cluster, { group: former.group, sinceMs: nowMs, preemptions: [] }).fits;
 }
