@@ -122,3 +122,49 @@ test('a freed place goes to guaranteed production, then to production, then to a
   );
   expect(started).toEqual(['filler', 'first', 'second', 'third']);
 });
+
+/** The nodes `p` and `q` are in pools of these names. They come free in the same moment. */
+async function startsInTwoPools(cpusOfP: number, waiting: readonly Action[]) {
+  const pools = ['q', 'p'].flatMap((name, order): Action[] => {
+    const cpus = name === 'p' ? cpusOfP : 2;
+    return [
+      { kind: 'node', name, cpus, labels: { model: name } },
+      { kind: 'create', of: 'pool', name, spec: { selector: { model: name }, order } },
+      { kind: 'foreignPod', name, node: name, cpus, stopSeconds: 2 },
+    ];
+  });
+  const actions: Action[] = [
+    ...pools,
+    role('a'),
+    role('b'),
+    { kind: 'wait', seconds: 3 },
+    ...waiting.flatMap((job): Action[] => [job, { kind: 'wait', seconds: 1 }]),
+    { kind: 'delete', of: 'pod', name: 'p' },
+    { kind: 'delete', of: 'pod', name: 'q' },
+    { kind: 'wait', seconds: 8 },
+  ];
+  const { history, violations } = await runOne({ story: { actions }, seed: 1, keepsHistory: true });
+  expect(violations).toEqual([]);
+  return history.flatMap((line) => /Pod (\w+)-\S+ is placed on/.exec(line)?.[1] ?? []);
+}
+
+const inRoleA = { kind: 'job', role: 'a', instances: 1, cpus: 2, isAdhoc: true } as const;
+
+test('a task leaves its pool to a higher priority that first tries another pool', async () => {
+  const started = await startsInTwoPools(2, [
+    { ...inRoleA, name: 'first', priority: 1, pools: ['p'] },
+    { ...inRoleA, name: 'second', priority: 1, pools: ['p', 'q'] },
+    { ...inRoleA, name: 'low' },
+  ]);
+  expect(started).toEqual(['first', 'second']);
+});
+
+test('many such tasks do not hold up another role in that pool', async () => {
+  const started = await startsInTwoPools(25, [
+    { ...inRoleA, name: 'many', priority: 1, pools: ['p', 'q'], instances: 100, cpus: 0.25 },
+    { ...inRoleA, name: 'low', cpus: 1 },
+    { ...inRoleA, name: 'other', role: 'b', cpus: 1 },
+  ]);
+  expect(started).toHaveLength(102);
+  expect(started.indexOf('other')).toBeLessThan(64);
+});

@@ -70,8 +70,6 @@ class Placing {
   /** The queued lines whose next task could preempt the lower tiers. */
   readonly #preempting = new Set<Line>();
   readonly #queues: PoolQueues;
-  /** The number of times that a line was taken from its queue. */
-  #tries = 0;
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
   /** The agents that repeated searches read in vain. They count apart, so that they starve no line. */
@@ -147,8 +145,8 @@ class Placing {
       const pool = this.#queues.nextPool(visited);
       if (pool === undefined) {
         visited.clear();
-        if (triesBefore === this.#tries) return true;
-        triesBefore = this.#tries;
+        if (triesBefore === this.#queues.turns) return true;
+        triesBefore = this.#queues.turns;
       } else if (this.#isFull()) return false;
       else {
         visited.add(pool);
@@ -219,7 +217,7 @@ class Placing {
     const isOwed = ({ line }: Cursor): boolean =>
       !claim || !isEmpty(min(claim, line.group.resources));
     while (this.#queues.of(pool, role).some(isOwed)) {
-      if (isOver()) return 'stop';
+      if (isOver() || this.#queues.postpones(pool, role)) return 'stop';
       const cursor = this.#queues.take(pool, role);
       if (this.#useTurn(cursor, pool)) return 'placed';
       // The role may have had this turn only by the rank of the task that found no place.
@@ -234,7 +232,6 @@ class Placing {
   #useTurn(cursor: Cursor, pool: string): boolean {
     const { line, at, hadTurnIn = [] } = cursor;
     this.#preempting.delete(line);
-    this.#tries += 1;
     if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
     if (this.#input.nextInLine?.delays(line.group)) return false;
     if (this.#input.blocked?.delays(cursor, (task) => this.#turnOf(task))) return false;

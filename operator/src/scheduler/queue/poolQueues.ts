@@ -5,6 +5,7 @@ import { DEFAULT_POOL, type Pool } from '../../../../common/model/pools.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
 import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
+import { compareRanks } from '../../sharing/rank.ts';
 import type { Line } from './lines.ts';
 
 /**
@@ -12,6 +13,8 @@ import type { Line } from './lines.ts';
  * another pool and may come next, so that these still find their share. With none it could starve.
  */
 const TASKS_PER_VISIT = { usual: 16, expecting: 1 } as const;
+/** A round postpones at most this many turns, so that no role holds a pool up for long. */
+const MAX_POSTPONED = 16;
 
 /** A line's progress in a round. `task` is its next task, which is `line.demands[at]`. */
 export interface Cursor extends Turn {
@@ -35,6 +38,9 @@ const likelySteps = memoize((pools: readonly Pool[]) =>
  * is visited next. A *sweep* visits each pool once, and may span several rounds.
  */
 export class PoolQueues {
+  /** The number of turns that were taken or postponed. */
+  turns = 0;
+  #postponed = 0;
   readonly #pools: readonly Pool[];
   /** The lines of each pool and role. The next one comes last. No entry is empty. */
   readonly #queues = new Map<string, Map<RolePath, Cursor[]>>();
@@ -77,6 +83,7 @@ export class PoolQueues {
   take(pool: string, role: RolePath): Cursor {
     const [roles, queue] = [this.#queues.get(pool), this.#sorted(pool, role)];
     const cursor = queue.pop() as Cursor;
+    this.turns += 1;
     if (queue.length === 0) roles?.delete(role);
     if (roles?.size === 0) this.#queues.delete(pool);
     this.#expect(cursor.line, -1);
@@ -119,6 +126,18 @@ export class PoolQueues {
   /** True if the line waits in the pool, or the pool expects it. */
   mayReach(line: Line, pool: string): boolean {
     return this.#poolOf(line) === pool || this.#aheadOf(line).includes(pool);
+  }
+
+  /** Lets a role keep its turn here while a line of higher rank waits in another pool, and may come. */
+  postpones(pool: string, role: RolePath): boolean {
+    if (!this.#expected.get(pool) || this.#postponed >= MAX_POSTPONED) return false;
+    const own = this.#sorted(pool, role).at(-1) as Cursor;
+    const mayCome = ({ rank, line }: Cursor): boolean =>
+      compareRanks(rank, own.rank) > 0 && this.#aheadOf(line).includes(pool);
+    if (![...this.#queues.values()].some((roles) => roles.get(role)?.some(mayCome))) return false;
+    this.#postponed += 1;
+    this.turns += 1;
+    return true;
   }
 
   #sorted(pool: string, role: RolePath): Cursor[] {
