@@ -102,13 +102,11 @@ export class UnboundGuests {
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();
     const releasing = new Set(launcher.assumed().map(uidOf));
+    const isReleasing = (pod: GuestPod): boolean => releasing.has(uidOf(pod));
     const limits = consumption();
-    let unbound = sumOf(
-      [...members.staying.filter(isUnbound), ...due.filter((pod) => releasing.has(uidOf(pod)))].map(
-        (pod) => taskViewOf(pod).resources,
-      ),
-    );
-    for (const pod of due.filter((candidate) => !releasing.has(uidOf(candidate)))) {
+    const released = [...members.staying.filter(isUnbound), ...due.filter(isReleasing)];
+    let unbound = sumOf(released.map((pod) => taskViewOf(pod).resources));
+    for (const pod of due.filter((each) => !isReleasing(each))) {
       const task = taskViewOf(pod);
       if (!fitsLimits(limits, task)) break;
       const { instance = 0 } = tickets.get(uidOf(pod)) ?? {};

@@ -1,7 +1,7 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
+import { type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import { compareRanks, type Rank, rankOfWaiting } from '../sharing/rank.ts';
+import { byTierAndPriority, compareRanks, type Rank, rankOfWaiting } from '../sharing/rank.ts';
 import { byUser, shareOf, type UserShares, type UserStanding } from './userShares.ts';
 
 /** The data needed to sort the jobs of a role. Shares matter only under `jobOrder: fair`. */
@@ -67,11 +67,7 @@ export const byTurn = (left: Turn, right: Turn): number =>
  * Orders tasks by tier (production first), then by priority, then by waiting time (longest first).
  * The Pod name breaks any remaining tie.
  */
-export function byUrgency(left: PendingTask, right: PendingTask): number {
-  return (
-    TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
-    right.group.priority - left.group.priority ||
-    left.sinceMs - right.sinceMs ||
-    (left.podName < right.podName ? -1 : 1)
-  );
-}
+export const byUrgency = (left: PendingTask, right: PendingTask): number =>
+  byTierAndPriority(left.group, right.group) ||
+  left.sinceMs - right.sinceMs ||
+  (left.podName < right.podName ? -1 : 1);

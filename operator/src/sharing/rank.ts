@@ -35,6 +35,12 @@ export const compareRanks = (left: Rank, right: Rank): number =>
       Number(isEssential(left.grade)) - Number(isEssential(right.grade))
     : 0);
 
+type Named = Pick<Rank, 'tier' | 'priority'>;
+
+/** Sorts by what a spec names, highest first. It breaks ties between roles, and allows no eviction. */
+export const byTierAndPriority = (left: Named, right: Named): number =>
+  TIER_RANK[right.tier] - TIER_RANK[left.tier] || right.priority - left.priority;
+
 const asEssential = memoize((rank: Rank): Rank => ({ ...rank, grade: GRADE.essential }));
 
 /** Returns the rank of a group's next task, if its service lacks this many essential tasks. */

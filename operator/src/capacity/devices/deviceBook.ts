@@ -13,7 +13,7 @@ import type {
 } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import type { Cache, CacheEvent, CacheReader } from '../../runtime/cache.ts';
+import { type Cache, type CacheReader, versionsIn } from '../../runtime/cache.ts';
 import type { CountedDevices } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { annotatedResources, chargedTaskOf } from '../../tasks/taskView.ts';
@@ -64,9 +64,9 @@ export class DeviceBook implements CountedDevices {
       this.#readDrivers();
       this.#revise(slices.list());
     });
-    slices.subscribe((event) => this.#revise(versionsIn(event)));
+    slices.subscribe((event) => this.#revise(versionsIn(event).flatMap((slice) => slice ?? [])));
     claims.subscribe((event) => {
-      const ids = versionsIn(event).flatMap(takenBy);
+      const ids = versionsIn(event).flatMap((claim) => (claim ? takenBy(claim) : []));
       this.#revise(ids.flatMap((id) => slices.byIndex('device', id)));
     });
     pods.subscribe(({ object }) => {
@@ -160,9 +160,6 @@ export class DeviceBook implements CountedDevices {
     }
   }
 }
-
-const versionsIn = <T>(event: CacheEvent<T>): readonly T[] =>
-  event.kind === 'modified' ? [event.previous, event.object] : [event.object];
 
 const amountsOf = (devices: readonly NodeDevice[]): Resources =>
   sumOf(devices.map(({ resource }) => ({ [resource]: ONE_DEVICE })));

@@ -1,6 +1,6 @@
 import { type AgentId, agentId } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { jobKeyOf, TIER_RANK } from '../../../../common/model/job.ts';
+import { jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
@@ -17,6 +17,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentTakingSuccessors } from '../../scheduler/holds/agentTakingSuccessors.ts';
 import type { HoldBook, HoldRequest, HoldSource } from '../../scheduler/holds/holdBook.ts';
 import { pendingGroupOf, type Workload, type Workloads } from '../../scheduler/workload.ts';
+import { byTierAndPriority } from '../../sharing/rank.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
@@ -117,9 +118,7 @@ export class VolumeHolds implements HoldSource {
 }
 
 const byRank = (left: Workload, right: Workload): number =>
-  TIER_RANK[right.tier] - TIER_RANK[left.tier] ||
-  right.priority - left.priority ||
-  (left.key < right.key ? -1 : 1);
+  byTierAndPriority(left, right) || (left.key < right.key ? -1 : 1);
 
 function vacanciesOf(world: World, jobKey: string): readonly Vacancy[] {
   const { namespace, name: jobName } = parseJobKey(jobKey);

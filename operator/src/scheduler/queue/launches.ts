@@ -12,6 +12,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { LaunchRequest } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
+import { byTierAndPriority } from '../../sharing/rank.ts';
 import { isGated } from '../../tasks/agentOfPod.ts';
 import { CONCURRENT_CREATIONS } from '../../tasks/launcher.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
@@ -98,13 +99,8 @@ export class Launches {
 
   /** True if the group's tasks must wait for launches to end. A higher rank need not wait long. */
   isCutOff(group: TaskGroup): boolean {
-    if (this.#isBarred(group)) return true;
-    const { tier, priority } = group;
     const last = this.#cutOff;
-    return (
-      last !== undefined &&
-      (TIER_RANK[tier] - TIER_RANK[last.tier] || priority - last.priority) <= 0
-    );
+    return this.#isBarred(group) || (last !== undefined && byTierAndPriority(group, last) >= 0);
   }
 
   /** Begins the launch of a placed task, and returns the request for it. */
