@@ -118,3 +118,15 @@ describe('a Deployment that may not shrink', () => {
     await world.until(() => cart.renewed.length === 4, 60);
   });
 });
+
+test('a broken rollout costs the other team one Pod until its deadline, and no service of its own', async () => {
+  const world = await start(4);
+  const own = await world.launch(Deployment, 'shop/api', 1, { tier: 'preemptible' });
+  const cart = await deploy(world, 'cart', 1);
+  const etl = await world.launch(BatchJob, 'data/etl', 2);
+  cart.rollOut(guestTemplate('cart', BROKEN));
+  await world.pass(590);
+  expect([own.created, own.running.length, etl.running.length]).toEqual([1, 1, 1]);
+  await world.pass(30);
+  expect([own.created, own.running.length, etl.running.length]).toEqual([1, 1, 2]);
+});

@@ -56,6 +56,16 @@ export const extraPodsIn = (cluster: Cluster, role: string | undefined): readonl
     return job.role === role && (job.rollout ?? job.update) && hasAll ? live.slice(-1) : [];
   });
 
+/** Whether a fair share may have to spare the task, because it would pay for the extra Pod of a rollout. */
+export function mayStandForExtraPod(cluster: Cluster, pod: LivePod): boolean {
+  const extras = extraPodsIn(cluster, pod.task?.role);
+  if (isInWideMargin(cluster, pod)) return extras.length > 0;
+  const takesTurns = (job: Job | undefined) => job?.isUnnamed && job.tier === 'preemptible';
+  return (
+    gradeOf(cluster, pod) === ESSENTIAL && extras.some((extra) => takesTurns(jobOf(cluster, extra)))
+  );
+}
+
 /** Returns the grade of a task once the tasks `gone` have left. Only a real, ready Pod stands for another such Pod. */
 export function gradeOf(cluster: Cluster, pod: LivePod, gone: readonly LivePod[] = []): number {
   const standsIn = (other: LivePod) =>
@@ -111,10 +121,8 @@ export const growsInto = (
   arePeers(job, jobOf(cluster, pod)) &&
   gradeOf(cluster, pod, victims) === SPARE;
 
-/** Whether a fair share need not take these victims. `judgeReclaim` knows when an extra Pod excuses a wide margin. */
+/** Whether a fair share need not take these victims. `judgeHeldShares` bounds what an extra Pod excuses. */
 export const hasExempt = (cluster: Cluster, victims: readonly LivePod[]): boolean =>
   victims.some(
-    (pod) =>
-      gradeOf(cluster, pod, victims) === EXEMPT ||
-      (isInWideMargin(cluster, pod) && extraPodsIn(cluster, pod.task?.role).length > 0),
+    (pod) => gradeOf(cluster, pod, victims) === EXEMPT || mayStandForExtraPod(cluster, pod),
   );

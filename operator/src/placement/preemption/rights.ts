@@ -129,18 +129,20 @@ export class Rights {
   }
 
   /**
-   * True if a service would be within its role's share but for the extra Pod of one rollout.
+   * True if an essential task would be within its role's share but for the extra Pod of one rollout.
+   * Otherwise the role that has lent that room would take it back from another service.
    *
    * Example: a Deployment of 4 that may not shrink runs 5 Pods. With a share of 4 it keeps them all.
    * With a share of 3 it loses two, as it would lose one without the rollout.
    */
   #borrowsOnlyExtraPod(service: string | undefined, task?: TaskView): boolean {
     const { essentials } = this.#state.forecast;
-    const member = essentials.withWideMargin(service);
-    const extra = member && essentials.surgingIn(member.role);
+    const wide = essentials.withWideMargin(service);
+    const member = task ?? wide;
+    const extra = member && essentials.surgingIn(member.role, { takesTurns: wide === undefined });
     if (!member || !extra || !this.#books) return false;
     const { book, taskClass } = this.#asEssential(extra, this.#books);
-    return !book.supposing(taskClass, -1, () => this.#isBorrowed(task ?? member));
+    return !book.supposing(taskClass, -1, () => this.#isBorrowed(member));
   }
 
   #isBorrowed(task: TaskView): boolean {

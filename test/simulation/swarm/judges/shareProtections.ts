@@ -13,7 +13,7 @@ import {
 } from '../../sharing/scene.ts';
 import { exceeds, staysWithin, type View } from '../../sharing/standings.ts';
 import { isWithin, type LivePod } from '../../untidy/cluster.ts';
-import { hasExempt, isInWideMargin } from '../../untidy/essential.ts';
+import { ESSENTIAL, gradeOf, hasExempt } from '../../untidy/essential.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
 import { isPinned, missedNodes } from './judgeDue.ts';
@@ -122,9 +122,9 @@ function choicesOfExtraPods(rest: Rest): readonly (readonly LivePod[])[] {
   );
 }
 
-/** A rollout that needs all its replicas would pay for the extra Pod with one that the share covers. */
+/** A role does not pay for its extra Pod with an essential task that the share covers. */
 function standsForExtraPod(view: View, extra: readonly LivePod[], pod: LivePod): boolean {
-  if (extra.includes(pod) || !isInWideMargin(view.scene, pod)) return extra.includes(pod);
+  if (extra.includes(pod) || gradeOf(view.scene, pod) !== ESSENTIAL) return extra.includes(pod);
   const scene = dropping(view.scene, (other) => extra.includes(other));
   const hasExtraPod = extra.some(({ task }) => task?.role === pod.task?.role);
   return hasExtraPod && !exceeds({ ...view, scene }, pod, 'entitled', 'must');
