@@ -9,12 +9,11 @@ import type { WrittenOwner } from '../../../operator/src/guests/whatIf/imaginePo
 import { GATE } from '../guests/guestFacts.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
-import { buildJobSpec, type JobPlan } from '../untidy/changes.ts';
+import { buildJobSpec } from '../untidy/changes.ts';
 import { sum } from '../untidy/cluster.ts';
 import { pronounce } from './judges/judge.ts';
 import type { Run } from './run.ts';
-
-export type Question = Pick<JobPlan, 'role' | 'cpus' | 'instances'>;
+import type { Question } from './story.ts';
 
 /**
  * Asks the leader what users ask with `mezzo what-if` and `mezzo framework why`, in whatever state the

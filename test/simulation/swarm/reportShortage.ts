@@ -2,8 +2,7 @@ import { isActive, stopIntent } from '../safety/facts/podRecord.ts';
 import { refusingBudgets } from '../untidy/reference.ts';
 import { pronounce } from './judges/judge.ts';
 import type { Run } from './run.ts';
-
-export type ScarceResource = 'cpu' | 'memory';
+import type { ScarceResource } from './story.ts';
 
 const NEEDS = {
   cpu: { kind: 'cpu', wantedMillis: 500 },

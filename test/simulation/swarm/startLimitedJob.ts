@@ -4,14 +4,9 @@ import { BatchJob } from '../guests/controllers.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { REACTION_MS } from '../safety/facts/facts.ts';
 import type { PodRecord } from '../safety/facts/podRecord.ts';
-import type { JobPlan } from '../untidy/changes.ts';
 import { pronounce } from './judges/judge.ts';
 import type { Run } from './run.ts';
-
-/** `seconds` is the limit. The Pods never end by themselves. */
-export type LimitedJob = Pick<JobPlan, 'name' | 'role' | 'cpus' | 'instances'> & {
-  readonly seconds: number;
-};
+import type { LimitedJob } from './story.ts';
 
 type Conditions = { readonly status?: { readonly conditions?: readonly { type: string }[] } };
 

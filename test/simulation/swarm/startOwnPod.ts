@@ -4,13 +4,7 @@ import { type LivePod, sum } from '../untidy/cluster.ts';
 import { refusingBudgets } from '../untidy/reference.ts';
 import { pronounce, type Verdict } from './judges/judge.ts';
 import type { Run } from './run.ts';
-
-/** With `node`, it is the node agent of that node. Otherwise it is the web console. */
-export interface OwnPod {
-  readonly name: string;
-  readonly cpus: number;
-  readonly node?: string;
-}
+import type { OwnPod } from './story.ts';
 
 const NAMESPACE = 'mezzo-system';
 /** A new leader waits 60 s for the writes of the former one, and victims have a grace period. */

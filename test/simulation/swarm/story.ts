@@ -3,12 +3,24 @@ import type { Policy } from '../sharing/scene.ts';
 import type { GangPlan } from '../training/story/gangPlan.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
 import type { Night } from '../untidy/night.ts';
-import type { Question } from './ask.ts';
 import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
-import type { ScarceResource } from './reportShortage.ts';
-import type { LimitedJob } from './startLimitedJob.ts';
-import type { OwnPod } from './startOwnPod.ts';
+
+export type Question = Pick<JobPlan, 'role' | 'cpus' | 'instances'>;
+
+export type ScarceResource = 'cpu' | 'memory';
+
+/** With `node`, it is the node agent of that node. Otherwise it is the web console. */
+export interface OwnPod {
+  readonly name: string;
+  readonly cpus: number;
+  readonly node?: string;
+}
+
+/** `seconds` is the limit. The Pods never end by themselves. */
+export type LimitedJob = Pick<JobPlan, 'name' | 'role' | 'cpus' | 'instances'> & {
+  readonly seconds: number;
+};
 
 type FrameworkPlan = Pick<JobPlan, 'role' | 'tier' | 'cpus' | 'framework'>;
 

@@ -150,7 +150,7 @@ function needOf(facts: Facts, waiter: Waiter, sinceMs: number): Need {
 const drainWaiters = (facts: Facts, sinceMs: number): readonly Waiter[] =>
   [...facts.jobs].flatMap(([owner, versions]) => {
     const job = versions.latest;
-    const { instances = 1, sla } = (job as ServiceJobObject | undefined)?.spec ?? {};
+    const { instances = 1, sla } = (job?.spec ?? {}) as Partial<ServiceJobObject['spec']>;
     if (job === undefined || (sla?.minAvailable ?? 0) < instances) return [];
     const tasks = facts.podsOf(owner).filter((pod) => isActive(pod) && pod.createdMs < sinceMs);
     if (tasks.length > instances || tasks.every(({ node }) => facts.isOpen(node, sinceMs)))
