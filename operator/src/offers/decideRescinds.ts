@@ -22,7 +22,7 @@ import {
 } from './rescindRules.ts';
 
 /** Why an offer is rescinded. */
-export type RescindReason = keyof typeof RESCIND_RULES;
+export type RescindReason = (typeof RESCIND_RULES)[number][0];
 
 export interface RescindInput {
   readonly snapshot: AllocatorSnapshot;
@@ -52,29 +52,27 @@ type Rule = (input: RescindInput, offers: Offers) => Offers;
  * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`,
  * `Master::updateSlave`, `Master::updateUnavailability`.
  */
-const RESCIND_RULES = {
-  AgentClosed: onClosedAgents,
-  PoolChanged: withChangedPool,
-  UnavailabilityChanged: withChangedUnavailability,
-  RevocableChanged: (input, offers) =>
-    input.mode === 'mesos' ? withChangedEstimate(input, offers) : [],
+const RESCIND_RULES = [
+  ['AgentClosed', onClosedAgents],
+  ['PoolChanged', withChangedPool],
+  ['UnavailabilityChanged', withChangedUnavailability],
+  ['RevocableChanged', withChangedEstimate],
   // In `mezzo` mode, this also rescinds exactly the offers that the revocable estimate no longer
   // covers.
-  AgentOverdrawn: exceedingAgents,
-  ReservationsChanged: exceedingReservations,
-  LimitExceeded: exceedingLimits,
-  GuaranteeRaised: blockingRaisedGuarantees,
-  WeightsChanged: (input, offers) =>
-    (input.mode === 'mesos' ? allAfterWeightChange : ofRolesWithLessWeight)(input, offers),
-} as const satisfies Record<string, Rule>;
+  ['AgentOverdrawn', exceedingAgents],
+  ['ReservationsChanged', exceedingReservations],
+  ['LimitExceeded', exceedingLimits],
+  ['GuaranteeRaised', blockingRaisedGuarantees],
+  ['WeightsChanged', afterWeightChange],
+] as const satisfies readonly (readonly [reason: string, Rule])[];
 
 /** The offers to rescind, each once, with the first reason that applies. */
 export function decideRescinds(input: RescindInput): readonly Rescind[] {
   const rescinds: Rescind[] = [];
   let left = newestFirst(input.offers);
-  for (const reason of Object.keys(RESCIND_RULES) as RescindReason[]) {
+  for (const [reason, rule] of RESCIND_RULES) {
     if (left.length === 0) break;
-    const gone = new Set(RESCIND_RULES[reason](input, left));
+    const gone = new Set(rule(input, left));
     for (const offer of gone) rescinds.push({ offer, reason });
     if (gone.size > 0) left = left.filter((offer) => !gone.has(offer));
   }
@@ -129,7 +127,8 @@ function withChangedUnavailability({ unavailable }: RescindInput, offers: Offers
   });
 }
 
-function withChangedEstimate({ snapshot, before }: RescindInput, offers: Offers): Offers {
+function withChangedEstimate({ mode, snapshot, before }: RescindInput, offers: Offers): Offers {
+  if (mode !== 'mesos') return [];
   const former = new Map(before.agents.map((agent) => [agent.id, agent.revocable]));
   const changed = new Set(
     snapshot.agents
@@ -192,7 +191,8 @@ export const mayShiftShares = (before: readonly RoleSpec[], now: readonly RoleSp
   poolsWithRaise(before, now).length > 0 ||
   reweighted(before, now).length > 0;
 
-function allAfterWeightChange(input: RescindInput, offers: Offers): Offers {
+function afterWeightChange(input: RescindInput, offers: Offers): Offers {
+  if (input.mode !== 'mesos') return ofRolesWithLessWeight(input, offers);
   const changed = reweighted(input.before.roles, input.snapshot.roles);
   return changed.some((path) => isActive(input.snapshot, path)) ? offers : [];
 }

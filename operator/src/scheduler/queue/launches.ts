@@ -1,10 +1,5 @@
 import { type AgentId, taskId } from '../../../../common/model/ids.ts';
-import {
-  isWritten,
-  type PendingTask,
-  type TaskGroup,
-  TIER_RANK,
-} from '../../../../common/model/job.ts';
+import { isWritten, type PendingTask, type TaskGroup } from '../../../../common/model/job.ts';
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
