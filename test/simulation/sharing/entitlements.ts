@@ -200,13 +200,17 @@ function divide(budget: Bound, claims: readonly Claim[], capacity?: Size): reado
   );
 }
 
+/** Only a borrower has no CPU of its own. */
+const wantsOnlyMemory = (claim: Claim): boolean =>
+  leavesOf(claim).some(({ classes }) => classes.some(({ size, count }) => count && !size.cpus));
+
 /** Returns the bounds of all paths below the claim. */
 function handDown(
   { children }: Claim,
   budget: Bound,
   among: (budget: Bound, claims: readonly Claim[]) => readonly Bound[],
 ): readonly [string, Bound][] {
-  const wanting = children.filter(({ demand }) => demand.cpus > 0);
+  const wanting = children.filter((child) => child.demand.cpus > 0 || wantsOnlyMemory(child));
   const parts = wanting.length > 0 ? among(budget, wanting) : [];
   return wanting.flatMap((child, at): [string, Bound][] => [
     [child.path, parts[at] ?? {}],

@@ -21,6 +21,13 @@ function asDemand(scene: Scene, { update, ...job }: SharedJob): SharedJob {
   };
 }
 
+/** A borrower wants memory, so its role counts as a sibling that could want all of it in the base shares. */
+const asClaimant = (scene: Scene, job: SharedJob): SharedJob => ({
+  ...asDemand(scene, job),
+  tier: 'preemptible',
+  amounts: perResource((name) => Number(name === 'mem')),
+});
+
 /**
  * Returns a scene with the same entitlements that the reference of `sharing` understands, if there is
  * one. The room of foreign Pods and the memory of borrowers are taken off their nodes.
@@ -30,7 +37,7 @@ export function plainSceneOf(rest: Rest): Scene | undefined {
   const hasNoShare = ({ task }: LivePod): boolean => !task || task.tier === 'revocable';
   const plain: Scene = {
     ...scene,
-    jobs: scene.jobs.filter(({ tier }) => tier !== 'revocable').map((job) => asDemand(scene, job)),
+    jobs: scene.jobs.map((job) => (job.tier === 'revocable' ? asClaimant : asDemand)(scene, job)),
     pods: scene.pods.filter((pod) => !hasNoShare(pod)),
     agents: scene.agents.map((agent) => {
       const others = scene.pods.filter((pod) => pod.node === agent.name && hasNoShare(pod));
