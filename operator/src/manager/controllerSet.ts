@@ -1,3 +1,4 @@
+import { jobKeyOf } from '../../../common/model/job.ts';
 import { resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -227,6 +228,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const storedDrains = () => gatherStoredDrains(world);
   const holds = new Holds({ ...options, ...sources, storedDrains }, [new VolumeHolds(sources)]);
+  reviewSuccessorsOnStatus(world, holds);
   const unplaced = new UnplacedGuests(world, config.namespace);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
@@ -292,6 +294,14 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption, frameworks });
   const ofRoom = { placeholders, holds, standIns, unplaced, bindings, workloads: takers };
   return { frameworks, loop, launcher, suspects, scheduler, preemption, ...ofRoom };
+}
+
+/** A job's own status write can end an instance, and no reconcile follows it. */
+function reviewSuccessorsOnStatus({ serviceJobs }: World, { successors }: Holds): void {
+  serviceJobs.track((before) => {
+    const { namespace = '', name = '' } = before?.metadata ?? {};
+    successors.noteWorkload(jobKeyOf('ServiceJob', namespace, name));
+  });
 }
 
 const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadScheduler) => [

@@ -26,7 +26,6 @@
 
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { jobKeyOf } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
@@ -273,11 +272,6 @@ export class Holds {
         (each) => each && reportsOverCommitted(each) && each.spec.role,
       );
       if (before !== after) table.touch(OVER_COMMITTED);
-    });
-    // A job's own status write can end an instance, and no reconcile follows it.
-    world.serviceJobs.track((before) => {
-      const { namespace = '', name = '' } = before?.metadata ?? {};
-      this.successors.noteWorkload(jobKeyOf('ServiceJob', namespace, name));
     });
     world.pods.track((...versions) => {
       for (const pod of table.isEmpty ? [] : versions.filter((each) => each !== undefined)) {
