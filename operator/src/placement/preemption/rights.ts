@@ -3,6 +3,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { coverAt, type Level } from '../../sharing/levels.ts';
 import {
@@ -15,6 +16,7 @@ import {
   rankOfWaiting,
   ruleFor,
 } from '../../sharing/rank.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { Taker } from '../../sharing/taker.ts';
 import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
@@ -125,7 +127,7 @@ export class Rights {
   /** A rollout whose old Pods are borrowed gets no extra Pod, which a fair share would take back. */
   #maySurge(): boolean {
     const old = this.#state.forecast.essentials.withWideMargin(this.#group.service);
-    return old === undefined || !this.#isBorrowed(old);
+    return !isBorrowed(this.#asEssential(old));
   }
 
   /**
@@ -135,25 +137,19 @@ export class Rights {
    * Example: a Deployment of 4 that may not shrink runs 5 Pods. With a share of 4 it keeps them all.
    * With a share of 3 it loses two, as it would lose one without the rollout.
    */
-  #borrowsOnlyExtraPod(service: string | undefined, task?: TaskView): boolean {
+  #borrowsOnlyExtraPod(service: string | undefined, own: Booked | undefined): boolean {
     const { essentials } = this.#state.forecast;
-    const wide = essentials.withWideMargin(service);
-    const member = task ?? wide;
-    const extra = member && essentials.surgingIn(member.role, { takesTurns: wide === undefined });
-    if (!member || !extra || !this.#books) return false;
-    const { book, taskClass } = this.#asEssential(extra, this.#books);
-    return !book.supposing(taskClass, -1, () => this.#isBorrowed(member));
+    const takesTurns = essentials.withWideMargin(service) === undefined;
+    const extra =
+      own && this.#asEssential(essentials.surgingIn(own.taskClass.role, { takesTurns }));
+    return extra?.book.supposing(extra.taskClass, -1, () => isBorrowed(own)) === false;
   }
 
-  #isBorrowed(task: TaskView): boolean {
-    const own = this.#books && this.#asEssential(task, this.#books);
-    return own?.book.exceeds(own.taskClass, 'entitled') === true;
-  }
-
-  #asEssential(task: TaskView, books: ShareBooks) {
+  #asEssential(task: TaskView | undefined): Booked | undefined {
+    if (task === undefined || this.#books === undefined) return undefined;
     const running = this.#state.forecast.index.classOf(task);
-    const taskClass = inGrade(books.classOfRunning(running), GRADE.essential);
-    return { book: books.in(running.pool), taskClass };
+    const taskClass = inGrade(this.#books.classOfRunning(running), GRADE.essential);
+    return { book: this.#books.in(running.pool), taskClass };
   }
 
   get #isUrgent(): boolean {
@@ -327,7 +323,7 @@ export class Rights {
   isExempt(task: TaskView): boolean {
     const { grade } = this.#state.forecast.essentials.judge(task);
     if (grade !== GRADE.essential) return grade === GRADE.exempt;
-    return this.#borrowsOnlyExtraPod(serviceOfGuest(task.pod), task);
+    return this.#borrowsOnlyExtraPod(serviceOfGuest(task.pod), this.#asEssential(task));
   }
 
   /** Whether the rule takes no exempt task: it is for a fair share, or for a rank that nobody chose. */
@@ -391,8 +387,10 @@ export class Rights {
       rule !== undefined && !(isExempt && this.#needsConsent(rule));
     if (!this.taker || !this.#books) return allows(this.#ruleByRank(held, grade));
     const booked = isWhole ? undefined : forecast.place(held, agent);
-    const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
-    isExempt ||= grade === GRADE.essential && this.#borrowsOnlyExtraPod(held.service);
+    const taskClass = { ...this.#books.classOfWaiting(held), grade };
+    const rule = this.#ruleForVictim(taskClass);
+    const own = { book: this.#books.in(poolOf(agent).name), taskClass };
+    isExempt ||= grade === GRADE.essential && this.#borrowsOnlyExtraPod(held.service, own);
     if (booked) forecast.unplace(booked);
     const isInBurst = isForShare(rule) && (hasBurst ?? forecast.bursts.awaits(held));
     if (isInBurst && !(times && this.#passesBurstOf(held))) return false;
@@ -511,6 +509,15 @@ const isOfService = ({ pod: { guest, metadata } }: TaskView, { service }: TaskGr
   service !== undefined &&
   guest !== undefined &&
   ownerKeyOf(metadata.namespace ?? '', guest.owner) === service;
+
+/** A class of tasks in the book of their pool. */
+interface Booked {
+  readonly book: ShareBook;
+  readonly taskClass: TaskClass;
+}
+
+const isBorrowed = (own: Booked | undefined): boolean =>
+  own?.book.exceeds(own.taskClass, 'entitled') === true;
 
 const isOwedAt = (level: Level): boolean => coverAt(level) !== undefined;
 

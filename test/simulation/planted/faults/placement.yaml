@@ -244,7 +244,7 @@
 - name: extraPodCostsAReplica
   bug: a fair share takes a Pod of a rollout that exceeds the share only by its extra Pod
   file: placement/preemption/rights.ts
-  text: "book.supposing(taskClass, -1,"
-  replacement: "book.supposing(taskClass, 0,"
+  text: "supposing(extra.taskClass, -1,"
+  replacement: "supposing(extra.taskClass, 0,"
   scenario: sharing
   caughtBy: reclaim
