@@ -305,6 +305,19 @@ test('keeps asking while dry runs get no reply, also under a new leader, but not
   await expectAsking(world, 0, 12);
 });
 
+test('a dry run that is refused for placeholders pauses no preemption', async () => {
+  const world = await start([]);
+  world.service('shop', 'web', 1);
+  await expectAsking(world, 1);
+  const [key = ''] = asking(world).map(ownerKeyOf);
+  world.network.faultOf = (what) => (what.startsWith('create pods shop') ? 'forbidden' : undefined);
+  await expectAsking(world, 0, 12);
+  // The passes leave out a workload until the retry of its rejection.
+  const { scheduler } = world.leader.operator.parts().controllers;
+  expect(scheduler.waiting()).toMatchObject([{ group: { jobKey: key } }]);
+  expect(scheduler.rejectionOf(key)).toBeUndefined();
+});
+
 test('jobs share a ResourceQuota, also while one of them starts', async () => {
   const world = await start([]);
   world.make(RESOURCE_QUOTAS, 'few', {}, { status: { hard: { pods: '2' } } });

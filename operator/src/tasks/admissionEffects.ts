@@ -6,6 +6,7 @@ import type { Container, Pod } from '../../../common/schema/kubeObjects.ts';
 import { addedRequests } from '../../../common/schema/podRequests.ts';
 import { DryRunCache } from './dryRunCache.ts';
 import type { DryRun } from './dryRunPod.ts';
+import { DRY_RUN_USES } from './dryRunTimes.ts';
 import type { LaunchFailure } from './launchFailure.ts';
 
 /** The changes of admission that decide whether a Pod fits on its agent. */
@@ -17,24 +18,18 @@ export interface AdmissionEffect {
 
 type Answer =
   | { readonly kind: 'admitted'; readonly effect: AdmissionEffect }
+  | { readonly kind: 'unavailable' }
   | Exclude<DryRun, { kind: 'admitted' }>;
 
-/** After this time without a created Pod of a shape, the next launch makes a dry run again. */
-const FRESH_MS = 60_000;
-/** Time until a dry run that got no answer is repeated. */
-const UNANSWERED_MS = 5_000;
-/** A launch waits for the API server, and for the deletion of an earlier task with the same id. */
-const PASSING = new Set<LaunchFailure['reason']>(['Unavailable', 'AlreadyExists']);
-
 /**
- * Remembers what admission does to the Pods of external frameworks. Pods of
+ * Finds out what admission does to the Pods of external frameworks. Pods of
  * one shape share a dry run, and each created Pod renews the result.
  */
 export class AdmissionEffects {
   readonly #cache: DryRunCache<Answer>;
 
   constructor(clock: Clock) {
-    this.#cache = new DryRunCache(clock, freshMsOf);
+    this.#cache = new DryRunCache<Answer>(clock, DRY_RUN_USES.launch);
   }
 
   /** Returns the effect on a Pod, or why it is refused. If nothing is known, it counts as written. */
@@ -43,11 +38,9 @@ export class AdmissionEffects {
     dryRun: () => Promise<DryRun>,
   ): Promise<Result<AdmissionEffect, LaunchFailure>> {
     const key = { shape: shapeOf(pod) };
-    const answer = await this.#cache.of(key, async () => {
-      const tried = await dryRun();
-      return tried.kind === 'admitted' ? admitted(pod, tried.pod) : tried;
-    });
-    if (answer.kind === 'failed' && !PASSING.has(answer.failure.reason))
+    const { answer } = await this.#cache.of(key, async () => answerOf(pod, await dryRun()));
+    // A launch waits for the deletion of an earlier task with the same id.
+    if (answer.kind === 'failed' && answer.failure.reason !== 'AlreadyExists')
       return refuse(answer.failure);
     const known = answer.kind === 'admitted' ? answer : this.#cache.lastAdmitted(key);
     return ok((known ?? admitted(pod, pod)).effect);
@@ -59,10 +52,11 @@ export class AdmissionEffects {
   }
 }
 
-/** A refusal is not cached, because it may concern only one Pod. */
-function freshMsOf(answer: Answer): number {
-  if (answer.kind !== 'failed') return FRESH_MS;
-  return answer.failure.reason === 'Unavailable' ? UNANSWERED_MS : 0;
+/** A launch waits for an API server that is unavailable, so that is no refusal. */
+function answerOf(written: Pod, tried: DryRun): Answer {
+  if (tried.kind === 'admitted') return admitted(written, tried.pod);
+  const isUnavailable = tried.kind === 'failed' && tried.failure.reason === 'Unavailable';
+  return isUnavailable ? { kind: 'unavailable' } : tried;
 }
 
 function admitted(written: Pod, { spec }: Pod): Extract<Answer, { kind: 'admitted' }> {

@@ -1,15 +1,14 @@
-import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PriorityClasses } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
-import { type Clock, within } from '../../../../common/ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
-import { DryRunCache, type DryRunKey } from '../../tasks/dryRunCache.ts';
+import { type Cached, DryRunCache } from '../../tasks/dryRunCache.ts';
 import { type DryRun, dryRunPod } from '../../tasks/dryRunPod.ts';
+import { DRY_RUN_USES } from '../../tasks/dryRunTimes.ts';
 import { POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { lacksRunnerImage, type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
@@ -48,22 +47,8 @@ export function refusalBy(trial: Trial | undefined): JobFault | undefined {
   return trial.isSizeUnknown && trial.lastAdmitted === undefined ? trial.fault : undefined;
 }
 
-const MAX_TRIALS = 5_000;
-/**
- * How long an admitted dry run is cached. The time can be long: defaults and webhooks rarely
- * change, and once a Pod exists, its real values are counted.
- */
-const ADMITTED_MS = 10 * 60_000;
-/**
- * How long a refusal is cached. This is short, so that a job starts soon after its namespace is
- * corrected.
- */
-const REFUSED_MS = 15_000;
-const UNDECIDED_MS = 30_000;
-/** Delays between dry runs while a webhook or a service account is missing: under 60 in an hour. */
-const UNAVAILABLE = { firstMs: 1_000, longestMs: 68_000 };
-/** How long a job waits for a dry run if an earlier one was admitted. */
-const MAX_RENEWAL_WAIT_MS = 1_000;
+/** `unavailable` means that a webhook or a service account is missing. */
+type Answer = Trial | { readonly kind: 'unavailable'; readonly fault: JobFault };
 
 /**
  * The QoS class whose Pods get only otherwise idle CPU. Pods of any other class would compete with
@@ -93,16 +78,13 @@ export class PodTrials {
   /** Whether admission assigns users. Dry runs and launches must agree on it. */
   readonly clusterPicksUser: boolean;
   readonly #options: PodTrialsOptions;
-  readonly #cache: DryRunCache<Trial>;
-  /** The number of consecutive `PodUnavailable` answers. */
-  readonly #failures: ExpiringCache<number>;
+  readonly #cache: DryRunCache<Answer>;
 
   constructor(options: PodTrialsOptions) {
     const { clock, clusterPicksUser = false } = options;
     this.clusterPicksUser = clusterPicksUser;
     this.#options = options;
-    this.#cache = new DryRunCache(clock, (trial) => freshMsOf(trial, clock.nowMs()));
-    this.#failures = new ExpiringCache(clock, MAX_TRIALS);
+    this.#cache = new DryRunCache<Answer>(clock, DRY_RUN_USES.template);
   }
 
   /**
@@ -111,68 +93,54 @@ export class PodTrials {
    */
   async of(namespace: string, template: string, build: () => Pod, job = ''): Promise<Trial> {
     const key = { shape: `${namespace}/${template}`, owner: job };
-    const known = this.#cache.fresh(key);
-    if (known !== undefined) return known;
-    const running = this.#cache.of(key, () => this.#try(build(), key));
-    const lastAdmitted = this.#cache.lastAdmitted(key)?.pod;
-    if (lastAdmitted === undefined) return await running;
-    const trial = await within(this.#options.clock, MAX_RENEWAL_WAIT_MS, running);
-    return trial ?? { kind: 'undecided', isSizeUnknown: false, lastAdmitted };
+    const cached =
+      this.#cache.fresh(key) ?? (await this.#cache.renewed(key, () => this.#try(build())));
+    const trial = trialOf(cached);
+    const lastAdmitted = trial.kind === 'undecided' && this.#cache.lastAdmitted(key)?.pod;
+    return lastAdmitted ? { ...trial, lastAdmitted } : trial;
   }
 
-  async #try(written: Pod, key: DryRunKey): Promise<Trial> {
-    const { kube, clock, runner, priorityClasses } = this.#options;
+  async #try(written: Pod): Promise<Answer> {
+    const { kube, runner, priorityClasses } = this.#options;
     const pod = withPriorityClass(withRunnerImage(written, runner), priorityClasses);
-    if (lacksRunnerImage(pod)) return refused('RunnerNotConfigured', NO_RUNNER, clock.nowMs());
-    const answer = await dryRunPod(kube, pod);
-    const series = `${key.shape}/${key.owner}`;
-    const isUnavailable = answer.kind === 'failed' && answer.code === 'undecided';
-    const failures = isUnavailable ? (this.#failures.get(series) ?? 0) + 1 : 0;
-    if (isUnavailable) this.#failures.set(series, failures, ADMITTED_MS);
-    else this.#failures.delete(series);
-    const trial = decideTrial(pod, answer, { failures, nowMs: clock.nowMs() });
-    const lastAdmitted = this.#cache.lastAdmitted(key)?.pod;
-    return trial.kind === 'undecided' && lastAdmitted ? { ...trial, lastAdmitted } : trial;
+    if (lacksRunnerImage(pod)) return refused('RunnerNotConfigured', NO_RUNNER);
+    return decideAnswer(pod, await dryRunPod(kube, pod));
   }
 }
 
+/** Adds the time of the next dry run to a fault. Input: undefined if the answer is late. */
+function trialOf(cached: Cached<Answer> | undefined): Trial {
+  if (cached === undefined) return { kind: 'undecided', isSizeUnknown: false };
+  const { answer, retryAtMs } = cached;
+  if (answer.kind === 'admitted') return answer;
+  const trial: Trial =
+    answer.kind === 'unavailable' ? { kind: 'undecided', isSizeUnknown: true } : answer;
+  return answer.fault ? { ...trial, fault: { ...answer.fault, retryAtMs } } : trial;
+}
+
 /** Says what the answer to a dry run of `pod` means for the job. */
-function decideTrial(
-  pod: Pod,
-  answer: DryRun,
-  { failures, nowMs }: { readonly failures: number; readonly nowMs: number },
-): Trial {
+function decideAnswer(pod: Pod, answer: DryRun): Answer {
   if (answer.kind === 'unsupported') return { kind: 'undecided', isSizeUnknown: true };
   const tier = pod.metadata.labels?.[LABEL.tier] === 'revocable' ? 'revocable' : undefined;
   if (answer.kind === 'admitted') {
     const { spec, status: { qosClass = BEST_EFFORT } = {} } = answer.pod;
-    if (spec.schedulingGroup !== undefined) return refused('PodInvalid', NO_GROUPS, nowMs);
+    if (spec.schedulingGroup !== undefined) return refused('PodInvalid', NO_GROUPS);
     const competes = tier === 'revocable' && qosClass !== BEST_EFFORT;
-    return competes ? refused('PodNotBestEffort', NOT_BEST_EFFORT, nowMs) : answer;
+    return competes ? refused('PodNotBestEffort', NOT_BEST_EFFORT) : answer;
   }
   const { code, failure } = answer;
   if (code === 'forbidden' || code === 'invalid' || code === 'badRequest')
-    return refused(POD_FAULTS[failure.reason], podRefusal(failure.message, tier), nowMs);
-  const isSizeUnknown = code === 'undecided';
-  const isCertain = code === 'quotaExceeded' ? exceedsQuotaAlone(failure.message) : isSizeUnknown;
-  if (!isCertain) return { kind: 'undecided', isSizeUnknown };
-  const fault = {
-    reason: POD_FAULTS[failure.reason],
-    message: podRefusal(failure.message),
-    retryAtMs: nowMs + (isSizeUnknown ? backOffMs(UNAVAILABLE, failures) : UNDECIDED_MS),
-  };
-  return { kind: 'undecided', isSizeUnknown, fault };
+    return refused(POD_FAULTS[failure.reason], podRefusal(failure.message, tier));
+  const fault = { reason: POD_FAULTS[failure.reason], message: podRefusal(failure.message) };
+  if (code === 'undecided') return { kind: 'unavailable', fault };
+  const isCertain = code === 'quotaExceeded' && exceedsQuotaAlone(failure.message);
+  return { kind: 'undecided', isSizeUnknown: false, ...(isCertain && { fault }) };
 }
 
-const refused = (reason: Reason, message: string, nowMs: number): Trial => ({
+const refused = (reason: Reason, message: string): Answer => ({
   kind: 'refused',
-  fault: { reason, message, retryAtMs: nowMs + REFUSED_MS },
+  fault: { reason, message },
 });
-
-function freshMsOf(trial: Trial, nowMs: number): number {
-  if (trial.kind === 'admitted') return ADMITTED_MS;
-  return trial.fault?.retryAtMs === undefined ? UNDECIDED_MS : trial.fault.retryAtMs - nowMs;
-}
 
 /**
  * Source: Kubernetes `apiserver/pkg/admission/plugin/resourcequota/controller.go`, CheckRequest.

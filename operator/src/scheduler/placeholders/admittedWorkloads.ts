@@ -1,17 +1,18 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
-import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import { DryRunCache } from '../../tasks/dryRunCache.ts';
+import { DRY_RUN_USES } from '../../tasks/dryRunTimes.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
 import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
-import { gatherAdmission, RECHECK_MS } from '../queue/gatherAdmission.ts';
+import { gatherAdmission } from '../queue/gatherAdmission.ts';
 import type { Workload } from '../workload.ts';
 
 /** Maximum number of dry runs that one pass starts. */
 const MAX_CHECKS = 16;
 
-interface Entry {
-  readonly isAdmitted?: boolean;
+interface Answer {
+  readonly kind: 'admitted' | 'refused' | 'unanswered';
   readonly charges: readonly QuotaCharge[];
-  readonly dueMs: number;
 }
 
 /**
@@ -20,23 +21,24 @@ interface Entry {
  */
 export class AdmittedWorkloads {
   readonly #options: AdmissionOptions;
-  readonly #entries = new Map<string, Entry>();
+  /** The shape is the workload's key, so placeholders stay while a new template is checked. */
+  readonly #cache: DryRunCache<Answer>;
   /** The free amount of each ResourceQuota entry at its last check, less the launches since. */
   readonly #free = new Map<string, number>();
-  /** The namespaces whose checks have not ended. They get no further ones. */
-  readonly #busy = new Set<string | undefined>();
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
+    this.#cache = new DryRunCache<Answer>(options.clock, DRY_RUN_USES.placeholder);
   }
 
   /** Returns undefined if the workload has had no answer yet. */
   isAdmitted(key: string): boolean | undefined {
-    return this.#entries.get(key)?.isAdmitted;
+    const kind = this.#answerOf(key)?.kind ?? 'unanswered';
+    return kind === 'unanswered' ? undefined : kind === 'admitted';
   }
 
   chargesOf(key: string): readonly QuotaCharge[] {
-    return (this.#entries.get(key)?.charges ?? []).map((charge) => ({
+    return (this.#answerOf(key)?.charges ?? []).map((charge) => ({
       ...charge,
       free: this.#free.get(charge.key) ?? charge.free,
     }));
@@ -51,22 +53,24 @@ export class AdmittedWorkloads {
   refresh(waiting: readonly PendingTask[], wanted: readonly string[]): void {
     const { clock, log, workloads } = this.#options;
     const tasks = Map.groupBy(waiting, ({ group }) => group.jobKey);
-    for (const key of this.#entries.keys()) if (!tasks.has(key)) this.#entries.delete(key);
-    const charges = [...this.#entries.values()].flatMap((entry) => entry.charges);
+    const known = this.#cache.retain((key) => tasks.has(key));
+    const charges = known.flatMap((key) => this.#answerOf(key)?.charges ?? []);
     const charged = new Set(charges.map(({ key }) => key));
     for (const key of this.#free.keys()) if (!charged.has(key)) this.#free.delete(key);
-    const dueMs = (key: string): number => this.#entries.get(key)?.dueMs ?? 0;
-    const due = [...new Set([...wanted, ...this.#entries.keys()])]
+    const dueMs = (key: string): number => this.#cache.last({ shape: key })?.dueMs ?? 0;
+    const due = [...new Set([...wanted, ...known])]
       .filter((key) => tasks.has(key) && dueMs(key) <= clock.monotonicMs())
       .sort((left, right) => dueMs(left) - dueMs(right))
       .flatMap((key) => workloads.get(key) ?? [])
-      .filter((workload) => !this.#busy.has(namespaceOf(workload)));
+      .filter((workload) => !this.#cache.isBusy(namespaceOf(workload)));
     for (const [namespace, own] of Map.groupBy(due.slice(0, MAX_CHECKS), namespaceOf)) {
-      this.#busy.add(namespace);
-      void tryEach(own, (each) => this.#check(each, tasks.get(each.key) ?? []), MAX_CHECKS)
-        .catch(logIfBug(log))
-        .finally(() => this.#busy.delete(namespace));
+      const check = (each: Workload) => this.#check(each, tasks.get(each.key) ?? []);
+      this.#cache.inBackground(namespace, tryEach(own, check, MAX_CHECKS), log);
     }
+  }
+
+  #answerOf(key: string): Answer | undefined {
+    return this.#cache.last({ shape: key })?.answer;
   }
 
   async #check(workload: Workload, tasks: readonly PendingTask[]): Promise<void> {
@@ -76,13 +80,12 @@ export class AdmittedWorkloads {
       ? await gatherAdmission(this.#options, workload, { demand, tasks, wanted })
       : { limit: { pods: 0, failure: undefined } };
     for (const { key, free } of charges) this.#free.set(key, free);
-    const dueMs = this.#options.clock.monotonicMs() + RECHECK_MS;
     // A lost request must not withdraw placeholders, or an autoscaler could give up their nodes.
-    const answer = limit?.failure?.isUnanswered
-      ? this.#entries.get(workload.key)
-      : { isAdmitted: limit?.pods !== 0 };
-    this.#entries.set(workload.key, { charges, ...answer, dueMs });
+    const answer: Answer = limit?.failure?.isUnanswered
+      ? (this.#answerOf(workload.key) ?? { kind: 'unanswered', charges })
+      : { kind: limit?.pods === 0 ? 'refused' : 'admitted', charges };
+    this.#cache.set({ shape: workload.key }, answer);
   }
 }
 
-const namespaceOf = ({ object }: Workload) => object.metadata.namespace;
+const namespaceOf = ({ object }: Workload) => object.metadata.namespace ?? '';

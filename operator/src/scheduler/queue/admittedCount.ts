@@ -1,49 +1,35 @@
-import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PendingTask } from '../../../../common/model/job.ts';
-import { within } from '../../../../common/ports/clock.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
-import { logIfBug } from '../../runtime/tryEach.ts';
+import { DryRunCache, type DryRunKey } from '../../tasks/dryRunCache.ts';
+import { DRY_RUN_USES } from '../../tasks/dryRunTimes.ts';
 import { POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
-import type { Demand, Workload } from '../workload.ts';
-import { type AdmissionSources, gatherAdmission, RECHECK_MS } from './gatherAdmission.ts';
+import type { Workload } from '../workload.ts';
+import {
+  type Admission,
+  type AdmissionSources,
+  type Asked,
+  gatherAdmission,
+} from './gatherAdmission.ts';
 
 export type AdmissionOptions = AdmissionSources & Pick<SchedulerTools, 'clock' | 'log'>;
 
-interface Refusal {
-  readonly pods: number;
-  /** Number of consecutive refusals. */
-  readonly count: number;
-  readonly fault: JobFault & { readonly retryAtMs: number };
-}
-
-const MAX_REFUSALS = 10_000;
-/** The back-off between dry runs after a refusal. */
-const RETRY: BackOff = { firstMs: 2_000, longestMs: RECHECK_MS };
-/** How long a refusal stays in the cache. Each refused dry run restarts this time. */
-const REFUSAL_TTL_MS = 30_000;
-/** A pass serves all namespaces, so it waits only this long for a check. */
-export const MAX_WAIT_MS = 2_000;
-/** How long a late answer is kept for a later pass. */
-const LATE_TTL_MS = 5_000;
+/** `pods` is the number of Pods that the API server would admit, of those that were asked for. */
+type Answer =
+  | { readonly kind: 'admitted'; readonly pods: number }
+  | { readonly kind: 'refused'; readonly pods: number; readonly fault: JobFault };
 
 /**
  * Checks that the API server would admit a workload's Pods, so that no task is preempted for a Pod
- * that cannot be created. It therefore asks anew before each plan, and uses no `DryRunCache`.
+ * that cannot be created. It therefore asks anew before each plan.
  */
 export class AdmissionCheck {
   readonly #options: AdmissionOptions;
-  readonly #refusals: ExpiringCache<Refusal>;
-  /** The namespaces with a check that no pass waits for any more. They get no second one. */
-  readonly #stalled = new Set<string>();
-  /** The number of Pods that such a check has admitted in the end. */
-  readonly #lateCounts: ExpiringCache<number>;
+  readonly #cache: DryRunCache<Answer>;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
-    this.#refusals = new ExpiringCache(options.clock, MAX_REFUSALS);
-    this.#lateCounts = new ExpiringCache(options.clock, MAX_REFUSALS);
+    this.#cache = new DryRunCache<Answer>(options.clock, DRY_RUN_USES.preemption);
   }
 
   /**
@@ -60,55 +46,25 @@ export class AdmissionCheck {
     const demand = demandsOf(workload).find(({ task }) => task.podName === tasks[0]?.podName);
     if (demand === undefined) return 0;
     const key = keyOf(workload, demand.templateHash);
-    const late = this.#lateCounts.get(key);
-    this.#lateCounts.delete(key);
-    if (late !== undefined) return Math.max(0, Math.min(tasks.length, late - alreadyPlanned));
+    const countOf = (pods = 0) => Math.max(0, Math.min(tasks.length, pods - alreadyPlanned));
+    const late = countOf(this.#cache.takeLate(key)?.pods);
+    if (late > 0) return late;
+    const refusal = this.#cache.fresh(key)?.answer;
+    if (refusal !== undefined && refusal.pods <= alreadyPlanned) return 0;
     const { namespace = '' } = workload.object.metadata;
-    if (this.#stalled.has(namespace)) return 0;
-    const check = this.#check(workload, demand, { tasks, alreadyPlanned });
-    const count = await within(this.#options.clock, MAX_WAIT_MS, check);
-    if (count === undefined) void this.#keepLate(check, { key, namespace, alreadyPlanned });
-    return count ?? 0;
-  }
-
-  async #keepLate(
-    check: Promise<number>,
-    { key, namespace, alreadyPlanned }: { key: string; namespace: string; alreadyPlanned: number },
-  ): Promise<void> {
-    this.#stalled.add(namespace);
-    const count = (await check.catch(logIfBug(this.#options.log))) ?? 0;
-    this.#stalled.delete(namespace);
-    if (count > 0) this.#lateCounts.set(key, alreadyPlanned + count, LATE_TTL_MS);
-  }
-
-  async #check(
-    workload: Workload,
-    demand: Demand,
-    { tasks, alreadyPlanned }: { tasks: readonly PendingTask[]; alreadyPlanned: number },
-  ): Promise<number> {
-    const { clock } = this.#options;
-    const { templateHash } = demand;
-    const key = keyOf(workload, templateHash);
-    const last = this.#refusals.get(key);
-    if (last !== undefined && last.pods <= alreadyPlanned && clock.nowMs() < last.fault.retryAtMs)
-      return 0;
     const wanted = alreadyPlanned + tasks.length;
-    const { limit } = await gatherAdmission(this.#options, workload, { demand, tasks, wanted });
-    if (limit === undefined || limit.pods >= wanted) {
-      this.#refusals.delete(key);
-      if (last !== undefined) workload.requestReport();
-      return tasks.length;
-    }
-    const count = (last?.count ?? 0) + 1;
-    const fault = {
-      reason: POD_FAULTS[limit.failure.reason],
-      message: podRefusal(limit.failure.message, demand.task.group.tier),
-      retryAtMs: clock.nowMs() + backOffMs(RETRY, count),
-      templateHash,
-    };
-    this.#refusals.set(key, { pods: limit.pods, count, fault }, REFUSAL_TTL_MS);
-    if (fault.message !== last?.fault.message) workload.requestReport();
-    return Math.max(0, limit.pods - alreadyPlanned);
+    const check = () => this.#check(workload, { demand, tasks, wanted });
+    const answer = await this.#cache.inTime(key, check, { namespace, log: this.#options.log });
+    return countOf(answer?.pods);
+  }
+
+  async #check(workload: Workload, asked: Asked): Promise<Answer> {
+    const key = keyOf(workload, asked.demand.templateHash);
+    const before = this.#cache.lastFailure(key)?.answer.fault.message;
+    const answer = decideAnswer(await gatherAdmission(this.#options, workload, asked), asked);
+    this.#cache.set(key, answer);
+    if (this.#cache.lastFailure(key)?.answer.fault.message !== before) workload.requestReport();
+    return answer;
   }
 
   /**
@@ -116,13 +72,27 @@ export class AdmissionCheck {
    * check. Returns undefined if no refusal is cached.
    */
   refusalOf(workload: Workload): JobFault | undefined {
-    return [...new Set(demandsOf(workload).map(({ templateHash }) => templateHash))]
-      .map((templateHash) => this.#refusals.get(keyOf(workload, templateHash))?.fault)
-      .find((fault) => fault !== undefined);
+    for (const hash of new Set(demandsOf(workload).map(({ templateHash }) => templateHash))) {
+      const last = this.#cache.lastFailure(keyOf(workload, hash));
+      if (last !== undefined) return { ...last.answer.fault, retryAtMs: last.retryAtMs };
+    }
+    return undefined;
   }
+}
+
+function decideAnswer({ limit }: Admission, { demand, wanted }: Asked): Answer {
+  if (limit === undefined || limit.pods >= wanted) return { kind: 'admitted', pods: wanted };
+  const fault = {
+    reason: POD_FAULTS[limit.failure.reason],
+    message: podRefusal(limit.failure.message, demand.task.group.tier),
+    templateHash: demand.templateHash,
+  };
+  return { kind: 'refused', pods: limit.pods, fault };
 }
 
 const demandsOf = ({ pending, successors = [] }: Workload) => pending.concat(successors);
 
-const keyOf = ({ key, uid }: Workload, templateHash: string): string =>
-  `${key}/${uid}/${templateHash}`;
+/** Workloads share no answer, because each finds other Pods promised under the ResourceQuotas. */
+const keyOf = ({ key, uid }: Workload, templateHash: string): DryRunKey => ({
+  shape: `${key}/${uid}/${templateHash}`,
+});

@@ -17,8 +17,7 @@ import {
   type ResourceQuota,
 } from './decideQuotaRoom.ts';
 
-/** The longest time between two checks of a workload, since no watch reports a changed answer. */
-export const RECHECK_MS = 10_000;
+export { RECHECK_MS } from '../../tasks/dryRunTimes.ts';
 
 export interface AdmissionSources {
   readonly kube: Pick<KubeApi, 'create' | 'list' | 'patch'>;
@@ -35,14 +34,21 @@ export interface Admission {
   readonly charges?: readonly QuotaCharge[];
 }
 
+export interface Asked {
+  readonly demand: Demand;
+  readonly tasks: readonly PendingTask[];
+  /** The number of Pods that the caller needs an answer for. */
+  readonly wanted: number;
+}
+
 /**
  * Asks the API server how many Pods like that of `demand` it would admit now, by a dry run and the
- * ResourceQuotas. `wanted` is the number of Pods that the caller needs an answer for.
+ * ResourceQuotas.
  */
 export async function gatherAdmission(
   sources: AdmissionSources,
   workload: Workload,
-  { demand, tasks, wanted }: { demand: Demand; tasks: readonly PendingTask[]; wanted: number },
+  { demand, tasks, wanted }: Asked,
 ): Promise<Admission> {
   const written = podOf(sources, workload, demand);
   // A guest's Pod already exists, so the ResourceQuotas already count it. The API server can

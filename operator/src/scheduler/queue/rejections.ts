@@ -1,25 +1,15 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
+import { POD_RETRY } from '../../tasks/dryRunTimes.ts';
 import { type LaunchFailure, POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { taskKey } from '../taskKey.ts';
 import type { Demand } from '../workload.ts';
 
-const REJECTION_BASE_MS = 2_000;
 /**
- * Maximum back-off of a *probe*. When the API server refuses Pods of a workload, the first refused
- * task becomes the probe. Mezzo retries the probe more often than the other tasks. Retries are
- * needed because no watch event reports a new permission or freed quota.
- */
-const PROBE_MAX_MS = 10_000;
-/**
- * Replaces `PROBE_MAX_MS` while the API server or a webhook is unavailable. The back-off grows up
- * to this value, which gives 60 attempts in the first hour.
- */
-const UNAVAILABLE_MAX_MS = 66_000;
-/**
- * Maximum back-off of a refused task other than the probe (see `PROBE_MAX_MS`). The back-off ends
- * early if any refused task of the same workload starts.
+ * When the API server refuses Pods of a workload, the first refused task becomes the *probe*, which
+ * is retried by `POD_RETRY`, because no watch event reports a new permission or freed quota. This is
+ * the maximum back-off of the other tasks. It ends early if any refused task of the workload starts.
  */
 const REJECTION_MAX_MS = 120_000;
 
@@ -55,9 +45,9 @@ export class Rejections {
     const [task, { jobKey: key, tier }] = [taskKey(pending), pending.group];
     const count = (this.#byTask.get(task)?.count ?? 0) + 1;
     const isProbe = (this.#probeOf(key)?.[0] ?? task) === task;
-    const probeMs = failure.reason === 'Unavailable' ? UNAVAILABLE_MAX_MS : PROBE_MAX_MS;
-    const longestMs = isProbe ? probeMs : REJECTION_MAX_MS;
-    const untilMs = nowMs + backOffMs({ firstMs: REJECTION_BASE_MS, longestMs }, count);
+    const retry = POD_RETRY[failure.reason === 'Unavailable' ? 'unavailable' : 'refused'];
+    const longestMs = isProbe ? retry.longestMs : REJECTION_MAX_MS;
+    const untilMs = nowMs + backOffMs({ ...retry, longestMs }, count);
     const fault = {
       reason: POD_FAULTS[failure.reason],
       message: podRefusal(failure.message, tier),
