@@ -7,6 +7,7 @@ import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
+import type { World } from '../runtime/world.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
 export interface RoleTable {
@@ -244,3 +245,15 @@ function byAge(left: RoleObject | QuotaObject, right: RoleObject | QuotaObject):
 export const reportsOverCommitted = ({ status }: QuotaObject): boolean =>
   status?.conditions?.some((each) => each.type === 'OverCommitted' && each.status === 'True') ===
   true;
+
+type Policies = Pick<World, 'roles' | 'quotas'>;
+
+/** Returns the Quotas in effect for a role and its ancestors. */
+export function quotasOver({ roles, quotas }: Policies, role: string): QuotaObject[] {
+  const { quotaOf } = roleTableOf(roles.list(), quotas.list());
+  return pathAndAncestors(role).flatMap((path) => quotaOf.get(path as RolePath) ?? []);
+}
+
+/** True if the Quota of the role, or of an ancestor, has the condition `OverCommitted`. */
+export const isOverCommitted = (world: Policies, role: string): boolean =>
+  quotasOver(world, role).some(reportsOverCommitted);

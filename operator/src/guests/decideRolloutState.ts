@@ -11,7 +11,7 @@
  */
 
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
-import { MAX_ROLLOUT_MS } from '../scheduler/holds/successorRows.ts';
+import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import type { Preempted, Preemption } from '../scheduler/workload.ts';
 import { decideRolloutSize, replicaSetOf, type SuccessionFacts } from './decideSuccession.ts';
@@ -55,7 +55,10 @@ export function decideRolloutState(facts: RolloutStateFacts): RolloutState {
   const size = decideRolloutSize(ofOwner, facts.owner);
   if (size === 0) return { size };
   const { spec, current } = typeof facts.owner === 'object' ? facts.owner : {};
-  const deadlineMs = Math.min(MAX_ROLLOUT_MS, 1000 * (spec?.progressDeadlineSeconds ?? Infinity));
+  const deadlineMs = Math.min(
+    TIME_LIMITS.rolloutMs,
+    1000 * (spec?.progressDeadlineSeconds ?? Infinity),
+  );
   const newest = [...staying, ...gated].reduce((a, b) =>
     createdMsOf(b) >= createdMsOf(a) ? b : a,
   );

@@ -5,8 +5,8 @@ import { ignoring, isKubeError } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { hasFairShare } from '../allocator/sharingAt.ts';
+import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
-import { MAX_ROLLOUT_MS } from '../scheduler/holds/successorRows.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import { isEvicted } from '../tasks/endCause.ts';
 import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
@@ -78,7 +78,7 @@ function withFallback({ served, clock }: SuccessionOptions, owner: Owner, pods: 
   if (serving || seenIn !== revision || podsOf(current).length === 0) return owner;
   const starts = pods.staying.filter((pod) => replicaSetOf(pod) === current).map(startOf);
   if (starts.some((ms) => ms <= servedMs)) return owner;
-  if (starts.some((ms) => clock.nowMs() - ms >= MAX_ROLLOUT_MS)) served.set(uid, [revision]);
+  if (starts.some((ms) => clock.nowMs() - ms >= TIME_LIMITS.rolloutMs)) served.set(uid, [revision]);
   return { ...owner, spec: { ...owner.spec, paused: false }, current, fallsBack: true };
 }
 

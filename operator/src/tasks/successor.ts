@@ -45,10 +45,12 @@ export function evictionOf(pod: Pod) {
   const isDrain = pod.metadata.annotations?.[ANNOTATION.intent] === 'drain';
   const cause = isDrain ? 'drained' : disruptionOf(pod)?.cause;
   const isLost = isLostWithNode(pod);
+  const isDrained = pod.guest ? cause !== undefined && !isLost : cause === 'drained';
+  const [ifDrained, otherwise] = isLost
+    ? (['lostInDrain', 'lostNode'] as const)
+    : (['drain', 'eviction'] as const);
   return {
-    isEvicted: true,
-    isLost,
-    isDrained: pod.guest ? cause !== undefined && !isLost : cause === 'drained',
+    cause: isDrained ? ifDrained : otherwise,
     // The control plane evicts a Pod only if the room is closed, or is meant for another Pod.
     hasLeftRoom: isLost || (cause !== undefined && cause !== 'drained'),
   };

@@ -55,10 +55,10 @@ export const recountHolds: Recount = ({ world, controllers }, _operator, clock) 
 
 function differenceIn({ holds }: ControllerSet): string | undefined {
   const { successors } = holds;
-  // The recount of the holds also advances the replacements that rest, so a missed wake shows here.
   const promises = byKey(successors.promises());
   const [kept, derived] = holds.recount() ?? [];
-  const recounted = byKey(successors.recountPromises());
+  // This also decides for the replacements that rest, so a missed wake shows here.
+  const recounted = byKey(successors.recountPromises(kept !== undefined));
   if (!equalJson(promises, recounted))
     return `successors are promised ${JSON.stringify(promises)}, but a recount gives ${JSON.stringify(recounted)}`;
   if (kept === undefined || derived === undefined) return undefined;

@@ -1,42 +1,71 @@
-import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
+import { type Hold, holdKey } from '../../capacity/hold.ts';
 import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
-import type { OldTask } from './storedReplacements.ts';
+import type { Workload } from '../workload.ts';
+import type { Replacement } from './replacement.ts';
 
-interface Indexed {
-  readonly jobKey: string;
-  readonly old: OldTask;
+export type Instance = Pick<Hold, 'jobKey' | 'instance'>;
+
+/** The place of one replacement. It stays the same object while the replacement changes its state. */
+export interface Entry extends Instance {
+  readonly serial: number;
+  replacement: Replacement;
+  /** Counts the calls of `update`. */
+  version: number;
+  /** The inputs of its row in the table of holds, and what they were read from. */
+  row?: { workload: Workload | undefined; isVictim: boolean; inputs: unknown[] } | undefined;
 }
 
-/** The replacements by their `holdKey`, with indexes by workload and owner. All lists are oldest first. */
-export class ReplacementTable<Entry extends Indexed> extends BoundedMap<string, Entry> {
-  /** Each entry has its serial number here. */
-  readonly #byJob = new Map<string | undefined, Map<Entry, number>>();
-  readonly #byOwner = new Map<string | undefined, Map<Entry, number>>();
+export const MAX_REPLACEMENTS = 10_000;
+
+/** The replacements by instance, with indexes by workload and owner. All lists are oldest first. */
+export class ReplacementTable {
+  /** By `holdKey`. Only this class changes it. */
+  readonly entries = new Map<string, Entry>();
+  readonly #byJob = new Map<string, Set<Entry>>();
+  readonly #byOwner = new Map<string | undefined, Set<Entry>>();
   readonly #onChange: (jobKey: string) => void;
   #serial = 0;
 
-  constructor(maxSize: number, onChange: (jobKey: string) => void) {
-    super(maxSize);
+  /** `onChange` is called when a replacement of the workload is added, updated or deleted. */
+  constructor(onChange: (jobKey: string) => void) {
     this.#onChange = onChange;
   }
 
-  override set(key: string, entry: Entry): this {
-    super.set(key, entry);
-    this.#serial += 1;
-    for (const [index, value] of this.#placesOf(entry))
-      entryOf(index, value, () => new Map()).set(entry, this.#serial);
-    this.#onChange(entry.jobKey);
-    return this;
+  get(instance: Instance): Entry | undefined {
+    return this.entries.get(holdKey(instance));
   }
 
-  override delete(key: string): boolean {
-    const entry = this.get(key);
-    if (entry === undefined) return false;
-    super.delete(key);
-    for (const [index, value] of this.#placesOf(entry)) removeFrom(index, value, entry);
+  list(): Entry[] {
+    return [...this.entries.values()];
+  }
+
+  /** Supersedes the instance's former replacement. A full table drops its oldest entry. */
+  add(replacement: Replacement): void {
+    const { jobKey, old } = replacement;
+    this.#serial += 1;
+    const entry = { jobKey, instance: old.instance, replacement, serial: this.#serial, version: 0 };
+    this.delete(entry);
+    this.entries.set(holdKey(entry), entry);
+    entryOf(this.#byJob, jobKey, () => new Set()).add(entry);
+    entryOf(this.#byOwner, ownerKeyOfPod(old.pod), () => new Set()).add(entry);
+    if (this.entries.size > MAX_REPLACEMENTS) this.delete(oldestOf(this.entries));
+    this.#onChange(jobKey);
+  }
+
+  /** Stores the next state of a replacement, and outdates its row. */
+  update(entry: Entry, replacement: Replacement): void {
+    Object.assign(entry, { replacement, version: entry.version + 1, row: undefined });
     this.#onChange(entry.jobKey);
-    return true;
+  }
+
+  delete(instance: Instance): void {
+    const entry = this.get(instance);
+    if (entry === undefined) return;
+    this.entries.delete(holdKey(entry));
+    removeFrom(this.#byJob, entry.jobKey, entry);
+    removeFrom(this.#byOwner, ownerKeyOfPod(entry.replacement.old.pod), entry);
+    this.#onChange(entry.jobKey);
   }
 
   hasJob(jobKey: string): boolean {
@@ -44,26 +73,20 @@ export class ReplacementTable<Entry extends Indexed> extends BoundedMap<string, 
   }
 
   ofJob(jobKey: string): Entry[] {
-    return [...(this.#byJob.get(jobKey)?.keys() ?? [])];
+    return [...(this.#byJob.get(jobKey) ?? [])];
   }
 
   ofOwner(ownerKey: string): Entry[] {
-    return [...(this.#byOwner.get(ownerKey)?.keys() ?? [])];
+    return [...(this.#byOwner.get(ownerKey) ?? [])];
   }
 
-  /** Groups the entries of some workloads. The workload with the oldest entry comes first. */
-  ofJobs(jobKeys: Iterable<string>): Map<string, Entry[]> {
-    const entries = [...jobKeys]
-      .flatMap((jobKey) => [...(this.#byJob.get(jobKey) ?? [])])
-      .sort(([, left], [, right]) => left - right)
-      .map(([entry]) => entry);
-    return Map.groupBy(entries, ({ jobKey }) => jobKey);
-  }
-
-  #placesOf({ jobKey, old }: Entry) {
-    return [
-      [this.#byJob, jobKey],
-      [this.#byOwner, ownerKeyOfPod(old.pod)],
-    ] as const;
+  /** Assumes that each workload has entries. The workload with the oldest entry comes first. */
+  ofJobs(jobKeys: Iterable<string>) {
+    return Array.from(jobKeys, (jobKey) => {
+      const entries = this.#byJob.get(jobKey) as ReadonlySet<Entry>;
+      return { jobKey, entries, serial: oldestOf(entries).serial };
+    }).sort((left, right) => left.serial - right.serial);
   }
 }
+
+const oldestOf = (entries: { values(): Iterator<Entry> }): Entry => entries.values().next().value;

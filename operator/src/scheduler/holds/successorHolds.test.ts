@@ -63,3 +63,16 @@ test('after a lost zone, a start or a scale-down reads no other workload', () =>
   holds.successors.noteWorkload(key);
   expect([before - promised(), visited.size]).toEqual([2, 1]);
 });
+
+test('a recount changes no replacement', () => {
+  const { holds, visited, scaledDown, promised } = afterLostZone();
+  promised();
+  promised();
+  const [key = ''] = visited;
+  // Without `noteWorkload`, only a recount sees the scale-down.
+  scaledDown.add(key);
+  expect(holds.recount()).toBeDefined();
+  expect(holds.successors.recountPromises(true)).toHaveLength(599);
+  expect(holds.successors.vacanciesOfPodSet(key)).toHaveLength(1);
+  expect(promised()).toBe(600);
+});

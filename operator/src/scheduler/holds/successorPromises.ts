@@ -1,16 +1,14 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { type Hold, type HoldTarget, PURPOSES } from '../../capacity/hold.ts';
+import { type HoldTarget, PURPOSES } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
+import { evictedPodOf } from './decideSuccessorHold.ts';
 import { isSameList } from './holdTable.ts';
-import type { Replacement, Replacements } from './replacements.ts';
-
-/** An evicted Pod may have its successor's number, and has no annotation that tells them apart. */
-export const evictedPodOf = ({ old, isEvicted }: Replacement): Pick<Hold, 'movedPod'> =>
-  isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
+import type { Replacement } from './replacement.ts';
+import type { ReplacementTable } from './replacementTable.ts';
 
 interface Options {
   readonly world: Pick<World, 'pods'>;
@@ -20,13 +18,13 @@ interface Options {
 /** Lists the quota of the successors that have no whole hold, and have not been launched. */
 export class SuccessorPromises {
   readonly #options: Options;
-  readonly #table: Replacements['byInstance'];
+  readonly #table: ReplacementTable;
   readonly #byJob = new Map<string, readonly PromisedStart[]>();
   readonly #outdated = new Set<string>();
   #launches: readonly Pod[] = [];
   #list: readonly PromisedStart[] | undefined;
 
-  constructor(options: Options, table: Replacements['byInstance']) {
+  constructor(options: Options, table: ReplacementTable) {
     this.#options = options;
     this.#table = table;
     options.world.pods.track((...versions) => this.#notePods(versions));
@@ -43,10 +41,11 @@ export class SuccessorPromises {
 
   /** Reads only the workloads that have changed. The list is the same object until it changes. */
   list(): readonly PromisedStart[] {
-    const launches = this.#table.size === 0 ? [] : this.#options.allocation().launches();
+    const launches = this.#table.entries.size === 0 ? [] : this.#options.allocation().launches();
     if (!isSameList(launches, this.#launches)) this.#notePods([...launches, ...this.#launches]);
     this.#launches = launches;
-    const changed = this.derive([...this.#outdated].flatMap((key) => this.#table.ofJob(key)));
+    const entries = [...this.#outdated].flatMap((key) => this.#table.ofJob(key));
+    const changed = this.derive(entries.map(({ replacement }) => replacement));
     const byJob = Map.groupBy(changed, ({ jobKey }) => jobKey);
     for (const jobKey of this.#outdated) this.#set(jobKey, byJob.get(jobKey) ?? []);
     this.#outdated.clear();
@@ -55,9 +54,11 @@ export class SuccessorPromises {
 
   derive(replacements: readonly Replacement[]): readonly (PromisedStart & HoldTarget)[] {
     const promises = replacements.flatMap((each) => {
+      const promise = each.lastCheck?.promise;
+      if (promise === undefined) return [];
       // A vacancy may have gone to another PodSet or number since its promise was made.
       const target = { jobKey: each.jobKey, instance: each.old.instance, ...evictedPodOf(each) };
-      return each.promise ? { ...each.promise, ...target, purpose: PURPOSES.successor } : [];
+      return { ...promise, ...target, purpose: PURPOSES.successor };
     });
     return this.#options.allocation().unspent(promises);
   }
@@ -70,7 +71,7 @@ export class SuccessorPromises {
   }
 
   #notePods(pods: Iterable<Pod | undefined>): void {
-    for (const pod of this.#table.size === 0 ? [] : pods) {
+    for (const pod of this.#table.entries.size === 0 ? [] : pods) {
       const jobKey = pod && jobOfPod(pod)?.key;
       if (jobKey !== undefined) this.outdate(jobKey);
     }

@@ -1,17 +1,14 @@
-import type { Replacement } from './replacements.ts';
+import type { Replacement } from './replacement.ts';
+import type { Entry, Instance } from './replacementTable.ts';
 
 /** The room that a guest has left to its successor. */
-export interface Vacancy
-  extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable' | 'heir'> {
-  readonly instance: number;
+export interface Vacancy extends Instance, Pick<Replacement, 'old' | 'heir'> {
+  readonly isRoomless?: boolean;
+  readonly isUnusable?: boolean;
 }
 
-export const vacanciesAmong = (replacements: readonly Replacement[]): readonly Vacancy[] =>
-  replacements.map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
-    heir,
-    jobKey,
-    old,
-    isRoomless,
-    isUnusable,
-    instance: old.instance,
-  }));
+export function vacancyOf({ jobKey, instance, replacement }: Entry): Vacancy {
+  const { old, heir, state, lastCheck } = replacement;
+  const isRoomless = lastCheck?.isRoomless ?? false;
+  return { jobKey, instance, old, heir, isRoomless, isUnusable: state.kind === 'unusable' };
+}

@@ -3,8 +3,8 @@
 - name: rolloutsNeverStall
   bug: the extra Pod of a broken rollout keeps the room of another role for good
   file: guests/decideRolloutState.ts
-  text: Math.min(MAX_ROLLOUT_MS,
-  replacement: Math.min(100 * MAX_ROLLOUT_MS,
+  text: TIME_LIMITS.rolloutMs,
+  replacement: 100 * TIME_LIMITS.rolloutMs,
   scenario: swarm
   caughtBy: 'shares: a role stays below'
 

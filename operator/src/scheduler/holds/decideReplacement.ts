@@ -1,0 +1,181 @@
+/**
+ *   ┌──────────┐ 1 ┌────────┐ 2 ┌─────────┐ 4 ┌──────────┐
+ *   │ stopping │──►│ vacant │──►│ claimed │──►│ unusable │◄── 5, from every state
+ *   └──────────┘   │        │◄──│         │   └──────────┘
+ *                  └────────┘ 3 └─────────┘
+ *   1. The old task has ended.
+ *   2. The successor is pending.
+ *   3. A later part of a gang stops waiting. It claims its room when the gang starts, and again
+ *      when its Pod exists.
+ *   4. The successor has not started within its time limit.
+ *   5. It has failed to start in a rollout. The room stays held, because a rollback may need it.
+ *
+ * In every state, a replacement may lose its room (`hasLeftRoom`) or its quota (`hasLapsed`) for
+ * good, and it may end. It usually ends because the instance has a Pod again (`Replacements`).
+ */
+
+import { isLostWithNode } from '../../tasks/endCause.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { stuckAfterMs } from '../../tasks/terminating.ts';
+import type { Demand, Workload } from '../workload.ts';
+import {
+  CAUSES,
+  isOfService,
+  mayKeepOnlyQuota,
+  type Replacement,
+  type ReplacementState,
+  type RoomCheck,
+} from './replacement.ts';
+
+/** What the cluster shows of a replacement. */
+export interface Observation {
+  readonly kind: 'observed';
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+  /** The old task, unless it counts as ended. */
+  readonly live: TaskView | undefined;
+  readonly workload: Workload | undefined;
+  readonly pending: Demand | undefined;
+  /** True if Mezzo takes the old task's room and quota for other work. */
+  readonly isVictim: boolean;
+  readonly isOverCommitted: boolean;
+  /** True if the gang has no tasks and looks for room as a whole. Its members keep only quota. */
+  readonly isGangIdle: boolean;
+  /** True if the old node does not suit the pending successor, or the Pod that a rollback would bring back. */
+  readonly isClosedTo: (pod: 'successor' | 'former') => boolean;
+}
+
+export type ReplacementEvent =
+  | Observation
+  /** `isEmpty` is true if the old task has ended, and no resources are held in its place. */
+  | { readonly kind: 'roomChecked'; readonly check: RoomCheck; readonly isEmpty: boolean }
+  | { readonly kind: 'startFailed' | 'rolloutSeen' | 'gangIdle' };
+
+export const TIME_LIMITS = {
+  /** For a step that needs no other task's room: the eviction of a guest, or a successor's start. */
+  stepMs: 10_000,
+  /** For a successor that must preempt. It needs a preemption pass, and that pass may run late. */
+  preemptionMs: 40_000,
+  /** For the old task to stop. Then other tasks may use a larger successor's extra room until it has ended. */
+  stoppingMs: 60_000,
+  /** For a rollout to use a vacancy or a turn: the default `progressDeadlineSeconds`. */
+  rolloutMs: 600_000,
+} as const;
+
+type Deadline = readonly ['monotonicMs' | 'wallMs', (of: Replacement, live?: TaskView) => number];
+
+/** Decisions read the time only through these rows, so `nextDeadlines` cannot miss one. */
+// biome-ignore format: one row per deadline
+const DEADLINES = {
+  /** If the guest is not terminating by then, the eviction that Mezzo announced has failed. */
+  eviction:  ['monotonicMs', ({ old, stoppedMs }, live) => old.pod.guest && live?.deleting === false ? stoppedMs + TIME_LIMITS.stepMs : Infinity],
+  extraRoom: ['monotonicMs', ({ stoppedMs }, live) => live ? stoppedMs + TIME_LIMITS.stoppingMs : Infinity],
+  claim:     ['monotonicMs', ({ state }) => state.kind === 'claimed' ? state.claimedMs + TIME_LIMITS.stepMs : Infinity],
+  vacancy:   ['monotonicMs', (each) => (each.state.endedMs ?? Infinity) + maxVacantMs(each)],
+  backOff:   ['wallMs',      ({ cause, dueMs = 0 }) => cause === 'failure' ? dueMs + TIME_LIMITS.stepMs : -Infinity],
+  stuck:     ['wallMs',      (_, live) => live ? stuckAfterMs(live.pod) + 1 : Infinity],
+} as const satisfies Record<string, Deadline>;
+
+export function isPast(name: keyof typeof DEADLINES, of: Replacement, seen: Observation): boolean {
+  const [clock, at]: Deadline = DEADLINES[name];
+  return seen[clock] >= at(of, seen.live);
+}
+
+/** Returns the next time on each clock at which a decision may change without an event. */
+export function nextDeadlines(of: Replacement, seen: Observation) {
+  const next = { monotonicMs: Infinity, wallMs: Infinity };
+  for (const [clock, at] of Object.values<Deadline>(DEADLINES)) {
+    const atMs = at(of, seen.live);
+    if (atMs > seen[clock]) next[clock] = Math.min(next[clock], atMs);
+  }
+  return next;
+}
+
+function maxVacantMs({ old: { pod }, cause, successor, isForRollout }: Replacement): number {
+  const { stepMs, preemptionMs, rolloutMs } = TIME_LIMITS;
+  if (pod.guest) return isForRollout ? rolloutMs : ownerKindOf(pod.guest.owner).succession.holdMs;
+  return successor.needsVictims && cause !== 'failure' ? preemptionMs : stepMs;
+}
+
+/** Returns the replacement after an event, or undefined if it is over. */
+export function decideReplacement(
+  replacement: Replacement,
+  event: ReplacementEvent,
+): Replacement | undefined {
+  const { old, state, isForRollout, hasLeftRoom, hasLapsed } = replacement;
+  switch (event.kind) {
+    case 'observed': {
+      const next = afterObservation(replacement, event);
+      const isOver = old.pod.guest ? isOverForGuest(next, event) : isOverForJob(next, event);
+      return isOver ? undefined : next;
+    }
+    case 'roomChecked': {
+      const isRoomGone = old.pod.guest && state.endedMs !== undefined && event.check.isRoomless;
+      if (isRoomGone && !mayKeepOnlyQuota(replacement)) return undefined;
+      return { ...replacement, lastCheck: event.check, hasLapsed: hasLapsed || event.isEmpty };
+    }
+    case 'startFailed':
+      if (replacement.lastCheck?.isCrowded) return replacement;
+      if (isForRollout)
+        return { ...replacement, state: { kind: 'unusable', endedMs: state.endedMs } };
+      if (old.pod.guest && !isOfService(replacement)) return undefined;
+      return { ...replacement, hasLeftRoom: true };
+    case 'rolloutSeen':
+      return isForRollout ? replacement : { ...replacement, isForRollout: true };
+    case 'gangIdle':
+      return hasLeftRoom ? replacement : { ...replacement, hasLeftRoom: true };
+  }
+}
+
+function afterObservation(replacement: Replacement, seen: Observation): Replacement {
+  const { cause, hasLeftRoom, hasLapsed, dueMs } = replacement;
+  // An autoscaler taints the node that it drains. A hold there would keep the successor from preempting.
+  const isClosed = CAUSES[cause].isEvicted && seen.isClosedTo('successor');
+  // A task that is lost with its node counts in no quota, so any other task may get that quota.
+  const isLost = seen.live !== undefined && isLostWithNode(seen.live.pod);
+  return {
+    ...replacement,
+    state: nextState(replacement, seen),
+    dueMs: seen.pending?.notBeforeMs ?? dueMs,
+    hasLeftRoom: hasLeftRoom || isClosed || seen.isGangIdle,
+    hasLapsed: hasLapsed || isLost || seen.isVictim,
+  };
+}
+
+function nextState(replacement: Replacement, seen: Observation): ReplacementState {
+  const [{ old, state }, { live, pending, monotonicMs }] = [replacement, seen];
+  const endedMs = state.endedMs ?? (live ? undefined : monotonicMs);
+  if (state.kind === 'unusable') return { kind: 'unusable', endedMs };
+  if (endedMs === undefined) return state;
+  const vacant = { kind: 'vacant', endedMs } as const;
+  if (state.kind !== 'claimed')
+    return pending ? { kind: 'claimed', endedMs, claimedMs: monotonicMs } : vacant;
+  if (!pending) return old.pod.guest?.gang?.part === undefined ? state : vacant;
+  return isPast('claim', replacement, seen) ? { kind: 'unusable', endedMs } : state;
+}
+
+/** True if Mezzo has taken the room of an evicted task, or if its successor must queue. */
+const mustQueue = ({ cause }: Replacement, seen: Observation): boolean =>
+  CAUSES[cause].isEvicted && (seen.isVictim || seen.isOverCommitted);
+
+function isOverForJob(replacement: Replacement, seen: Observation): boolean {
+  const [{ old, cause, state }, { workload, pending }] = [replacement, seen];
+  if (!workload || workload.uid !== old.jobUid || mustQueue(replacement, seen)) return true;
+  // An extra instance may have replaced an evicted task already.
+  const mayBeUnneeded = CAUSES[cause].isEvicted || (state.endedMs !== undefined && !pending);
+  if (mayBeUnneeded && !workload.needs(old.instance)) return true;
+  if (cause === 'failure' && state.endedMs !== undefined && !workload.isUpdating) return true;
+  return isPast('vacancy', replacement, seen) && isPast('backOff', replacement, seen);
+}
+
+function isOverForGuest(replacement: Replacement, seen: Observation): boolean {
+  const { isService, succession } = ownerKindOf(replacement.old.pod.guest?.owner);
+  if (seen.isVictim || mustQueue(replacement, seen)) return true;
+  if (isPast('eviction', replacement, seen) || isPast('vacancy', replacement, seen)) return true;
+  // A successor with a new name need not wait for a stuck Pod, and can start on another agent.
+  if (!succession.isNumbered && isPast('stuck', replacement, seen)) return true;
+  if (replacement.state.kind !== 'unusable') return false;
+  // A Kubernetes Job's `holdMs` is long, and its gang must learn soon whether it will stay incomplete.
+  return !isService || (seen.isClosedTo('successor') && seen.isClosedTo('former'));
+}

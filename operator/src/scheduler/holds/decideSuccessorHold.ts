@@ -1,0 +1,128 @@
+import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
+import { type Hold, isWhole, PURPOSES } from '../../capacity/hold.ts';
+import type { PromisedStart } from '../../capacity/quotaLedger.ts';
+import { replacedBy } from '../../placement/quotaChecks.ts';
+import { isLostWithNode } from '../../tasks/endCause.ts';
+import { isPast, type Observation } from './decideReplacement.ts';
+import type { HoldRequest } from './holdBook.ts';
+import { promisedStart } from './promisedStarts.ts';
+import { CAUSES, mayKeepOnlyQuota, type Replacement } from './replacement.ts';
+
+export interface SuccessorFacts extends Observation {
+  /** The pool of the old task's agent. */
+  readonly pool: string;
+  /** True if a guest's successor runs another revision of its owner. */
+  readonly hasOtherRevision: boolean;
+  /** Returns undefined if the agent is closed to the request. */
+  readonly roomFor: (request: HoldRequest) => Record<'fits' | 'isCrowded', boolean> | undefined;
+}
+
+type Whole = HoldRequest & Pick<PromisedStart, 'tier' | 'revocable'>;
+
+/** Returns the hold that a successor needs now, and the event that records this in its replacement. */
+export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFacts) {
+  const { jobKey, old, successor } = replacement;
+  // Prefer the size of the pending task. The job's template may have changed again since the
+  // update stopped the old task.
+  const { resources, revocable } = facts.pending?.task.group ?? successor;
+  const { role, tier, priority = 0 } = facts.workload ?? old;
+  const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
+  const task = { instance: old.instance, resources, revocable, ...evictedPodOf(replacement) };
+  const victims = facts.live ? [facts.live] : [];
+  const whole = { ...target, ...task, ...quotaFrom(replacement, target, facts), victims };
+  let isCrowded = replacement.lastCheck?.isCrowded ?? false;
+  const request = requestOf(whole, replacement, facts, (each) => {
+    const room = replacement.hasLeftRoom ? undefined : facts.roomFor(each);
+    isCrowded = room?.isCrowded ?? isCrowded;
+    return room?.fits === true;
+  });
+  const isRoomless = request === undefined;
+  const isKept = !facts.isVictim && (isRoomless || !isWhole(request));
+  const promise = isKept ? promiseOf(replacement, { ...whole, priority }, isRoomless) : undefined;
+  const check = { isRoomless, isCrowded, promise };
+  const isVoid = isRoomless || (isEmpty(request.resources) && isEmpty(revocable));
+  return { kind: 'roomChecked', request, check, isEmpty: !facts.live && isVoid } as const;
+}
+
+/** An evicted Pod may have its successor's number, and has no annotation that tells them apart. */
+export const evictedPodOf = ({ old, cause }: Replacement): Pick<Hold, 'movedPod'> =>
+  CAUSES[cause].isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
+
+/**
+ * Requests a whole hold if possible, and otherwise a partial hold on the old task's room. A hold
+ * without room would only waste quota.
+ */
+function requestOf(
+  whole: Whole,
+  replacement: Replacement,
+  facts: SuccessorFacts,
+  hasRoom: (request: HoldRequest) => boolean,
+): HoldRequest | undefined {
+  const { old, successor, cause, state } = replacement;
+  const isLarger = !fits(whole.resources, max(successor.resources, old.resources));
+  // A guest's successor gets only a partial hold if it changes role or tier, because no update has
+  // checked the quota for that change.
+  const isGuest = old.pod.guest !== undefined;
+  const hasOtherRank = isGuest && (whole.role !== old.role || whole.tier !== old.tier);
+  const isPartial = hasOtherRank || (isGuest && state.kind === 'unusable');
+  // An update checks the quota before it stops the old task. That check does not cover a
+  // successor that has grown since then. It also assumes that all victims have ended, so it does
+  // not cover a successor that needs victims.
+  if (!isPartial && !isLarger && !successor.needsVictims && hasRoom(whole)) {
+    if (!isPast('extraRoom', replacement, facts)) return whole;
+    if (isPast('stuck', replacement, facts)) return undefined;
+  }
+  const isGuess = cause === 'presumed' && !isLarger && !replacement.isForRollout;
+  if (whole.tier === 'revocable' || isGuess) return undefined;
+  const resources = min(whole.resources, old.resources);
+  const terms =
+    hasOtherRank || (isGuest && !keepsQuota(replacement, facts))
+      ? { purpose: PURPOSES.keptRoom, role: old.role, tier: old.tier }
+      : { purpose: PURPOSES.predecessor };
+  const part = { ...whole, ...terms, agent: old.agent, resources };
+  if (hasRoom(part)) return part;
+  if (facts.live || isGuest || CAUSES[cause].isEvicted) return undefined;
+  // There is no room to hold, so request an empty hold. With this hold, the successor may preempt
+  // on another agent without waiting for the reclaim delay again.
+  return { ...part, resources: NO_RESOURCES };
+}
+
+/** If its role is over-committed, a guest passes its quota on only in an update. */
+const keepsQuota = ({ old, hasLapsed }: Replacement, facts: SuccessorFacts): boolean =>
+  !hasLapsed && (!old.pod.guest || !facts.isOverCommitted || facts.hasOtherRevision);
+
+/** Returns what a successor of this rank takes over from its old task. */
+function quotaFrom(
+  replacement: Replacement,
+  rank: Pick<PromisedStart, 'role' | 'tier'>,
+  facts: SuccessorFacts,
+): Pick<HoldRequest, 'replaces' | 'inherits'> {
+  const { old, cause, state, hasLapsed, wasOverCommitted } = replacement;
+  const quota = cause === 'presumed' ? undefined : replacedBy(rank, old);
+  if (quota === undefined) return {};
+  const { agent, role, tier, resources, revocable, reserved } = old;
+  const mayPassLimit = keepsQuota(replacement, facts);
+  const replaces = mayPassLimit ? quota : { agent, unreserved: quota.unreserved };
+  if (hasLapsed || state.endedMs === undefined) return { replaces };
+  const charge = { role, tier, pool: facts.pool, resources, revocable, reserved };
+  return { replaces, inherits: { ...charge, mayPassLimit, wasOverCommitted } };
+}
+
+/** A successor is promised what was checked before Mezzo stopped its old task, or what that task had. */
+function promiseOf(
+  replacement: Replacement,
+  whole: Whole & Pick<PromisedStart, 'priority'>,
+  isRoomless: boolean,
+): PromisedStart | undefined {
+  const { old, successor, heir, cause, state } = replacement;
+  const isPlanned = old.pod.guest
+    ? heir !== undefined && state.kind !== 'unusable'
+    : cause !== 'failure';
+  const hasOldRank = whole.role === old.role && whole.tier === old.tier;
+  const isKept = isRoomless && hasOldRank && mayKeepOnlyQuota(replacement);
+  if (!(isPlanned || isKept) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
+    return undefined;
+  const checked = successor.needsVictims ? old : successor;
+  const resources = heir === undefined ? min(whole.resources, checked.resources) : whole.resources;
+  return promisedStart({ ...whole, resources }, whole, whole.victims);
+}

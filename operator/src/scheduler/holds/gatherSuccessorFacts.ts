@@ -1,0 +1,127 @@
+import { isPausedFor } from '../../../../common/model/devicePause.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { fits } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { slotsLeft } from '../../capacity/podSlots.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
+import { isOverCommitted } from '../../capacity/roleTable.ts';
+import { roomFor } from '../../capacity/roomFor.ts';
+import { allocationsOn } from '../../capacity/snapshot.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { allowsNode } from '../../placement/gather/possibleNodes.ts';
+import { guestRulesOf } from '../../placement/guestRules.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { isLostWithNode } from '../../tasks/endCause.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { Demand, Workload } from '../workload.ts';
+import { agentTakingSuccessors } from './agentTakingSuccessors.ts';
+import type { SuccessorFacts } from './decideSuccessorHold.ts';
+import type { HoldRequest } from './holdBook.ts';
+import { CAUSES, type Replacement } from './replacement.ts';
+import type { ReplacementTable } from './replacementTable.ts';
+import { revisionOf } from './storedReplacements.ts';
+
+export interface FactSources {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
+  readonly all: ReplacementTable;
+}
+
+const demandsByInstance = memoize(
+  (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
+);
+
+/** Returns what the decisions about one successor read of its workload. */
+export function workloadFactsOf(workload: Workload | undefined, { old }: Replacement) {
+  if (workload === undefined) return [];
+  const { uid, role, tier, priority, isUpdating, pending } = workload;
+  const { task, notBeforeMs } = demandsByInstance(pending).get(old.instance) ?? {};
+  return [uid, role, tier, priority, isUpdating, workload.needs(old.instance), task, notBeforeMs];
+}
+
+export function gatherSuccessorFacts(
+  sources: FactSources,
+  replacement: Replacement,
+  { workload, isVictim }: Pick<SuccessorFacts, 'workload' | 'isVictim'>,
+): SuccessorFacts {
+  const [{ world, clock }, { old }] = [sources, replacement];
+  const pending = workload && demandsByInstance(workload.pending).get(old.instance);
+  const name = pending?.task.podName ?? old.pod.metadata.name;
+  const next = old.pod.guest && world.pods.get({ ...old.pod.metadata, name });
+  return {
+    kind: 'observed',
+    monotonicMs: clock.monotonicMs(),
+    wallMs: clock.nowMs(),
+    live: liveOldTask(world, replacement),
+    workload,
+    pending,
+    isVictim,
+    isOverCommitted: isOverCommitted(world, old.role),
+    isGangIdle: isGangIdle(world, replacement, workload),
+    pool: poolOfAgentOrDefault(world.nodes, old.agent),
+    hasOtherRevision: next !== undefined && revisionOf(next) !== revisionOf(old.pod),
+    roomFor: (request) => roomOnAgent(sources, replacement, request),
+    isClosedTo: (pod) => {
+      const node = world.nodes.get({ name: old.agent });
+      // A stored record lacks the rules of the old Pod.
+      if (!node || !pending || (pod === 'former' && !('spec' in old.pod))) return false;
+      const rules = pod === 'former' && guestRulesOf(old.pod as Pod);
+      const { group } = pending.task;
+      return !allowsNode(world, rules ? { ...group, ...rules } : group, node);
+    },
+  };
+}
+
+function liveOldTask({ pods }: World, { old, cause }: Replacement): TaskView | undefined {
+  const pod = pods.get(old.pod.metadata);
+  if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
+  const task = taskViewOf(pod);
+  // The node of a guest may be reported as down only after the guest's deletion.
+  const mayBeLost =
+    CAUSES[cause].isLost || (pod.guest && !ownerKindOf(pod.guest.owner).succession.isNumbered);
+  return task.terminal || (mayBeLost && isLostWithNode(pod)) ? undefined : task;
+}
+
+/**
+ * A job's gang looks for room as a whole after an eviction. A gang of guests does so after two
+ * failures on one of its agents, because its topology domain may have no other room.
+ */
+function isGangIdle(world: World, { jobKey, old, cause }: Replacement, workload?: Workload) {
+  const hasCause = old.pod.guest
+    ? workload?.gang?.topologyKey && (world.failuresOf?.(jobKey).get(old.agent) ?? 0) >= 2
+    : workload?.gang && CAUSES[cause].isEvicted;
+  if (!hasCause) return false;
+  const tasks = world.pods.byIndex('job', jobKey).map(taskViewOf);
+  return tasks.every((task) => task.terminal || isLeaving(task));
+}
+
+function roomOnAgent(
+  { world, allocation, all }: FactSources,
+  { old }: Replacement,
+  { agent, role, jobKey, instance, resources }: HoldRequest,
+) {
+  const figures = agentTakingSuccessors(world, allocation(), agent);
+  if (!figures || isPausedFor(figures.agent.deviceFaults, resources)) return undefined;
+  const oldKey = cacheKey(old.pod.metadata);
+  const tasks = figures.ledger.tasks.filter(
+    (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),
+  );
+  const fitsBeside = (some: readonly TaskView[]): boolean => {
+    const others = allocationsOn({ tasks: some, offers: [], holds: [], reservations: new Map() });
+    return fits(resources, roomFor(figures.agent, role, others).resources);
+  };
+  // A guest that is not bound yet yields to a successor (`takesKeptRoom`), unless it is one itself.
+  const isFirm = (task: TaskView): boolean =>
+    task.pod.guest === undefined ||
+    hasNode(task.pod) ||
+    all.get({ ...task, jobKey: task.jobKey ?? '' }) !== undefined;
+  const ownSlots = figures.ledger.tasks.length - tasks.length;
+  const slots = slotsLeft(world, agent, figures.ledger) + ownSlots;
+  const isCrowded = !fitsBeside(tasks);
+  return { isCrowded, fits: slots > 0 && (!isCrowded || fitsBeside(tasks.filter(isFirm))) };
+}

@@ -1,0 +1,142 @@
+import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { holdKey } from '../../capacity/hold.ts';
+import { quotasOver } from '../../capacity/roleTable.ts';
+import type { World } from '../../runtime/world.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { killRequestedMs } from '../../tasks/podTimes.ts';
+import { isReplaced } from '../../tasks/successor.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { TIME_LIMITS } from './decideReplacement.ts';
+import { CAUSES, type Replacement, renumbered } from './replacement.ts';
+import type { ReplacementSources, Replacements } from './replacements.ts';
+import type { Entry, ReplacementTable } from './replacementTable.ts';
+import { type OldTask, oldTasksIn } from './storedReplacements.ts';
+
+/** Restores the replacements of a former leader, from Pods and statuses. */
+export function inheritReplacements(replacements: Replacements, sources: ReplacementSources): void {
+  const [{ all }, { world }] = [replacements, sources];
+  inheritStored(replacements, sources);
+  inheritDrained(replacements, sources);
+  const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
+    replacements.isOld(pod) ? 'old' : 'others',
+  );
+  if (old.length + all.entries.size === 0) return;
+  // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
+  // come later to delete that replacement.
+  for (const pod of [...old.toSorted(byGeneration), ...others]) replacements.see(pod);
+  for (const entry of all.list()) if (mayBeTaken(world, entry.replacement)) all.delete(entry);
+  markLapsed(all, others, sources);
+}
+
+/**
+ * Merges the guests' replacements from two sources. A former leader stored some in PodSets. This
+ * process observed others before it became leader. An observed replacement has not been checked
+ * against the guest's owner yet. So it is kept only if it is recent and its PodSet still has
+ * Pods. Such a PodSet will be reconciled soon.
+ */
+function inheritStored(replacements: Replacements, { world, clock }: ReplacementSources): void {
+  const { all, storedKeys } = replacements;
+  const stored = world.podSets.list().flatMap(oldTasksIn);
+  for (const { jobKey, old } of stored)
+    storedKeys.set(old.pod.metadata.uid, { jobKey, instance: old.instance });
+  const seen = all.list().filter(({ replacement }) => replacement.old.pod.guest !== undefined);
+  for (const entry of seen) all.delete(entry);
+  for (const { replacement } of seen) {
+    const { jobKey, old, cause, stoppedMs } = replacement;
+    // A Pod that still exists is read again from the cache.
+    if (!isGone(world, old)) continue;
+    const { holdMs } = ownerKindOf(old.pod.guest?.owner).succession;
+    const isRecent =
+      clock.monotonicMs() - stoppedMs < holdMs && world.pods.byIndex('podSet', jobKey).length > 0;
+    const key = storedKeys.get(old.pod.metadata.uid);
+    if (!isRecent || (CAUSES[cause].isEvicted && key)) continue;
+    all.add(key ? renumbered(replacement, key) : replacement);
+  }
+  for (const { jobKey, old } of stored)
+    if (!all.get({ jobKey, instance: old.instance }))
+      replacements.begin({ jobKey, old, successor: old, cause: 'update' });
+}
+
+function inheritDrained(replacements: Replacements, { world, storedDrains }: ReplacementSources) {
+  const uids = world.podSets.list().flatMap(({ status }) => status?.drained ?? []);
+  replacements.drainedPods = new Set(uids);
+  for (const [jobKey, instances] of storedDrains?.() ?? []) {
+    for (const instance of instances) replacements.drained.set(holdKey({ jobKey, instance }), true);
+    // The status may be older than a start.
+    for (const task of world.pods.byIndex('job', jobKey).map(chargedTaskOf))
+      if (task?.terminal === false) replacements.drained.delete(holdKey({ ...task, jobKey }));
+  }
+}
+
+/** True if the former leader may have evicted the guest, because it then took Pods of the PodSet. */
+function mayBeTaken({ podSets }: World, { old: { pod }, cause }: Replacement): boolean {
+  if (!CAUSES[cause].isEvicted || pod.guest === undefined) return false;
+  const { status } = podSets.get({ ...pod.metadata, name: pod.guest.set }) ?? {};
+  const { preempted = [], moves = [], gang } = status ?? {};
+  const fromMs = (killRequestedMs(pod) ?? 0) - TIME_LIMITS.stepMs;
+  return gang !== undefined || [...preempted, ...moves].some(({ at }) => parseTime(at) >= fromMs);
+}
+
+/**
+ * The former leader may have let a hold expire, so other tasks may have taken an old task's quota.
+ * It therefore lapses if any task has started under the same Quota since the old task ended.
+ */
+function markLapsed(all: ReplacementTable, pods: Pod[], { world, clock }: ReplacementSources) {
+  const entries = all.list();
+  const live = pods
+    .filter(mayHaveTakenQuota(entries))
+    .flatMap((pod) => chargedTaskOf(pod) ?? [])
+    .filter(({ terminal }) => !terminal);
+  // A guest that has left a vacancy passes on the quota that it took, so its start counts too.
+  const left = entries.map((each) => each.replacement.old).filter(({ pod }) => pod.guest);
+  const starts = [...lastStartsByRole([...live, ...left])];
+  for (const entry of entries) {
+    const { old, stoppedMs } = entry.replacement;
+    const stoppedAtMs = clock.nowMs() - (clock.monotonicMs() - stoppedMs);
+    const endedAtMs = endOf(old) ?? (isGone(world, old) ? stoppedAtMs : 0);
+    const hasLapsed =
+      (old.terminal || isGone(world, old)) &&
+      quotasOver(world, old.role).some(({ spec }) =>
+        starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
+      );
+    all.update(entry, { ...entry.replacement, hasLapsed });
+  }
+}
+
+/**
+ * Returns a filter that drops the successors of an update's other instances. Such a task uses the
+ * quota of its own old task, and may start in the very second in which another old task ends.
+ */
+function mayHaveTakenQuota(entries: readonly Entry[]): (pod: Pod) => boolean {
+  const byJob = Map.groupBy(entries, ({ jobKey }) => jobKey);
+  return (pod) => {
+    const { jobKey = '', generation = 0, createdAtMs = 0 } = chargedTaskOf(pod) ?? {};
+    const isSibling = ({ replacement }: Entry): boolean =>
+      createdAtMs < (endOf(replacement.old) ?? Infinity) + TIME_LIMITS.stepMs;
+    return generation === 0 || pod.guest !== undefined || !byJob.get(jobKey)?.every(isSibling);
+  };
+}
+
+const isGone = ({ pods }: World, { pod: { metadata } }: OldTask): boolean =>
+  pods.get(metadata)?.metadata.uid !== metadata.uid;
+
+const byGeneration = (left: Pod, right: Pod): number =>
+  (chargedTaskOf(left)?.generation ?? 0) - (chargedTaskOf(right)?.generation ?? 0);
+
+/**
+ * Returns when an old task ended. Its node's clock may be behind, so a task that an update has
+ * stopped counts as running until the API server recorded its deletion.
+ */
+function endOf({ pod, terminalAtMs }: OldTask): number | undefined {
+  if (terminalAtMs === undefined || !isReplaced(pod)) return terminalAtMs;
+  return Math.max(terminalAtMs, killRequestedMs(pod) ?? 0);
+}
+
+function lastStartsByRole(tasks: readonly OldTask[]): ReadonlyMap<string, number> {
+  const starts = new Map<string, number>();
+  for (const { role, createdAtMs } of tasks)
+    if (createdAtMs !== undefined) starts.set(role, Math.max(createdAtMs, starts.get(role) ?? 0));
+  return starts;
+}

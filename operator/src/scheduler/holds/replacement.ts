@@ -1,0 +1,84 @@
+import type { PromisedStart } from '../../capacity/quotaLedger.ts';
+import { inGangService, ownerKindOf } from '../../tasks/ownerKinds.ts';
+import type { Successor } from '../../tasks/successor.ts';
+import type { OldTask } from './storedReplacements.ts';
+
+/**
+ * Why the old task left. An *evicted* task was taken from its owner, but not for other work of
+ * Mezzo. The successor of a *drained* one reclaims at once if it has no room. A *lost* one counts
+ * as ended, because no role pays for it.
+ */
+// biome-ignore format: one row per cause
+export const CAUSES = {
+  /** An update or a restart has stopped the task, or a guest has left without an eviction. */
+  update:      { isEvicted: false, isDrained: false, isLost: false },
+  /**
+   * It failed while its role was over-committed. Such a role could not get the quota back once it
+   * is freed. So a hold keeps the quota, and an update can still retry or roll back.
+   */
+  failure:     { isEvicted: false, isDrained: false, isLost: false },
+  /** A new leader has only inferred that the old Pod existed. The successor inherits no quota. */
+  presumed:    { isEvicted: false, isDrained: false, isLost: false },
+  eviction:    { isEvicted: true,  isDrained: false, isLost: false },
+  drain:       { isEvicted: true,  isDrained: true,  isLost: false },
+  lostNode:    { isEvicted: true,  isDrained: false, isLost: true },
+  lostInDrain: { isEvicted: true,  isDrained: true,  isLost: true },
+} as const;
+
+/** `decideReplacement.ts` draws the transitions. The times say when this leader first saw each step. */
+export type ReplacementState =
+  | { readonly kind: 'stopping'; readonly endedMs?: undefined }
+  | { readonly kind: 'vacant'; readonly endedMs: number }
+  | { readonly kind: 'claimed'; readonly endedMs: number; readonly claimedMs: number }
+  | { readonly kind: 'unusable'; readonly endedMs: number | undefined };
+
+/** What the search for a successor's hold has found. */
+export interface RoomCheck {
+  readonly isRoomless: boolean;
+  /** True while other tasks are charged for the successor's room. */
+  readonly isCrowded: boolean;
+  /** The quota that the successor keeps while it has no whole hold. */
+  readonly promise?: PromisedStart | undefined;
+}
+
+/** The replacement of one old task by a successor. Times are monotonic, except for `dueMs`. */
+export interface Replacement {
+  readonly jobKey: string;
+  /** The old task, as it was when it was first seen stopping, at `stoppedMs`. */
+  readonly old: OldTask;
+  readonly stoppedMs: number;
+  /** True if the old task's role was over-committed at that time. */
+  readonly wasOverCommitted: boolean;
+  readonly cause: keyof typeof CAUSES;
+  readonly successor: Successor;
+  /** The ReplicaSet for whose Pods Mezzo evicted the guest. A new leader does not know it. */
+  readonly heir?: string | undefined;
+  readonly state: ReplacementState;
+  /** True once Mezzo has seen the guest's owner in a rollout. */
+  readonly isForRollout?: boolean;
+  /** True once the successor has given up its held room. It keeps its quota. */
+  readonly hasLeftRoom?: boolean;
+  /** True once other tasks may have taken the quota of the old task. */
+  readonly hasLapsed?: boolean;
+  /** The time at which the back-off of the successor ends, if it has one. */
+  readonly dueMs?: number | undefined;
+  readonly lastCheck?: RoomCheck;
+}
+
+export const isOfReplica = ({ old: { pod } }: Replacement): boolean =>
+  pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember;
+
+export const isOfService = (replacement: Replacement): boolean =>
+  isOfReplica(replacement) || inGangService(replacement.old.pod) !== undefined;
+
+/** True if a guest of a service keeps its quota without room, until its successor has had time to start. */
+export const mayKeepOnlyQuota = (replacement: Replacement): boolean =>
+  isOfService(replacement) &&
+  replacement.state.kind !== 'unusable' &&
+  replacement.cause !== 'presumed';
+
+/** Gives a replacement to another instance. */
+export const renumbered = (
+  replacement: Replacement,
+  { jobKey, instance }: Pick<PromisedStart, 'jobKey' | 'instance'>,
+): Replacement => ({ ...replacement, jobKey, old: { ...replacement.old, instance } });
