@@ -170,28 +170,25 @@ describe('preemption', () => {
   };
 
   test.each([
-    { what: 'stops nothing if a task takes the room', late: podOf('2'), phases: [] },
-    { what: 'stops nothing if a task takes the host port', late: podOf('1', 8080), phases: [] },
-    { what: 'stops nothing if a task takes the last slot', late: podOf('1'), pods: 1, phases: [] },
-    { what: 'goes on if a task starts on the node', late: podOf('1', 9090), phases: ['Completed'] },
-  ])('a gang $what of a member during the dry runs', async ({ late, pods = 2, phases }) => {
+    { what: 'stops nothing if a Pod takes the room', late: podOf('2'), victims: 0 },
+    { what: 'stops nothing if a Pod takes the host port', late: podOf('1', 8080), victims: 0 },
+    { what: 'stops nothing if a Pod takes the last slot', late: podOf('1'), pods: 1, victims: 0 },
+    { what: 'goes on if a Pod starts on the node', late: podOf('1', 9090), victims: 3 },
+  ])('a gang $what of a member during the dry runs', async ({ late, pods = 2, victims }) => {
     addNode('node-2', { cpu: '4', pods: String(pods) });
-    const production = { role: 'web', tier: 'production' };
     const gang = { instances: 2, gang: { minCount: 2 }, podTemplate: podOf('3', 8080) };
-    world.make(SERVICE_JOBS, 'web/web', { ...production, ...gang });
+    world.make(SERVICE_JOBS, 'web/web', { role: 'web', tier: 'production', ...gang });
     await world.clock.advance(500);
-    let storedAtOnce = -1;
     onDryRun = async () => {
       onDryRun = () => Promise.resolve();
-      world.make(SERVICE_JOBS, 'web/late', { ...production, podTemplate: late });
+      // No hold stops a Pod that its author has bound.
+      const metadata = { name: 'late', namespace: 'plain' };
+      world.api.create(PODS, { metadata, spec: { ...late.spec, nodeName: 'node-2' } });
       await sleep(world.clock, 500);
-      world.clock.setTimer(50, () => {
-        storedAtOnce = phasesOf('web/web').length;
-      });
     };
     await world.clock.advance(45_000);
-    expect(world.serviceStatus('web/late').counts?.running).toBe(1);
-    expect([storedAtOnce, phasesOf('web/web')]).toEqual([phases.length, phases]);
+    expect(statusOf('batch').preempted ?? []).toHaveLength(victims);
+    expect(statusOf('web').counts?.running).toBe(victims === 0 ? 0 : 2);
   });
 
   test('a victim that ends during the dry runs leaves its quota to the plan', async () => {

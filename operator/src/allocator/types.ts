@@ -235,6 +235,8 @@ export interface Allocation {
   readonly yieldsToHolds?: boolean;
   /** True for a hold that older offers must leave room for. */
   readonly displacesOffers?: boolean;
+  /** True for the hold of a plan that is not stored yet. */
+  readonly isAssumed?: boolean;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;
   /** True for a preemptible task whose room reclaim may not get back. */

@@ -79,6 +79,8 @@ export interface HoldPurpose {
 
 // biome-ignore format: one row per purpose
 export const PURPOSES = {
+  /** A plan is decided, and is being checked and stored. */
+  assumed:           { source: 'assumed',    covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true, isOnlyKept: true },
   /** A preemption is recorded in `status.preemptions`, and has evicted nothing yet. */
   plannedPreemption: { source: 'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** A preemption has begun to evict. Giving up its room would waste the evictions. */
@@ -115,14 +117,19 @@ export const isUsable = ({ state }: Hold): boolean => state === 'usable';
 
 export const isWhole = ({ purpose }: HoldTarget): boolean => purpose.covers === 'whole';
 
+export const isAssumed = ({ purpose }: HoldTarget): boolean => purpose === PURPOSES.assumed;
+
+/** True if the instance will start in this hold, so that nothing more has to be done for its room. */
+export const servesInstance = (hold: HoldTarget): boolean => isWhole(hold) && !isAssumed(hold);
+
 /**
  * True if the hold may begin beside offers of its room. An update plans without offers, and a pass
  * rescinds none if its write seems to fail. The holds of frameworks are offered themselves.
  */
-export const displacesOffers = ({ purpose, framework }: HoldTarget): boolean =>
-  framework === undefined &&
-  purpose !== PURPOSES.comingRoom &&
-  (purpose.covers === 'whole' || purpose === PURPOSES.startingGang);
+export const displacesOffers = (hold: HoldTarget): boolean =>
+  hold.framework === undefined &&
+  hold.purpose !== PURPOSES.comingRoom &&
+  (servesInstance(hold) || hold.purpose === PURPOSES.startingGang);
 
 export const yieldsToHolds = ({ purpose }: HoldTarget): boolean =>
   purpose.yieldsTo === 'otherHolds';

@@ -17,7 +17,14 @@ import type {
 import type { World } from '../runtime/world.ts';
 import { isLeaving, type TaskView } from '../tasks/taskView.ts';
 import { heldPodsOf } from './heldPods.ts';
-import { displacesOffers, type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
+import {
+  displacesOffers,
+  type Hold,
+  type HoldTarget,
+  isAssumed,
+  isUsable,
+  yieldsToHolds,
+} from './hold.ts';
 import { isLaunchCached, type Ledger, liveTaskOf } from './ledger.ts';
 import type { Promises } from './quotaLedger.ts';
 
@@ -163,6 +170,7 @@ export function holdAllocation(hold: Hold): Allocation {
     holder: { instance, tier, resources, revocable, inherits, replaces: [], ...promise },
     ...(yieldsToHolds(hold) && { yieldsToHolds: true }),
     ...(displacesOffers(hold) && { displacesOffers: true }),
+    ...(isAssumed(hold) && { isAssumed: true }),
   };
 }
 

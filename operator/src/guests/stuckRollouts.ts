@@ -229,7 +229,7 @@ export class StuckRollouts {
     for (const joined of vacancies.length === 0 ? [[]] : prefixesOf(vacancies)) {
       const served = new Set(joined.map(({ instance }) => instance));
       const { tasks, agents } = roomForUpdate(
-        { ...cluster, currentSnapshot: cluster.snapshot, planned: () => [] },
+        { ...cluster, currentSnapshot: cluster.snapshot },
         { ...wish, group, sinceMs, ...(served.size > 0 && { served }) },
         (simulation) => decideReplaceable(simulation, group, wish),
       );

@@ -187,6 +187,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
         preemption,
         isDrained: (task) => holds.successors.isDrained(task),
         protectSuccessor: standIns.protectSuccessor,
+        assumed: holds.assumed,
         workloads: jobs,
         sizing,
         lateCreates,
@@ -227,7 +228,10 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const warnings = new EvictionWarnings({ world, clock, workloads: takers });
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const storedDrains = () => gatherStoredDrains(world);
-  const holds = new Holds({ ...options, ...sources, storedDrains }, [new VolumeHolds(sources)]);
+  const onRelease = () => loop.trigger();
+  const holds = new Holds({ ...options, ...sources, storedDrains, onRelease }, [
+    new VolumeHolds(sources),
+  ]);
   reviewSuccessorsOnStatus(world, holds);
   const unplaced = new UnplacedGuests(world, config.namespace);
   const suspects = new SuspectAgents({ world, clock, log, signal });
@@ -235,7 +239,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     ...options,
     launcher,
     holds: () => holds.list(),
-    promisedStarts: () => [...promisedStarts(holds, scheduler), unplaced.promises()],
+    promisedStarts: () => [holds.successors.promises(), unplaced.promises()],
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
@@ -262,7 +266,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     onSync: (key) => holds.successors.noteWorkload(key),
     priorityClasses: config.priorityClasses,
     books: () => preemption.latestBooks(),
-    decided: () => holds.decided.list,
+    decided: () => holds.assumed.list,
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
     isDrained: (task) => holds.successors.isDrained(task),
   });
@@ -303,12 +307,6 @@ function reviewSuccessorsOnStatus({ serviceJobs }: World, { successors }: Holds)
     successors.noteWorkload(jobKeyOf('ServiceJob', namespace, name));
   });
 }
-
-const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadScheduler) => [
-  successors.promises(),
-  scheduler.plannedSuccessors.promises(),
-  decided.list,
-];
 
 const wirePlaceholders = (
   { config, ...options }: ControllerSetOptions,

@@ -50,11 +50,6 @@ export interface ExistingTask extends ChargedTask {
 
 type Amounts = Pick<Host, 'resources' | 'revocable'>;
 
-export interface RoomOnAgent extends Amounts {
-  readonly agent: AgentId;
-  readonly pods: number;
-}
-
 interface Step {
   readonly by: 1 | -1;
   readonly agent: AgentId;
@@ -185,17 +180,6 @@ export class Simulation<H extends Host = AgentHost> {
     const pod = { node: agent, leaving: false, isNominated: true, placement };
     const task = charged ?? { ...group, resources: {}, revocable: {} };
     this.#apply(task, undefined, { by, agent, pod });
-  }
-
-  /**
-   * Removes free room from an agent without charging any role. Call it before the first step,
-   * because `undo` cannot revert it.
-   */
-  setAside({ agent, resources, revocable, pods }: RoomOnAgent): void {
-    const host = this.hostOn(agent);
-    if (host === undefined) return;
-    increment(this.#addedPods, agent, pods);
-    Object.assign(host, less(host, { resources, revocable }));
   }
 
   /**

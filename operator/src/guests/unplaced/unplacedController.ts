@@ -7,7 +7,7 @@ import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
-import { holdKey, isWhole } from '../../capacity/hold.ts';
+import { holdKey, servesInstance } from '../../capacity/hold.ts';
 import { occupiedAgentOf } from '../../capacity/ledger.ts';
 import { afterStart } from '../../capacity/quotaLedger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -104,7 +104,7 @@ export class UnplacedController implements Controller {
   /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
   #lines(due: readonly PendingTask[]): readonly Candidate[][] {
     const { world, holds } = this.#options;
-    const held = lazy(() => new Set(holds.list().filter(isWhole).map(holdKey)));
+    const held = lazy(() => new Set(holds.list().filter(servesInstance).map(holdKey)));
     const candidates = due.flatMap((task) => {
       const { group, instance, podName: name, gatedUid } = task;
       if (!gatedUid || group.gang || group.tier === 'revocable') return [];

@@ -51,11 +51,10 @@ export function gatherServiceJob(
   const { claims, trial } = reads;
   const { spec, group, templateHash, nowMs } = facts;
   const key = `${facts.namespace}/${facts.name}`;
-  const planned = lazy(() => scheduler.plannedSuccessors.list());
   const queuedSince = lazy(() => scheduler.queuedSince(group.jobKey));
   const queuedForMs = (instance: number): number => nowMs - (queuedSince().get(instance) ?? nowMs);
   const { coming } = lateCreates;
-  const cluster = { world, snapshot, currentSnapshot, planned, preemption, nowMs, coming };
+  const cluster = { world, snapshot, currentSnapshot, preemption, nowMs, coming };
   const backOff = { stopTimes: stops.forJob(key, facts), nowMs };
   const isGangRestored = restoresGang(facts, (gang) => preemption.hasRoomForGang(gang));
   const successor = lazy(() => {

@@ -9,7 +9,8 @@ import { isNodeReady } from '../../capacity/agents.ts';
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, watch } from '../../runtime/controller.ts';
-import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
+import { takesMore } from '../../scheduler/answers/roomForUpdate.ts';
+import { roomOfSuccessor } from '../../scheduler/holds/assumedHolds.ts';
 import { USER_BUDGETS } from '../../tasks/rules/jobBudget.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
@@ -79,11 +80,7 @@ export function createServiceJobController(
         room = plan.successors;
         return withPerAgent(withState(plan, facts, reads?.state), facts);
       });
-      recordSuccessors(context.scheduler, facts, {
-        ...gated,
-        // The step that decides deferred restarts again must not find their room taken.
-        successors: facts.defersRestarts ? { ...NO_SUCCESSORS, unplaced: room.unplaced } : room,
-      });
+      noteHeldUpdate(context.scheduler, facts, { ...gated, successors: room });
       // A user's budget may select single Pods, so the job's own budget depends on all of them.
       const isTied =
         job.spec.sla && world.budgets.byIndex(USER_BUDGETS, facts.namespace).length > 0;
@@ -91,6 +88,7 @@ export function createServiceJobController(
       return {
         ...withDiscoverable(withDrained(gated, context), facts, reads?.discoverable),
         steady,
+        rooms: facts.defersRestarts ? [] : roomsOf(facts, { ...gated, successors: room }),
       };
     },
     orphan: async ({ metadata }) => {
@@ -103,22 +101,24 @@ export function createServiceJobController(
       context.scheduler.heldUpdates.delete(key);
       observers.readiness.forget(key);
       observers.stops.forget(key);
-      context.scheduler.plannedSuccessors.forget(key);
     },
   });
 }
 
-/** Shows other updates the room that a plan counts on, and placeholders the room that it lacks. */
-function recordSuccessors(
+/** Returns the room of each successor that needs more than its old task leaves. */
+const roomsOf = ({ group }: SharedFacts, { successors, kills }: ServiceJobPlan) =>
+  kills.flatMap(({ task }) => {
+    const agent = successors.agents.get(task);
+    return agent && takesMore(task, group, agent) ? roomOfSuccessor(task, group, agent) : [];
+  });
+
+/** Shows placeholders the room that an update lacks. */
+function noteHeldUpdate(
   scheduler: JobContext['scheduler'],
-  { namespace, name, spec, group }: SharedFacts,
-  { successors: { agents, unplaced }, status, kills }: ServiceJobPlan,
+  { namespace, name, spec }: SharedFacts,
+  { successors: { unplaced }, status }: ServiceJobPlan,
 ): void {
   const key = `${namespace}/${name}`;
-  // The successor of an open preemption has its hold already.
-  const held = new Set(status.preemptions?.filter(isOpen).map(({ instance }) => instance));
-  const stopped = kills.flatMap(({ task }) => (held.has(task.instance) ? [] : task));
-  scheduler.plannedSuccessors.record(key, { group, agents, stopped });
   const wantsNodes =
     unplaced.length > 0 && !spec.perAgent && status.update?.state.startsWith('ROLLING_');
   if (wantsNodes) scheduler.heldUpdates.set(key, unplaced);

@@ -8,6 +8,7 @@ import type { CacheReader } from '../../runtime/cache.ts';
 import type { Source, Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { World } from '../../runtime/world.ts';
+import type { AssumedHolds } from '../../scheduler/holds/assumedHolds.ts';
 import type { SuccessorHolds } from '../../scheduler/holds/successorHolds.ts';
 import type { PreemptionAnswers } from '../../scheduler/passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
@@ -42,6 +43,7 @@ export interface JobContext {
   readonly restarts: Semaphore;
   /** Resolves once Pods outside Mezzo cannot take the room that is held for the Pod's successor. */
   readonly protectSuccessor: (pod: Pod) => Promise<void>;
+  readonly assumed: Pick<AssumedHolds, 'during'>;
   readonly isDrained: SuccessorHolds['isDrained'];
   readonly trials: PodTrials;
   readonly probes: ProbeResults;

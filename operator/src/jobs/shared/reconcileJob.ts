@@ -117,7 +117,9 @@ export async function reconcileJob<T extends JobObject>(
   memory.isExpected = expectedChanges(facts, plan);
   memory.slots = plan.steady && (slots ?? new OpenSlots(facts));
   const slotsMs = plan.steady && memory.slots?.record(facts, plan.steady);
-  const writeMs = await applyPlan(options, job, plan, run);
+  const writeMs = await options.assumed.during(plan.rooms ?? [], () =>
+    applyPlan(options, job, plan, run),
+  );
   // The rest of the reconcile is done. Throw anyway: otherwise the permission would count as
   // granted, and the job would retry immediately.
   if (prepared === undefined)

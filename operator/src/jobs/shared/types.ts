@@ -4,6 +4,7 @@ import type { ProcessProbation } from '../../../../common/model/processes/plan.t
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { PlannedRoom } from '../../scheduler/holds/assumedHolds.ts';
 import type { Intent } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { ClaimStarts } from '../claims/decideClaims.ts';
@@ -130,6 +131,8 @@ export interface JobPlan<Status> {
   readonly kills: readonly KillOrder[];
   /** The successors that preempt while their old tasks run. */
   readonly preempting?: readonly (DemandSlot & { readonly old: TaskView })[];
+  /** The room that the successors of `kills` need. It is held until their own holds begin. */
+  readonly rooms?: readonly PlannedRoom[];
   /** The tasks whose kill reason is removed, because their restart was interrupted. */
   readonly spared?: readonly TaskView[];
   /** The tasks that get the job's template hash, because a new Pod would be the same. */

@@ -23,7 +23,7 @@ test.each([
   const wish = { candidates: tasks, count: 1, leaving: [], owed: 1 };
   const agentsRead: number[] = [];
   const found = roomForUpdate(
-    { world, snapshot, currentSnapshot: snapshot, planned: () => [], coming: () => [], nowMs: 0 },
+    { world, snapshot, currentSnapshot: snapshot, coming: () => [], nowMs: 0 },
     { ...wish, group, sinceMs: 0 },
     (simulation) => {
       agentsRead.push(simulation.hosts.length);

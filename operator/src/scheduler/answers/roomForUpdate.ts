@@ -10,9 +10,9 @@
  *    without these tasks and the holds that yield. Preemption applies its own rules.
  *
  * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
- * room that its old task does not free, the steps run again on a current snapshot. This second run
- * excludes the room that the updates of other jobs plan to use. Its ledger has their promised
- * quota, because a job records its successors in the same synchronous step in which it asks.
+ * room that its old task does not free, the steps run again on a current snapshot. That has the room
+ * and the quota that other updates plan to use, because a job assumes the holds of its successors in
+ * the same synchronous step in which it asks.
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
@@ -35,7 +35,6 @@ import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import { type ClusterSources, simulate } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
@@ -46,7 +45,6 @@ export type UpdateRequest = ReplaceableInput<TaskView> & VictimQuestion;
 
 interface UpdateSources extends ClusterSources {
   readonly currentSnapshot: ClusterSources['snapshot'];
-  readonly planned: () => readonly PlannedSuccessor[];
   readonly preemption?: PreemptionAnswers | undefined;
 }
 
@@ -62,17 +60,15 @@ export function roomForUpdate(
   const { group } = request;
   const propose = lazy(() => askPreemption(sources, request));
   const found = findRoom(sources, request, { decide, propose });
-  const takesFreeRoom = (task: TaskView): boolean =>
-    found.agents?.get(task) !== task.agent || needsMore(group, task);
+  const takesFreeRoom = (task: TaskView) => takesMore(task, group, found.agents?.get(task));
   if (!found.preempting && !request.served && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
-  const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
-  const besideOthers: Decide = (simulation) => {
-    for (const { room } of ofOthers) simulation.setAside(room);
-    return decide(simulation);
-  };
-  return findRoom(current, request, { decide: besideOthers, propose });
+  return findRoom(current, request, { decide, propose });
 }
+
+/** True if a successor on `agent` needs room or quota that its old task does not free. */
+export const takesMore = (old: TaskView, group: TaskGroup, agent: AgentId | undefined): boolean =>
+  agent !== old.agent || needsMore(group, old);
 
 /** Runs steps 1 to 3 on one snapshot. */
 function findRoom(
@@ -83,8 +79,8 @@ function findRoom(
   const { group, served } = request;
   const inPlace = roomInPlace(sources, request, decide);
   if (inPlace !== undefined) return inPlace;
-  const isOwn = ({ heldFor, holder }: Allocation) =>
-    heldFor === group.jobKey && holder && served?.has(holder.instance);
+  const isOwn = ({ heldFor, holder, isAssumed }: Allocation) =>
+    heldFor === group.jobKey && holder && (isAssumed || served?.has(holder.instance));
   const holds = new Set(holdsIn(sources.snapshot().snapshot).filter(isOwn));
   const now = decide(simulateWithout(sources, group, { victims: [], holds }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
@@ -94,7 +90,7 @@ function findRoom(
   if (plans.size === 0) return blocked;
   const yields = ({ heldFor, holder }: Allocation) =>
     yielding.some(({ jobKey, instance }) => jobKey === heldFor && instance === holder?.instance);
-  const taken = new Set(holdsIn(sources.snapshot().snapshot).filter(yields));
+  const taken = new Set([...holds, ...holdsIn(sources.snapshot().snapshot).filter(yields)]);
   const later = decide(simulateWithout(sources, group, { victims: ending, holds: taken }));
   if (later.tasks.length === 0) return later;
   const preempting = [...plans.keys()].slice(0, later.tasks.length);

@@ -7,7 +7,13 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { type Hold, type HoldState, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import {
+  type Hold,
+  type HoldState,
+  type HoldTarget,
+  holdKey,
+  isWhole,
+} from '../../capacity/hold.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldTable } from './holdTable.ts';
@@ -63,7 +69,7 @@ interface HoldRules {
 export class HoldBook {
   readonly table: HoldTable;
   readonly #requests = new Map<string, HoldRequest>();
-  readonly #holds: Hold[] = [];
+  readonly #holds = new Map<string, Hold>();
   readonly #rules: HoldRules;
 
   constructor(table: HoldTable, rules: HoldRules) {
@@ -77,7 +83,7 @@ export class HoldBook {
 
   /** The holds that were added so far, except those in the state `idle`, which keep no room. */
   get holds(): readonly Hold[] {
-    return this.#holds;
+    return [...this.#holds.values()];
   }
 
   has(instance: Pick<Hold, 'jobKey' | 'instance'>): boolean {
@@ -85,24 +91,36 @@ export class HoldBook {
   }
 
   /**
-   * Turns the request into a hold, and returns the hold. An instance has at most one hold, so a
+   * Turns the request into a hold, and returns the hold. An instance has one such hold, so a
    * second request for the same instance is ignored and returns undefined. So is a partial request
    * for a member of a starting gang, whose place there covers all that it needs.
    */
   add(request: HoldRequest | undefined): Hold | undefined {
     if (request === undefined || this.#rules.maybeEnd(request)) return undefined;
     if (request.purpose.covers === 'part' && this.#rules.isStarting(request)) return undefined;
-    const verdict = this.#rules.verdictOn(request);
-    const { key, hold } = this.table.row(request, [verdict.state, verdict.deferred], (on) => {
-      on.topics.push(request.agent, holdKey(request));
-      return {
-        key: holdKey(request),
-        hold: holdOf(request, verdict, this.#rules.reservedForOthers),
-      };
-    });
+    return this.#enter(holdKey(request), request, this.#rules.verdictOn(request));
+  }
+
+  /**
+   * Adds a waiting hold for the room that the instance's own hold does not keep. It adds nothing
+   * if that hold is whole.
+   */
+  addBeside(request: HoldRequest): void {
+    const key = holdKey(request);
+    const [own, kept] = [this.#requests.get(key), this.#holds.get(key)];
+    if ((own && isWhole(own)) || this.#rules.maybeEnd(request)) return;
+    const deferred = kept?.agent === request.agent ? kept.resources : undefined;
+    this.#enter(`${key} beside`, request, { state: 'waiting', deferred });
+  }
+
+  #enter(key: string, request: HoldRequest, verdict: Decided): Hold | undefined {
     if (this.#requests.has(key)) return undefined;
+    const hold = this.table.row(request, [verdict.state, verdict.deferred], (on) => {
+      on.topics.push(request.agent, holdKey(request));
+      return holdOf(request, verdict, this.#rules.reservedForOthers);
+    });
     this.#requests.set(key, request);
-    if (hold.state !== 'idle') this.#holds.push(hold);
+    if (hold.state !== 'idle') this.#holds.set(key, hold);
     return hold;
   }
 }

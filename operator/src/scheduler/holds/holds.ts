@@ -39,6 +39,7 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { unendedTaskOf } from '../records/preemptionRecords.ts';
 import type { Workloads } from '../workload.ts';
+import { AssumedHolds } from './assumedHolds.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { gatherEndedHolds } from './endedHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
@@ -47,7 +48,6 @@ import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './hol
 import { HoldTable, isSameList, OVER_COMMITTED, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
-import { DecidedStarts } from './promisedStarts.ts';
 import type { ReplacementOptions } from './replacements.ts';
 import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
@@ -57,6 +57,8 @@ export interface HoldsOptions extends ReplacementOptions {
   readonly workloads: Workloads;
   /** Whether tasks are moved to make room. */
   readonly move?: boolean | undefined;
+  /** Called when room may have become free without an event. */
+  readonly onRelease?: () => void;
   readonly allocation: () => Pick<
     AllocationState,
     'agent' | 'watchAgents' | 'launches' | 'lastFigures' | 'snapshot' | 'unspent'
@@ -88,11 +90,7 @@ export class Holds {
   readonly comingRoom: ComingRoomHolds;
   readonly successors: SuccessorHolds;
   readonly gathered: GatheredHolds;
-  readonly decided = new DecidedStarts({
-    tasksOn: (agent) => this.#figuresOf({ agent })?.ledger.tasks ?? [],
-    hasEnded: (task) => hasEnded(this.#options.world, task),
-    onOutdated: (key) => this.#doubted.add(key),
-  });
+  readonly assumed: AssumedHolds;
   /**
    * Everything that requests holds, in order of precedence. If two sources request the same room,
    * or room for the same instance, the earlier source wins.
@@ -119,12 +117,25 @@ export class Holds {
     this.comingRoom = new ComingRoomHolds(options.clock);
     this.successors = new SuccessorHolds(options);
     this.gathered = new GatheredHolds(options);
+    this.assumed = new AssumedHolds({
+      world: options.world,
+      podsOn: (agent) => [
+        ...options.world.pods.byIndex('node', agent).map(({ metadata }) => cacheKey(metadata)),
+        ...(this.#figuresOf({ agent })?.ledger.tasks.map(({ key }) => key) ?? []),
+      ],
+      onEnd: (doubted) => {
+        for (const key of doubted) this.#doubted.add(key);
+        options.onRelease?.();
+      },
+    });
     this.#sources = [
       ...(options.move ? [moveHolds(options)] : []),
       preemptionHolds(options),
       this.comingRoom,
       this.successors,
       ...laterSources,
+      this.gathered,
+      this.assumed,
     ];
   }
 
@@ -151,6 +162,7 @@ export class Holds {
     this.#version += 1;
     this.comingRoom.release(request);
     this.successors.release(request);
+    this.assumed.release(request);
   }
 
   /** Returns to whom a hold has yielded. The write that records this may have failed. */
@@ -165,7 +177,7 @@ export class Holds {
   /** True while no task may be stopped for the instance, because it might not start in its room. */
   isInDoubt({ preemptor: jobKey, instance }: { preemptor: string; instance: number }): boolean {
     const key = holdKey({ jobKey, instance });
-    return this.#doubted.has(key) || this.decided.isOutdated(key);
+    return this.#doubted.has(key) || this.assumed.isOutdated(key);
   }
 
   /** Returns the room that is held now. */
@@ -256,9 +268,11 @@ export class Holds {
       },
     });
     for (const source of this.#sources) source.addTo(book);
-    const requests = reuse(this.#lists?.requests, book.requests);
-    this.gathered.addTo(book);
     const allRequests = reuse(this.#lists?.allRequests, book.requests);
+    const requests = reuse(
+      this.#lists?.requests,
+      allRequests.filter(({ purpose }) => purpose.covers !== 'growing'),
+    );
     return { holds: reuse(this.#lists?.holds, book.holds), requests, allRequests };
   }
 

@@ -6,6 +6,7 @@ import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { newTaskOf, type OpenMove, oldTaskOf, openMoves } from '../records/moveRecords.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import { pendingGroupOf } from '../workload.ts';
+import type { PlannedRoom } from './assumedHolds.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 
 /** Holds the new place of each task that moves. `preemptionHolds` holds the room that it leaves. */
@@ -34,18 +35,24 @@ export const withoutRevocable = (group: TaskGroup): TaskGroup => ({
   revocable: NO_RESOURCES,
 });
 
-function requestOf(
+const requestOf = (sources: WorkloadSources, { waiter, record, move }: OpenMove): HoldRequest => ({
+  ...destinationOf(sources, move, { jobKey: waiter.key, instance: record.instance }),
+  id: moveKey(record, move),
+  purpose: record.phase === 'Intended' ? PURPOSES.plannedMove : PURPOSES.move,
+});
+
+/** Returns the room that a task needs in its new place. */
+export function destinationOf(
   { world, workloads }: WorkloadSources,
-  { waiter, record, move }: OpenMove,
-): HoldRequest {
+  move: OpenMove['move'],
+  movesFor: NonNullable<HoldRequest['movesFor']>,
+): PlannedRoom {
   const target = { jobKey: move.job, instance: move.instance };
   const [workload, old] = [workloads.get(move.job), oldTaskOf(world, move)];
   const group = pendingGroupOf(workloads, target) ?? (old && workload?.mobilityOf?.(old)?.group);
   const tier = (workload ?? old)?.tier;
   return {
     ...target,
-    id: moveKey(record, move),
-    purpose: record.phase === 'Intended' ? PURPOSES.plannedMove : PURPOSES.move,
     agent: agentId(move.to),
     role: rolePath(move.role),
     ...(tier && { tier }),
@@ -53,7 +60,7 @@ function requestOf(
     ...(move.revocable && { revocable: parseResources(move.revocable) }),
     victims: [],
     movedPod: move.uid,
-    movesFor: { jobKey: waiter.key, instance: record.instance },
+    movesFor,
     // The claims were checked before the move. They may tie the replacement to the old agent for now.
     group:
       group && withoutRevocable({ ...group, constraints: group.constraints.filter(isWritten) }),

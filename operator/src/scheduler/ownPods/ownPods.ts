@@ -15,8 +15,8 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { Evictions } from '../evictions/evictVictims.ts';
-import type { PlanTools } from '../passes/applyPlans.ts';
 import { gatherPreemption } from '../passes/gatherPreemption.ts';
+import type { PlanTools } from '../passes/planTools.ts';
 import { componentOf, isOfEarlyChart, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
 
 export interface OwnPodOptions {

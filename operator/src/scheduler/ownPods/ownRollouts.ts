@@ -10,7 +10,7 @@ import { hasEnded } from '../../capacity/ledger.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
-import type { PlanTools } from '../passes/applyPlans.ts';
+import type { PlanTools } from '../passes/planTools.ts';
 import {
   decideOwnRollout,
   type OwnRollout,

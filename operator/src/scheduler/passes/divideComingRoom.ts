@@ -8,9 +8,9 @@ import { RoleOrder } from '../../placement/roleOrder.ts';
 import type { UserShares } from '../../placement/userShares.ts';
 import { compareRanks, preemptsByTier } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { PlannedTask } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
+import type { PlannedTask } from './planTools.ts';
 
 /**
  * Maximum number of agents and tasks that one call of `divideComingRoom` may examine. Any room that

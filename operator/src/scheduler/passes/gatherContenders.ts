@@ -1,13 +1,13 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
-import { holdKey, holdKeyFor } from '../../capacity/hold.ts';
+import { holdKey, holdKeyFor, isAssumed } from '../../capacity/hold.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { tasksBehind } from '../queue/backlogs.ts';
 import { queuesOf } from '../queuesOf.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { type Contender, withEssentials, withLowerWaits } from './decideSearchOrder.ts';
 import { inPlanOrder } from './gangs.ts';
+import type { PlanTools } from './planTools.ts';
 
 /** At most this many workloads behind a front get the room of terminating tasks in one pass. */
 const MAX_BEHIND = 500;
@@ -19,7 +19,9 @@ export function gatherContenders(
 ): readonly Contender[] {
   const { world, clock, holds, delayMs } = tools;
   const roleOf = gatherRoles(world);
-  const purposes = new Map(holds.requests().map((request) => [holdKey(request), request.purpose]));
+  // A group whose plan is only assumed keeps its place in the order of the searches.
+  const requests = holds.requests().filter((request) => !isAssumed(request));
+  const purposes = new Map(requests.map((request) => [holdKey(request), request.purpose]));
   const nowMs = clock.nowMs();
   const purposeOf = (task: PendingTask) =>
     purposes.size === 0 ? undefined : purposes.get(holdKeyFor(task));

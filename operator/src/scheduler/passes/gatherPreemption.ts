@@ -4,7 +4,7 @@ import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { holdKey, isWhole } from '../../capacity/hold.ts';
+import { holdKey, isAssumed, isWhole } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
@@ -65,7 +65,10 @@ export function gatherPreemption(
     hasReclaim(roles) || hasGuarantees(roles)
       ? () => sources.shares.read(current, imagined, roles)
       : undefined;
-  const requests = allocation.unspent(holds.requests());
+  // A question about a job's next tasks must not find them in the forecast already.
+  const requests = allocation
+    .unspent(holds.requests())
+    .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
   const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, {
     books,
     hasReclaim: hasReclaim(roles),
@@ -163,8 +166,8 @@ function quotaOfTasks(
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
-  // The forecast starts the task of each whole hold. That task may also have a promise, as a
-  // successor or as a plan that is being stored, and must not count twice.
+  // The forecast starts the task of each whole hold. That task may also have a promise as a
+  // successor, and must not count twice.
   const started = new Set(requests.filter(isWhole).map(holdKey));
   const ledger = ledgerWithoutHolds(gathered).filter(
     ({ jobKey, instance }) => instance === undefined || !started.has(holdKey({ jobKey, instance })),

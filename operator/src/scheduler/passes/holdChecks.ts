@@ -1,10 +1,10 @@
 import { holdKey } from '../../capacity/hold.ts';
 import { abandon } from '../records/preemptionRecords.ts';
 import { pendingGroupOf } from '../workload.ts';
-import type { PlanTools } from './applyPlans.ts';
 import type { CheckedHold } from './enterHolds.ts';
 import type { GatheringPasses } from './gathering/gatheringPasses.ts';
 import type { Pass } from './pass.ts';
+import type { PlanTools } from './planTools.ts';
 import { maybeDisplaceFor } from './yieldingHolds.ts';
 
 /** Holds that gather room can expire, so they are checked this often even if nothing changes. */
@@ -53,7 +53,6 @@ export class HoldChecks {
     await this.#judge(pass, note);
     const isCurrent =
       holds.gathered.isEmpty || (await this.#gathering.review(pass).catch(note)) === true;
-    if (!isCurrent) pass.dropState();
     this.#checked = isCurrent && errors.length === 0 ? { version, atMs } : undefined;
     return errors;
   }
@@ -80,14 +79,12 @@ export class HoldChecks {
         ({ target, whyBroken }) => whyBroken !== undefined && !givenUp.has(holdKey(target)),
       );
       if (broken.length === 0) return;
-      const displacing = maybeDisplace(broken);
-      if (displacing) await displacing.catch(note);
-      else {
+      const giveUpAll = async (): Promise<void> => {
         for (const { target } of broken) givenUp.add(holdKey(target));
         const byJob = Map.groupBy(broken, ({ target }) => (target.movesFor ?? target).jobKey);
         for (const [jobKey, ofJob] of byJob) await this.#giveUp(jobKey, ofJob).catch(note);
-      }
-      pass.dropState();
+      };
+      await pass.call(maybeDisplace(broken)?.catch(note) ?? giveUpAll());
     }
   }
 

@@ -1,9 +1,9 @@
 import { expectEnd } from '../../placement/preemption/state.ts';
 import type { Workload } from '../workload.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import { planRoom } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 import { holdsBeside } from './yieldingHolds.ts';
 
 /**

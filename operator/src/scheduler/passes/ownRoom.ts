@@ -9,8 +9,8 @@ import { holdKeyFor } from '../../capacity/hold.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { openPreemptions } from '../records/preemptionRecords.ts';
-import type { PlannedTask, PlanTools } from './applyPlans.ts';
 import type { GatheredState } from './gatherPreemption.ts';
+import type { PlannedTask, PlanTools } from './planTools.ts';
 
 const roomOf = ({ partial }: GatheredState, task: PendingTask) => partial.get(holdKeyFor(task));
 

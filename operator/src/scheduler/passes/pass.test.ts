@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { mapInSteps } from '../../runtime/inSlices.ts';
 import { sliceBudgetOf } from '../../runtime/sliceBudget.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { Pass } from './pass.ts';
+import type { PlanTools } from './planTools.ts';
 
 test('a pass gets one slice in each turn of the event loop, however many reconciles wait', async () => {
   let [nowMs, steps] = [0, ''];

@@ -1,18 +1,16 @@
 import { sleep } from '../../../../common/ports/clock.ts';
-import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
-import { PlanBatch } from './planBatch.ts';
+import type { PlanTools } from './planTools.ts';
 
 /**
  * Caches the cluster state and the waiting groups (*contenders*) for one preemption pass.
  *
  * A pass runs in time *slices*, and lets other work run between them. The cache is kept across
  * slices, so it may be outdated. A plan from outdated data must not be applied: call `refresh` and
- * decide again first.
+ * decide again first. Every wait for the API server goes through `call`.
  */
 export class Pass {
-  readonly batch: PlanBatch;
   readonly #tools: PlanTools;
   readonly #readContenders: () => readonly Contender[];
   #state:
@@ -24,7 +22,6 @@ export class Pass {
   #formerVisits = 0;
 
   constructor(tools: PlanTools, readContenders: () => readonly Contender[]) {
-    this.batch = new PlanBatch(tools);
     this.#tools = tools;
     this.#readContenders = readContenders;
     this.#sliceStartMs = tools.clock.monotonicMs();
@@ -34,13 +31,22 @@ export class Pass {
     const { index } = this.#tools;
     if (this.#state?.changes === index.changes) return this.#state.of;
     this.dropState();
-    const holds = { gathered: this.#tools.holds.gathered, requests: () => this.batch.requests() };
-    const of = gatherPreemption({ ...this.#tools, holds });
+    const of = gatherPreemption(this.#tools);
     this.#state = { of, slice: this.#slice, changes: index.changes };
     return of;
   }
 
-  /** Drops the cached state. Call it after every write to the cluster. */
+  /** Awaits calls of the API server, and then forgets all that was read before their answer. */
+  async call<T>(calls: Promise<T>): Promise<T> {
+    try {
+      return await calls;
+    } finally {
+      this.dropState();
+      this.dropContenders();
+    }
+  }
+
+  /** Drops the cached state. Call it when a search has left its plans in the forecast. */
   dropState(): void {
     this.#formerVisits = this.visits;
     this.#state = undefined;

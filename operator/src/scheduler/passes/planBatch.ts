@@ -1,34 +1,35 @@
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
-import { holdKey } from '../../capacity/hold.ts';
-import type { HoldRequest } from '../holds/holdBook.ts';
-import { unendedTaskOf } from '../records/preemptionRecords.ts';
-import { applyPlans, type PlanTools, requestFor } from './applyPlans.ts';
+import { commitPlan } from './commitPlan.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
+import type { Pass } from './pass.ts';
 import type { RoomPlan } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 
 const MAX_WORKLOADS = 32;
 
 interface Entry {
-  readonly requests: readonly HoldRequest[];
+  readonly jobKey: string;
   /** True if all these plans are stored, and all earlier ones. */
   readonly isStored: Promise<boolean>;
 }
 
 /**
  * The plans that a pass has decided and is still storing. The pass goes on meanwhile, so a workload
- * does not wait for the dry runs of all workloads before it. Later searches count these plans as
+ * does not wait for the dry runs of all workloads before it. Later searches see their assumed
  * holds. If a plan is not stored, the searches that counted on it are repeated.
  */
 export class PlanBatch {
   readonly #tools: PlanTools;
+  readonly #pass: Pass;
   #entries: Entry[] = [];
   /** The groups that search again if a plan is not stored. */
   #dependents = new Set<Contender>();
   readonly #conflicted = new Set<string>();
 
-  constructor(tools: PlanTools) {
+  constructor(tools: PlanTools, pass: Pass) {
     this.#tools = tools;
+    this.#pass = pass;
   }
 
   get size(): number {
@@ -48,25 +49,8 @@ export class PlanBatch {
         plan.rescind.length === 0 &&
         plan.rule !== 'ReclaimFairShare' &&
         group.offer === undefined &&
-        this.#entries.every(({ requests }) => requests[0]?.jobKey !== group.jobKey),
+        this.#entries.every(({ jobKey }) => jobKey !== group.jobKey),
     );
-  }
-
-  /** Returns all hold requests, with those of the plans that have none yet. */
-  requests(): readonly HoldRequest[] {
-    const { holds, world } = this.#tools;
-    if (this.isEmpty) return holds.requests();
-    const held = new Set(holds.requests().map(holdKey));
-    const planned = this.#entries
-      .flatMap(({ requests }) => requests)
-      .filter((request) => !held.has(holdKey(request)))
-      .map((request) => {
-        const victims = request.victims.flatMap(
-          ({ key, pod }) => unendedTaskOf(world, key, pod.metadata.uid) ?? [],
-        );
-        return { ...request, victims };
-      });
-    return [...holds.requests(), ...planned];
   }
 
   /** Notes a search that has counted on the plans so far. */
@@ -74,14 +58,8 @@ export class PlanBatch {
     if (!this.isEmpty) this.#dependents.add(contender);
   }
 
-  /** Like `applyPlans`. The dry runs begin now, and the write waits for the earlier plans. */
-  apply(
-    contender: Contender,
-    { due }: RoomPlan,
-    state: GatheredState,
-  ): Promise<string | undefined> {
-    const tools = this.#tools;
-    const requests = due.map((each) => requestFor(tools, each));
+  /** Like `commitPlan`. The dry runs begin now, and the write waits for the earlier plans. */
+  commit(contender: Contender, { due }: RoomPlan, state: GatheredState) {
     const previous = this.#entries.at(-1)?.isStored ?? Promise.resolve(true);
     let isComplete = false;
     const mayStore = async (agreed: number): Promise<boolean> => {
@@ -90,16 +68,16 @@ export class PlanBatch {
       isComplete = isValid && agreed === due.length;
       return isValid;
     };
-    const applied = tools.holds.decided.during(due, () => applyPlans(tools, due, state, mayStore));
-    const isStored = applied.then(
+    const committed = commitPlan(this.#tools, this.#pass, { planned: due, state, mayStore });
+    const isStored = committed.then(
       () => isComplete,
       (error: unknown) => {
         this.#noteFailure(contender, error);
         return false;
       },
     );
-    this.#entries.push({ requests, isStored });
-    return applied;
+    this.#entries.push({ jobKey: contender.tasks[0].group.jobKey, isStored });
+    return committed;
   }
 
   /** A workload's own status write must not cost it its search, so it has a second one in a pass. */

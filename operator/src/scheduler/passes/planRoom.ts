@@ -10,7 +10,6 @@ import { NO_HELP, type NoPlan } from '../../placement/preemption/searchAgents.ts
 import type { Terms } from '../../placement/preemption/terms.ts';
 import { compareRanks, EVICTION_RULES, nameRules, preemptsByTier } from '../../sharing/rank.ts';
 import { MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from '../records/preemptionRecords.ts';
-import type { PlannedTask, PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import { gatherAwaitedOffers, NO_AWAITED_OFFERS } from './frameworks/awaitedOffers.ts';
 import { byGroup, membersOf } from './gangs.ts';
@@ -18,6 +17,7 @@ import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import { findTakenRoom, inOwnRoom, openOwnRoom } from './ownRoom.ts';
+import type { PlannedTask, PlanTools } from './planTools.ts';
 
 /**
  * Maximum number of agents and tasks that the search for one group may examine. The limit is high,

@@ -1,7 +1,9 @@
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import { successorIn, type Workload } from '../workload.ts';
-import { askServer, type PlanTools, record } from './applyPlans.ts';
+import { commitPlan } from './commitPlan.ts';
+import type { Pass } from './pass.ts';
+import type { PlanTools } from './planTools.ts';
 import { proposeVictims, searchForUpdate } from './proposeVictims.ts';
 
 /** True if an update asks for preemptions, and none of them has begun. */
@@ -9,11 +11,12 @@ export const asksToPreempt = ({ scheduler, clock }: PlanTools, workload: Workloa
   !workload.records.preemptions.some((open) => isOpen(open) && successorIn(workload, open)) &&
   (scheduler.rejectionOf(workload.key)?.retryAtMs ?? 0) <= clock.nowMs();
 
-/**
- * Stores a preemption for each successor of an update's next batch. A successor that needs only tasks
- * that end anyway gets a record too, because nothing else would hold its room.
- */
-export async function preemptForUpdate(tools: PlanTools, workload: Workload): Promise<void> {
+/** Stores a preemption for each successor of an update's next batch. */
+export async function preemptForUpdate(
+  tools: PlanTools,
+  pass: Pass,
+  workload: Workload,
+): Promise<void> {
   const tasks = new Map(workload.successors?.map(({ old, task }) => [old, task]));
   const [first] = tasks.values();
   if (first === undefined) return;
@@ -21,13 +24,13 @@ export async function preemptForUpdate(tools: PlanTools, workload: Workload): Pr
   const question = { ...first, groupOf, candidates: [...tasks.keys()], count: tasks.size };
   const search = searchForUpdate(tools, question);
   const { plans } = proposeVictims(tools, question, search);
-  const planned = Array.from(plans, ([old, plan]) => ({ task: tasks.get(old) ?? first, plan }));
-  await tools.holds.decided.during(planned, async () => {
-    const { agreed } = await askServer(tools, workload.key, planned);
-    const current = tools.workloads.get(workload.key);
-    if (current === undefined || agreed.length === 0) return workload.requestReport();
-    await record(tools, current, { planned: agreed }, search.state.forecast);
-    tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
-    await search.displace?.(agreed.map(({ plan }) => plan.agent.id));
-  });
+  const planned = Array.from(plans, ([old, plan]) => ({
+    task: tasks.get(old) ?? first,
+    plan,
+    old,
+  }));
+  const { stored } = await commitPlan(tools, pass, { planned, state: search.state });
+  if (stored.length === 0) workload.requestReport();
+  else if (search.displace)
+    await pass.call(search.displace(stored.map(({ plan }) => plan.agent.id)));
 }

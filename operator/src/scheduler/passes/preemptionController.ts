@@ -41,11 +41,11 @@ import {
   successorIn,
   type Workload,
 } from '../workload.ts';
-import type { PlanOptions, PlanTools } from './applyPlans.ts';
 import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
 import type { Bursts } from './gathering/bursts.ts';
 import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
+import type { PlanOptions, PlanTools } from './planTools.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { previewReclaim, previewSupposed, type SupposedPreview } from './previewReclaim.ts';
 import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';

@@ -9,21 +9,22 @@ import type { Obstacle } from '../obstacles/obstacleTable.ts';
 import { queuesOf } from '../queuesOf.ts';
 import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
-import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { VersionWatch } from './clusterVersion.ts';
+import { commitPlan } from './commitPlan.ts';
 import { type Contender, membersOf } from './decideSearchOrder.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { gatherContenders, preemptingBehind } from './gatherContenders.ts';
 import { Bursts } from './gathering/bursts.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
-import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
+import { type GatheredState, gatherPreemption, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
 import { blocked, type Outcome, warningOf } from './outcome.ts';
 import { releaseTakenRoom } from './ownRoom.ts';
 import { Pass } from './pass.ts';
-import type { PlanBatch } from './planBatch.ts';
+import { PlanBatch } from './planBatch.ts';
 import { MAX_GROUP_VISITS, type RoomPlan } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
 import { SearchOrder } from './searchOrder.ts';
 import { searchRoom } from './yieldingHolds.ts';
@@ -41,6 +42,13 @@ const BUDGETS = [
 /** The visits of one tier in a pass. The `fruitful` ones led to plans that joined the batch. */
 type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
 
+/** What the searches of one pass share. */
+interface Searches {
+  /** The version of the cluster at which the pass began. */
+  readonly version: number;
+  readonly batch: PlanBatch;
+}
+
 /**
  * Finds room for waiting tasks. A pass runs about once a second:
  *
@@ -50,9 +58,9 @@ type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
  *    since its last search. `BUDGETS` and `decideSearchOrder` set the order of the searches. A group
  *    that no eviction can help *sleeps*, and does not search (`Obstacles`). Before its searches,
  *    each tier serves updates (`preemptForUpdate`) and tries moves (`MovePasses`).
- * 4. If a search has a plan, ask the API server whether it would allow the evictions and the new
- *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
- *    (`applyPlans`). The next searches need not wait for the answers (`PlanBatch`).
+ * 4. If a search has a plan, hold its room, and ask the API server whether it would allow the
+ *    evictions and the new Pods. Then store the plan in the workload's `status.preemptions`
+ *    (`commitPlan`). The next searches need not wait for the answers (`PlanBatch`).
  * 5. Begin to gather room for a group that still has none (`GatheringPasses`).
  * 6. Tell the workloads whose reason for waiting has changed.
  *
@@ -192,18 +200,16 @@ export class PreemptionPasses {
       hasOwnRoom,
     ).filter((rival) => this.#hopeless.get(keyOf(rival)) === undefined);
     if (rivals.length === 0) return;
-    pass.refresh();
-    const state = pass.state();
+    // The division changes the forecast, so it gets one of its own.
+    const state = gatherPreemption(this.#tools);
     const queues = [...rivals.map(({ tasks }) => tasks), ...preemptingBehind(this.#tools, rivals)];
     const promises = divideComingRoom(state, queues, {
       sharesIn: (pool) => allocation.shareTree(pool),
       users: this.#tools.scheduler.userShares(),
     });
-    if (promises.length > 0) pass.dropState();
-    const planned = promises.filter(({ plan }) => plan.awaitsTasks);
-    for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())
-      await this.#tolerate(applyPlans(this.#tools, ofJob, state));
-    if (planned.length > 0) pass.dropContenders();
+    const coming = promises.filter(({ plan }) => plan.awaitsTasks);
+    for (const planned of Map.groupBy(coming, ({ task }) => task.group.jobKey).values())
+      await this.#tolerate(commitPlan(this.#tools, pass, { planned, state }));
   }
 
   /**
@@ -216,6 +222,7 @@ export class PreemptionPasses {
       .contenders()
       .filter((contender) => this.#isDue(contender, version, hasOffers));
     const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
+    const searches = { version, batch: new PlanBatch(this.#tools, pass) };
     this.#searchOrder.beginPass();
     for (const limits of BUDGETS) {
       const { tier } = limits;
@@ -225,8 +232,8 @@ export class PreemptionPasses {
       // The workloads that move up in a backlog follow in the same pass. They too try moves first.
       do {
         if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
-        await this.#searchAll(pass, due, { version, budget });
-        await this.#finishBatch(pass, version);
+        await this.#searchAll(pass, due, searches, budget);
+        await this.#finishBatch(pass, searches);
         due = this.#takeMovedUp(pass);
       } while (due.length > 0);
     }
@@ -235,7 +242,8 @@ export class PreemptionPasses {
   async #searchAll(
     pass: Pass,
     due: readonly Contender[],
-    { version, budget }: { readonly version: number; readonly budget: Budget },
+    searches: Searches,
+    budget: Budget,
   ): Promise<void> {
     const before = pass.visits;
     for (const next of this.#searchOrder.order(due, budget.tier)) {
@@ -254,13 +262,10 @@ export class PreemptionPasses {
       // to get a plan, and a plan based on an outdated forecast would have to be made again.
       if (this.#isPromising(next) && budget.used === 0 && pass.visits === before) pass.refresh();
       if (budget.tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
-      const [visits, plans] = [pass.visits, pass.batch.size];
-      await this.#search(pass, next, version);
-      if (pass.batch.size > plans) budget.fruitful += pass.visits - visits;
-      await this.#repeatSearch(pass, next, {
-        version,
-        maxVisits: before + maxVisits - budget.used,
-      });
+      const [visits, plans] = [pass.visits, searches.batch.size];
+      await this.#search(pass, next, searches);
+      if (searches.batch.size > plans) budget.fruitful += pass.visits - visits;
+      await this.#repeatSearch(pass, next, searches, before + maxVisits - budget.used);
     }
     budget.used += pass.visits - before;
   }
@@ -269,29 +274,25 @@ export class PreemptionPasses {
   async #repeatSearch(
     pass: Pass,
     last: Contender,
-    limits: { readonly version: number; readonly maxVisits: number },
+    searches: Searches,
+    maxVisits: number,
   ): Promise<void> {
-    if (last.lowerSinceMs === undefined || pass.visits >= limits.maxVisits) return;
+    if (last.lowerSinceMs === undefined || pass.visits >= maxVisits) return;
     if (!this.#outcomes.get(keyOf(last))?.isPartlyServed) return;
-    await this.#finishBatch(pass, limits.version);
+    await this.#finishBatch(pass, searches);
     if (pass.isSliceOver) await pass.yield();
-    pass.dropContenders();
     const next = pass.contenders().find((each) => keyOf(each) === keyOf(last));
     if (next === undefined || next.tasks.length >= last.tasks.length) return;
-    await this.#search(pass, next, limits.version);
-    await this.#repeatSearch(pass, next, limits);
+    await this.#search(pass, next, searches);
+    await this.#repeatSearch(pass, next, searches, maxVisits);
   }
 
-  async #finishBatch(pass: Pass, version: number): Promise<void> {
-    while (!pass.batch.isEmpty) {
-      const again = await pass.batch.finish();
-      pass.dropState();
-      pass.dropContenders();
-      for (const contender of again) {
+  async #finishBatch(pass: Pass, searches: Searches): Promise<void> {
+    while (!searches.batch.isEmpty)
+      for (const contender of await searches.batch.finish()) {
         if (pass.isSliceOver) await pass.yield();
-        await this.#search(pass, contender, version);
+        await this.#search(pass, contender, searches);
       }
-    }
   }
 
   #takeMovedUp(pass: Pass): Contender[] {
@@ -305,8 +306,7 @@ export class PreemptionPasses {
     for (const key of Array.from(this.#tools.scheduler.preemptingUpdates)) {
       const workload = this.#tools.workloads.get(key);
       if (workload?.tier !== tier || !asksToPreempt(this.#tools, workload)) continue;
-      await this.#tolerate(preemptForUpdate(this.#tools, workload));
-      pass.dropState();
+      await this.#tolerate(preemptForUpdate(this.#tools, pass, workload));
       if (pass.isSliceOver) await pass.yield();
     }
   }
@@ -329,7 +329,7 @@ export class PreemptionPasses {
     await pass.run(Rights.prepare(pass.state(), group, { stopsNothing, times }));
   }
 
-  async #search(pass: Pass, next: Contender, version: number): Promise<void> {
+  async #search(pass: Pass, next: Contender, searches: Searches): Promise<void> {
     const contender = pass.latest(next);
     if (!contender || this.#tools.scheduler.nextInLine.delays(contender.tasks[0].group)) return;
     const pause = this.#notePause(contender);
@@ -342,26 +342,55 @@ export class PreemptionPasses {
     const isHopeless = this.#hopeless.get(keyOf(contender)) !== undefined;
     const found = searchRoom(this.#tools, pass.state(), { ...contender, stopsNothing }, isHopeless);
     const { state, roomPlan, displace } = found;
-    if (pause !== undefined && roomPlan.plans.length === 0) {
-      if (roomPlan.hasChangedState) pass.dropState();
-      return;
-    }
-    const writes = roomPlan.due.length > 0 || this.#uselessOf(contender, roomPlan).length > 0;
-    const batch = !displace && pass.batch.takes(roomPlan) && pass.batch;
-    if (writes && (pass.isAged || !(batch || pass.batch.isEmpty))) {
-      pass.dropState();
-      if (!batch) await this.#finishBatch(pass, version);
+    const { isAged } = pass;
+    if (roomPlan.due.length > 0 || roomPlan.hasChangedState) pass.dropState();
+    if (pause !== undefined && roomPlan.plans.length === 0) return;
+    const useless = this.#uselessOf(contender, roomPlan);
+    const writes = roomPlan.due.length > 0 || useless.length > 0;
+    const { version, batch } = searches;
+    const joins = !displace && batch.takes(roomPlan);
+    if (writes && (isAged || !(joins || batch.isEmpty))) {
+      if (!joins) await this.#finishBatch(pass, searches);
       if (pass.isSliceOver) await pass.yield();
       pass.refresh();
-      return await this.#search(pass, contender, version);
+      return await this.#search(pass, contender, searches);
     }
-    pass.batch.noteSearch(contender);
+    batch.noteSearch(contender);
+    const { group } = contender.tasks[0];
     const victims = roomPlan.due.flatMap(({ plan }) => plan.victims);
-    this.bursts.notePlan(contender.tasks[0].group, victims, state.forecast.bursts);
-    if (!(await this.#serve(contender, roomPlan, { state, version, batch }))) {
-      pass.dropState();
-      if (displace) await this.#tolerate(displace(roomPlan.plans.map(({ agent }) => agent.id)));
+    this.bursts.notePlan(group, victims, state.forecast.bursts);
+    this.#noteOutcome(contender, roomPlan, { state, version });
+    if (useless.length > 0) {
+      const why = 'cannot start, because other members of its gang have lost their room';
+      const causes = new Map(useless.map(({ instance }) => [instance, { why }]));
+      await this.#tolerate(pass.call(abandon(this.#tools, group.jobKey, causes)));
     }
+    if (roomPlan.due.length > 0) await this.#commit(pass, contender, found, joins && batch);
+  }
+
+  /** Commits the plan that a search has found. It does not wait for a plan that joins the batch. */
+  async #commit(
+    pass: Pass,
+    contender: Contender,
+    { state, roomPlan, displace }: ReturnType<typeof searchRoom>,
+    batch: PlanBatch | false,
+  ): Promise<void> {
+    const { group } = contender.tasks[0];
+    const { due: planned, isWhole: isGang } = roomPlan;
+    const committed = this.#tolerate(
+      batch
+        ? batch.commit(contender, roomPlan, state)
+        : commitPlan(this.#tools, pass, { planned, state, isWhole: isGang }),
+    ).then(({ refusal } = { stored: [] }) => {
+      if (refusal)
+        this.#outcomes.set(keyOf(contender), blocked(group, `preemption is blocked ${refusal}`));
+    });
+    if (batch) return;
+    await committed;
+    releaseTakenRoom(this.#tools, group.jobKey, roomPlan);
+    if (isGang) this.#noteHolds();
+    if (displace)
+      await this.#tolerate(pass.call(displace(roomPlan.plans.map(({ agent }) => agent.id))));
   }
 
   /**
@@ -413,15 +442,11 @@ export class PreemptionPasses {
     return why;
   }
 
-  /**
-   * Records the result of a group's search, and applies the plans that it found. Returns false if
-   * `state` is outdated afterwards.
-   */
-  async #serve(
+  #noteOutcome(
     contender: Contender,
     roomPlan: RoomPlan,
-    { state, version, batch }: { state: GatheredState; version: number; batch: PlanBatch | false },
-  ): Promise<boolean> {
+    { state, version }: { readonly state: GatheredState; readonly version: number },
+  ): void {
     const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
     const { jobKey } = group;
@@ -449,32 +474,6 @@ export class PreemptionPasses {
       hopeless: this.#hopeless.get(queue),
       countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
     });
-    const useless = this.#uselessOf(contender, roomPlan);
-    if (useless.length > 0) {
-      const why = 'cannot start, because other members of its gang have lost their room';
-      await this.#tolerate(
-        abandon(this.#tools, jobKey, new Map(useless.map((record) => [record.instance, { why }]))),
-      );
-    }
-    if (due.length === 0) return !roomPlan.hasChangedState && useless.length === 0;
-    const noteRefusal = (why: string | undefined): void => {
-      if (why !== undefined)
-        this.#outcomes.set(queue, blocked(group, `preemption is blocked ${why}`));
-    };
-    if (batch) {
-      batch
-        .apply(contender, roomPlan, state)
-        .then(noteRefusal, (error) => this.#errors.push(error));
-      return false;
-    }
-    const apply = roomPlan.isWhole ? applyWhole : applyPlans;
-    const refusal = await this.#tolerate(
-      this.#tools.holds.decided.during(due, () => apply(this.#tools, due, state)),
-    );
-    releaseTakenRoom(this.#tools, jobKey, roomPlan);
-    if (roomPlan.isWhole) this.#noteHolds();
-    noteRefusal(refusal);
-    return false;
   }
 
   /** Asks a workload to update its status if its reason for waiting has changed. */

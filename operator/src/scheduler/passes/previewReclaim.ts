@@ -22,12 +22,12 @@ import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { openOwnRoom } from './ownRoom.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 import { type SupposedTasks, supposeTasks } from './supposeTasks.ts';
 
 /**

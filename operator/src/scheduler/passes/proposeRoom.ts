@@ -2,10 +2,10 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 import { searchWithYielding } from './yieldingHolds.ts';
 
 /** Whether a pass would find room for `minCount` members of a gang without stopping any task. */

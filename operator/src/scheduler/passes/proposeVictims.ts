@@ -15,10 +15,10 @@ import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { decidePause } from '../records/decidePause.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 import { searchWithYielding } from './yieldingHolds.ts';
 
 /** Describes an update that wants to replace tasks, but has no room for their successors. */

@@ -1,6 +1,6 @@
 import type { Tier } from '../../../../common/model/job.ts';
-import type { PlanTools } from './applyPlans.ts';
 import { type Contender, decideSearchOrder, headsFirst, sortPeers } from './decideSearchOrder.ts';
+import type { PlanTools } from './planTools.ts';
 
 /** Remembers the searches of earlier passes, and orders those of the present one. */
 export class SearchOrder {

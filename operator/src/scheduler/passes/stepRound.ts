@@ -9,8 +9,9 @@ import { finished, HOLD_MS, isAged, type Step } from '../records/decideStep.ts';
 import { isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, openPreemptions, saveChanges } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload } from '../workload.ts';
-import { endOf, type PlanTools } from './applyPlans.ts';
 import { needsNoVictims } from './needsNoVictims.ts';
+import { endOf } from './newRecord.ts';
+import type { PlanTools } from './planTools.ts';
 
 /** While evictions go on, the stored deadline lags by at most this. A new leader counts from it. */
 const MAX_LAG_MS = HOLD_MS / 6;

@@ -5,7 +5,7 @@ import { type GatheredSnapshot, taskAllocation } from '../../capacity/snapshot.t
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { PlanTools } from './applyPlans.ts';
+import type { PlanTools } from './planTools.ts';
 
 /** How the cluster of a what-if question differs from the real one. */
 export interface SupposedTasks {

@@ -16,10 +16,10 @@ import { compareRanks, ruleFor } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
-import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { planRoom } from './planRoom.ts';
+import type { PlanTools } from './planTools.ts';
 
 /** Until a move stops a task, its new places are held only for the sake of the waiting instance. */
 const ownerOf = (hold: HoldRequest) =>

@@ -1,7 +1,7 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty, sizeKey } from '../../../../common/model/resources.ts';
-import { holdKey, holdKeyFor, isWhole } from '../../capacity/hold.ts';
+import { holdKey, holdKeyFor, servesInstance } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures, ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
@@ -46,7 +46,7 @@ export function gatherNodeDemand(
   const held = new Map(
     holds
       .requests()
-      .filter(isWhole)
+      .filter(servesInstance)
       .map((hold) => [holdKey(hold), hold.agent]),
   );
   const heldOn = (task: PendingTask) => held.get(holdKeyFor(task));

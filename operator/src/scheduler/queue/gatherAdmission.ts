@@ -17,7 +17,6 @@ import {
   type ResourceQuota,
 } from './decideQuotaRoom.ts';
 
-export { RECHECK_MS } from '../../tasks/dryRunTimes.ts';
 
 export interface AdmissionSources {
   readonly kube: Pick<KubeApi, 'create' | 'list' | 'patch'>;

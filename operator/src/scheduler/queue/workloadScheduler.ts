@@ -31,7 +31,6 @@ import type { Placement } from '../../placement/matcher.ts';
 import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts';
 import type { UserShares } from '../../placement/userShares.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
-import { PlannedSuccessors } from '../holds/plannedSuccessors.ts';
 import { namespaceOf, taskKey } from '../taskKey.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
@@ -72,8 +71,6 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly heldUpdates = new Map<string, readonly UnplacedSuccessor[]>();
   /** The keys of the workloads that have `successors`. */
   readonly preemptingUpdates = new Set<string>();
-  /** The successors that have planned room but no hold yet. */
-  readonly plannedSuccessors: PlannedSuccessors;
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: PoolWaits;
   readonly backlogs: Backlogs;
@@ -87,7 +84,6 @@ export class WorkloadScheduler implements OwnScheduler {
 
   constructor(options: WorkloadSchedulerOptions) {
     this.#options = options;
-    this.plannedSuccessors = new PlannedSuccessors(options.world.pods);
     this.poolWaits = new PoolWaits({
       ...options,
       consumption: () => options.loop.state.lastTotals().consumption,

@@ -5,7 +5,7 @@ import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { advertisedCapacity } from '../../capacity/agents.ts';
-import { holdKey } from '../../capacity/hold.ts';
+import { holdKey, isAssumed } from '../../capacity/hold.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { SeenNode } from '../../placement/podRules/seen.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
@@ -55,11 +55,11 @@ const nameOf = (request: HoldRequest): string =>
 
 /**
  * True if the hold is *firm*: it gives up its room only to meet a role's guarantee, or never. Only
- * firm holds get a stand-in. The other holds gather room, or keep room next to a volume. They may
- * last for hours, and no task was stopped for them.
+ * firm holds get a stand-in. The other holds gather room, keep room next to a volume, or are
+ * only assumed. No task was stopped for them, and some may last for hours.
  */
-const isFirm = ({ purpose: { yieldsTo } }: HoldRequest): boolean =>
-  yieldsTo === 'nothing' || yieldsTo === 'guarantees';
+const isFirm = (hold: HoldRequest): boolean =>
+  !isAssumed(hold) && ['nothing', 'guarantees'].includes(hold.purpose.yieldsTo);
 
 /**
  * Decides which stand-ins to create and to delete. A hold needs a stand-in if `isFirm` accepts the

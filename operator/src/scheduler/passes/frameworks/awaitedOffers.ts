@@ -28,8 +28,8 @@ import { ruleOnceStarted } from '../../../sharing/taker.ts';
 import { classOf } from '../../../sharing/taskClasses.ts';
 import { runningOf } from '../../frameworks/gatherAssumed.ts';
 import { isExposed } from '../../queue/precedence.ts';
-import type { PlanTools } from '../applyPlans.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
+import type { PlanTools } from '../planTools.ts';
 
 /**
  * In its turn a job starts a task at once, but a framework gets an offer, and needs time to answer.

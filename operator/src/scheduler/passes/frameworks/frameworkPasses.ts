@@ -8,8 +8,8 @@ import { hasReclaim } from '../../../allocator/sharingAt.ts';
 import { type Hold, isUsable } from '../../../capacity/hold.ts';
 import type { Offer } from '../../../offers/types.ts';
 import type { FrameworkWorkloads } from '../../frameworks/frameworkWorkloads.ts';
-import type { PlanTools } from '../applyPlans.ts';
 import { gatherPreemption } from '../gatherPreemption.ts';
+import type { PlanTools } from '../planTools.ts';
 import { decideRequests, guarantorsOf } from './decideRequests.ts';
 import type { EvictionWarnings } from './evictionWarnings.ts';
 

@@ -30,7 +30,7 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { frameworkKeyOf, type Workload } from '../../workload.ts';
-import type { PlanTools } from '../applyPlans.ts';
+import type { PlanTools } from '../planTools.ts';
 import {
   type BurstHistory,
   type BurstStep,

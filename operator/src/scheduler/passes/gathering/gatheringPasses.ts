@@ -12,15 +12,15 @@ import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { START_MARGIN_MS } from '../../goneByMs.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
-import { RECHECK_MS } from '../../queue/gatherAdmission.ts';
+import { RECHECK_MS } from '../../../tasks/dryRunTimes.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
 import { abandon } from '../../records/preemptionRecords.ts';
 import type { Gathering, PreemptionRecords, Workload } from '../../workload.ts';
-import type { PlanTools } from '../applyPlans.ts';
 import { type Contender, withPassedUsers } from '../decideSearchOrder.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
+import type { PlanTools } from '../planTools.ts';
 import type { BurstOffer, Bursts } from './bursts.ts';
 import {
   type Choice,
@@ -92,7 +92,7 @@ export class GatheringPasses {
 
   /**
    * Updates `status.gathering` of each workload that gathers room. Returns false if it called
-   * the API server, because the state of the pass is then outdated.
+   * the API server.
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(pass: Pass): Promise<boolean> {
@@ -116,17 +116,17 @@ export class GatheringPasses {
       const scattered = review?.kind === 'scattered' ? gatherer.superseded : [];
       return equalJson(gathering, record) ? [] : { workload, records: { gathering }, scattered };
     });
-    pass.dropContenders();
-    await tryEach(changes, async ({ workload, records, scattered }) => {
+    const saving = tryEach(changes, async ({ workload, records, scattered }) => {
       const why = 'cannot start, because the places of its gang have left their pool or domain';
       const causes = new Map(scattered.map(({ instance }) => [instance, { why }]));
       if (causes.size > 0) await abandon(this.#tools, workload.key, causes);
       const latest = causes.size > 0 ? workloads.get(workload.key) : undefined;
       await holds.gathered.save(latest ?? workload, records);
     });
+    if (changes.length > 0) await pass.call(saving);
     // A gang's instances beyond `minCount` may start now.
     for (const { workload } of changes) if (workload.gang) this.#tools.nudge(workload.role);
-    const hasAsked = await this.#checkAdmission(state);
+    const hasAsked = await this.#checkAdmission(pass, state);
     return changes.length === 0 && !hasAsked;
   }
 
@@ -149,7 +149,7 @@ export class GatheringPasses {
    * A ResourceQuota may fill while a gang gathers, and the gang would then start short. A refusal
    * ends the gathering at the next review. Returns true if the API server was asked.
    */
-  async #checkAdmission(state: GatheredState): Promise<boolean> {
+  async #checkAdmission(pass: Pass, state: GatheredState): Promise<boolean> {
     const { scheduler, clock } = this.#tools;
     if (clock.monotonicMs() < this.#admissionDueMs) return false;
     const gangs = state.gathered.gatherers.flatMap(({ workload, record, group, places }) => {
@@ -159,7 +159,8 @@ export class GatheringPasses {
       return tasks.some(({ gatedUid }) => gatedUid === undefined) ? { workload, tasks } : [];
     });
     this.#admissionDueMs = clock.monotonicMs() + RECHECK_MS;
-    for (const { workload, tasks } of gangs) await scheduler.admittedCount(workload, tasks, 0);
+    for (const { workload, tasks } of gangs)
+      await pass.call(scheduler.admittedCount(workload, tasks, 0));
     return gangs.length > 0;
   }
 
@@ -189,12 +190,9 @@ export class GatheringPasses {
   async begin(pass: Pass, version: number): Promise<void> {
     const { scheduler, holds } = this.#tools;
     const due = scheduler.nextInLine.due();
-    for (const { waiting } of due) {
-      this.#searches.delete(waiting[0]?.group.jobKey ?? '');
-      // The gatherer may have started during this pass.
-      pass.dropState();
-      pass.dropContenders();
-    }
+    for (const { waiting } of due) this.#searches.delete(waiting[0]?.group.jobKey ?? '');
+    // The gatherer may have started during this pass.
+    if (due.length > 0) pass.refresh();
     const unserved = await this.#search(pass, version);
     for (const { gatherer, waiting } of due)
       if (!unserved.some(({ tasks }) => tasks[0].group.jobKey === waiting[0]?.group.jobKey))
@@ -304,7 +302,7 @@ export class GatheringPasses {
           compareTimes(left.freeAtMs, right.freeAtMs),
       );
     state.forecast.forget(group);
-    if (best !== undefined) await this.#save(state, waiting, best);
+    if (best !== undefined) await pass.call(this.#save(state, waiting, best));
     return best !== undefined;
   }
 

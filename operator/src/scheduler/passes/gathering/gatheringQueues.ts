@@ -5,10 +5,10 @@ import { poolSteps } from '../../../placement/poolSteps.ts';
 import type { UserShares } from '../../../placement/userShares.ts';
 import { compareRanks } from '../../../sharing/rank.ts';
 import type { Lineup } from '../../queue/nextInLine.ts';
-import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideSearchOrder.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
+import type { PlanTools } from '../planTools.ts';
 import { isForming } from './choosePlaces.ts';
 
 /** A pool. Undefined stands for all agents: in a cluster of one pool, or for a gang that spans pools. */

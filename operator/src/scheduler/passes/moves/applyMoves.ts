@@ -9,8 +9,10 @@ import { FIRST_SUCCESSOR } from '../../holds/replacements.ts';
 import { subjectOf } from '../../records/decideStep.ts';
 import { describeMoves } from '../../records/roomBeingMade.ts';
 import type { TaskMove } from '../../workload.ts';
-import { applyPlans, applyWhole, type PlannedTask, type PlanTools } from '../applyPlans.ts';
+import { commitPlan } from '../commitPlan.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
+import type { Pass } from '../pass.ts';
+import type { PlannedTask, PlanTools } from '../planTools.ts';
 import { earnsEviction } from './decideDestination.ts';
 import type { MovePlan, PlannedMove } from './decideMoves.ts';
 
@@ -18,6 +20,7 @@ import type { MovePlan, PlannedMove } from './decideMoves.ts';
 const FIRST_MOVED_GUEST = Math.floor(FIRST_SUCCESSOR / 2);
 
 interface Moves {
+  readonly state: GatheredState;
   readonly tasks: readonly PendingTask[];
   readonly plans: readonly MovePlan[];
   readonly isWhole: boolean;
@@ -25,13 +28,13 @@ interface Moves {
 }
 
 /**
- * Stores moves like preemptions, after the same dry runs. It changes no Pod, and leaves the forecast
- * outdated. Output: the reason, if the API server would refuse an eviction.
+ * Stores moves like preemptions, after the same dry runs. It changes no Pod.
+ * Output: the reason, if the API server would refuse an eviction.
  */
 export async function applyMoves(
   tools: PlanTools,
-  state: GatheredState,
-  { tasks, plans, isWhole, readyByMs }: Moves,
+  pass: Pass,
+  { state, tasks, plans, isWhole, readyByMs }: Moves,
 ): Promise<string | undefined> {
   const { forecast } = state;
   const numberOf = numbering(tools);
@@ -63,8 +66,7 @@ export async function applyMoves(
       },
     };
   });
-  const apply = isWhole ? applyWhole : applyPlans;
-  return await tools.holds.decided.during(planned, () => apply(tools, planned, state));
+  return (await commitPlan(tools, pass, { planned, state, isWhole })).refusal;
 }
 
 /**

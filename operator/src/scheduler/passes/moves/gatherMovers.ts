@@ -15,7 +15,7 @@ import { withoutRevocable } from '../../holds/moveHolds.ts';
 import { revisionOf } from '../../holds/storedReplacements.ts';
 import { openMoves } from '../../records/moveRecords.ts';
 import type { RecentMove, Workload } from '../../workload.ts';
-import type { PlanTools } from '../applyPlans.ts';
+import type { PlanTools } from '../planTools.ts';
 import type { Mover } from './decideDestination.ts';
 import type { MovePause } from './decideMovePause.ts';
 import type { MoveQuestion } from './decideMoves.ts';

@@ -10,12 +10,12 @@ import { isLeaving } from '../../../tasks/taskView.ts';
 import type { Backlog } from '../../queue/backlogs.ts';
 import { oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import type { TaskMove } from '../../workload.ts';
-import type { PlanTools } from '../applyPlans.ts';
 import { type Contender, headsFirst } from '../decideSearchOrder.ts';
 import { splitGatherers } from '../gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
 import { wantedOf, withoutPlace } from '../planRoom.ts';
+import type { PlanTools } from '../planTools.ts';
 import { applyMoves } from './applyMoves.ts';
 import { decideMovePause } from './decideMovePause.ts';
 import {
@@ -100,7 +100,7 @@ export class MovePasses {
     const due = headsFirst(this.#due(pass, tier, version), (key) => backlogs.of(key));
     // A member that finds moves leaves its backlog. One that finds none has searched for all.
     const failed = new Map<Backlog | undefined, Search>();
-    const claims = lazy(() => gatherMovedClaims(this.#tools, this.#options.readClaims));
+    const claims = lazy(() => pass.call(gatherMovedClaims(this.#tools, this.#options.readClaims)));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
     await tryEach(due, async (next) => {
       if (pass.visits >= maxVisits) return;
@@ -213,15 +213,12 @@ export class MovePasses {
     const first = search();
     if (first.plans.length === 0) return first.why;
     // Other work may have run since the pass read the cluster.
-    pass.dropState();
-    pass.dropContenders();
+    pass.refresh();
     const found = search();
     if (found.plans.length === 0) return undefined;
-    pass.dropState();
-    pass.dropContenders();
     tools.scheduler.backlogs.leave(group.jobKey);
     const readyByMs = nowMs + PATIENCE_MS[mayPreempt ? 'beforePreemption' : 'usual'];
-    const refusal = await applyMoves(tools, found.state, { ...found, readyByMs });
+    const refusal = await applyMoves(tools, pass, { ...found, readyByMs });
     return refusal && `moving tasks is blocked ${refusal}`;
   }
 

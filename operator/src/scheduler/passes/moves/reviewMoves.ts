@@ -16,8 +16,8 @@ import {
   saveChanges,
 } from '../../records/preemptionRecords.ts';
 import type { Preemption, TaskMove, Workload } from '../../workload.ts';
-import type { PlanTools } from '../applyPlans.ts';
 import type { Pass } from '../pass.ts';
+import type { PlanTools } from '../planTools.ts';
 import { REPLACEMENT_FAILED } from './decideMovePause.ts';
 import { hasSpare, isReady, recentMovesOf, whyNoneMayStop } from './gatherMovers.ts';
 
@@ -54,8 +54,8 @@ export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload
     if (failure === undefined) for (const record of intended) await announce(tools, waiter, record);
     const cause = failure ?? (await maybeCommit(tools, pass, waiter, intended));
     if (cause === undefined) continue;
-    await abandon(tools, waiter.key, new Map(records.map(({ instance }) => [instance, cause])));
-    pass.dropState();
+    const causes = new Map(records.map(({ instance }) => [instance, cause]));
+    await pass.call(abandon(tools, waiter.key, causes));
   }
 }
 
@@ -158,16 +158,16 @@ async function maybeCommit(
   if (tasks.length === 0 || tasks.length < records.length) return undefined;
   if (!records.every((record) => record.moves?.every((move) => isPrepared(tools, record, move))))
     return undefined;
-  if ((await scheduler.admittedCount(waiter, tasks, 0)) < tasks.length)
+  if ((await pass.call(scheduler.admittedCount(waiter, tasks, 0))) < tasks.length)
     return scheduler.rejectionOf(waiter.key) && { why: 'would be refused by the API server' };
   const moved = records.flatMap((record) => liveVictims(world, record));
   const failures: Failure[] = [];
-  await dryRunEvictions(kube, moved, (task, refusal) => {
+  const asking = dryRunEvictions(kube, moved, (task, refusal) => {
     if (refusal !== undefined)
       failures.push({ why: `gets no room, because ${task.key} cannot be evicted: ${refusal}` });
   });
+  await pass.call(asking);
   if (failures.length > 0) return failures[0];
-  pass.dropState();
   if (hasAllHolds(pass, waiter, records))
     await saveChanges(
       tools,

@@ -6,7 +6,7 @@ import { recordKey } from '../../records/inheritedRecords.ts';
 import { newTaskOf, type OpenMove, oldTaskOf } from '../../records/moveRecords.ts';
 import { isOpen, liveVictims, openPreemptions } from '../../records/preemptionRecords.ts';
 import type { Preemption, TaskMove, Workload } from '../../workload.ts';
-import type { PlanTools } from '../applyPlans.ts';
+import type { PlanTools } from '../planTools.ts';
 import { isReady } from './gatherMovers.ts';
 import { maySafelyStop } from './reviewMoves.ts';
 

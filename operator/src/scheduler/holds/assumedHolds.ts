@@ -1,0 +1,101 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
+import type { World } from '../../runtime/world.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { unendedTaskOf } from '../records/preemptionRecords.ts';
+import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+
+/** The room that a plan needs for one instance. */
+export type PlannedRoom = Omit<HoldRequest, 'purpose'>;
+
+interface Options {
+  readonly world: World;
+  /** Returns the keys of an agent's Pods, including those that are being launched. */
+  readonly podsOn: (agent: AgentId) => readonly string[];
+  /** Called when a plan is stored or given up, with the `holdKey`s that are then in doubt. */
+  readonly onEnd: (doubted: readonly string[]) => void;
+}
+
+interface Plan {
+  /** By `holdKey`. */
+  readonly requests: Map<string, HoldRequest>;
+  readonly isOutdated: () => boolean;
+}
+
+/**
+ * Holds the room of a plan from its decision until it is stored or given up, as kube-scheduler
+ * *assumes* a Pod before it binds it. Work that arrives during the dry runs and writes would
+ * otherwise start in that room, and be evicted too.
+ *
+ * The plan may yet be refused, so such a hold does nothing but keep room and quota: it rescinds no
+ * offer, gets no stand-in, and leaves the instance's other hold as it is.
+ */
+export class AssumedHolds implements HoldSource {
+  readonly #plans = new Set<Plan>();
+  readonly #options: Options;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** The requests of all plans, in the order of their decisions. */
+  get list(): readonly HoldRequest[] {
+    return [...this.#plans].flatMap(({ requests }) => [...requests.values()]);
+  }
+
+  /** Holds the rooms while `store` runs. Call it in the same synchronous step as the decision. */
+  async during<T>(rooms: readonly PlannedRoom[], store: () => Promise<T>): Promise<T> {
+    if (rooms.length === 0) return await store();
+    const { podsOn, onEnd } = this.#options;
+    const agents = [...new Set(rooms.map(({ agent }) => agent))];
+    const known = new Set(agents.flatMap(podsOn));
+    const plan: Plan = {
+      requests: new Map(
+        rooms.map((room) => [holdKey(room), { ...room, purpose: PURPOSES.assumed }]),
+      ),
+      isOutdated: () => agents.flatMap(podsOn).some((key) => !known.has(key)),
+    };
+    this.#plans.add(plan);
+    try {
+      return await store();
+    } finally {
+      this.#plans.delete(plan);
+      onEnd(plan.isOutdated() ? rooms.map(holdKey) : []);
+    }
+  }
+
+  /** True if a Pod has appeared on any agent of the instance's plan. Others can bind one despite a hold. */
+  isOutdated(key: string): boolean {
+    return [...this.#plans].some((plan) => plan.requests.has(key) && plan.isOutdated());
+  }
+
+  release(target: HoldTarget): void {
+    for (const { requests } of this.#plans) requests.delete(holdKey(target));
+  }
+
+  addTo(book: HoldBook): void {
+    const unended = ({ key, pod }: TaskView) =>
+      unendedTaskOf(this.#options.world, key, pod.metadata.uid) ?? [];
+    for (const planned of book.table.poll(() => this.list))
+      book.addBeside(
+        book.table.row(planned, [], ({ topics }) => {
+          topics.push(...planned.victims.map(({ key }) => key));
+          return { ...planned, victims: planned.victims.flatMap(unended) };
+        }),
+      );
+  }
+}
+
+/** Returns the room of a successor on `agent`. It counts on the room and the quota of the old task. */
+export function roomOfSuccessor(old: TaskView, group: TaskGroup, agent: AgentId): PlannedRoom {
+  const { jobKey, role, tier, resources, revocable } = group;
+  const holder = {
+    jobKey,
+    role,
+    tier,
+    instance: old.instance,
+    movedPod: old.pod.metadata.uid ?? '',
+  };
+  return { ...holder, agent, resources, revocable, group, victims: [old] };
+}

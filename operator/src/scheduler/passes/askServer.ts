@@ -1,0 +1,84 @@
+import { keyOf } from '../../../../common/model/keys.ts';
+import { within } from '../../../../common/ports/clock.ts';
+import { servesInstance } from '../../capacity/hold.ts';
+import { isLaunchCached } from '../../capacity/ledger.ts';
+import { refusalCause } from '../../placement/preemption/budgets.ts';
+import { logIfBug } from '../../runtime/tryEach.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { dryRunEvictions } from '../evictions/evictVictims.ts';
+import { MAX_WAIT_MS } from '../../tasks/dryRunTimes.ts';
+import type { PlannedTask, PlanTools } from './planTools.ts';
+
+/**
+ * Asks the API server, with dry runs, whether it would admit the new Pods and evict the victims.
+ * Returns the plans up to the first that is refused, or has a victim whose Pod does not exist yet.
+ * Later plans are dropped too, because they may count on the room that this plan would have made.
+ */
+export async function askServer(
+  tools: PlanTools,
+  key: string,
+  planned: readonly PlannedTask[],
+): Promise<{ readonly agreed: readonly PlannedTask[]; readonly refusal?: string | undefined }> {
+  const workload = tools.workloads.get(key);
+  if (workload === undefined) return { agreed: [] };
+  const holds = tools.allocation.unspent(tools.holds.requests().filter(servesInstance));
+  const held = holds.filter(({ jobKey }) => jobKey === key).length;
+  const tasks = planned.map(({ task }) => task);
+  const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, held));
+  const victims = admitted.flatMap(({ plan, askedLater }) =>
+    plan.victims.filter((victim) => !askedLater?.includes(victim)),
+  );
+  const refusals = victims.length === 0 ? undefined : await refusalsAmong(tools, victims);
+  const refused = victims.find((victim) => refusals?.has(victim));
+  if (refused === undefined) return { agreed: withCreatedVictims(tools, admitted) };
+  const count = admitted.findIndex(({ plan }) => plan.victims.includes(refused));
+  const agreed = withCreatedVictims(tools, admitted.slice(0, count));
+  return { agreed, refusal: refusals?.get(refused) };
+}
+
+/**
+ * Gives each victim that was chosen during its launch the Pod that has been created since. The result
+ * ends before the first plan that still lacks one: a record names its victims by uid, so that task
+ * would never be evicted. The next pass decides again.
+ */
+function withCreatedVictims(
+  { world: { pods } }: PlanTools,
+  planned: readonly PlannedTask[],
+): readonly PlannedTask[] {
+  const hasUid = ({ pod }: TaskView): boolean => pod.metadata.uid !== undefined;
+  const created = (victim: TaskView): TaskView => {
+    const isNew = !hasUid(victim) && isLaunchCached(pods, victim.pod);
+    const pod = isNew ? pods.get(keyOf(victim.pod)) : undefined;
+    return pod ? taskViewOf(pod) : victim;
+  };
+  const current = planned.map((entry) => ({
+    ...entry,
+    plan: { ...entry.plan, victims: entry.plan.victims.map(created) },
+  }));
+  const count = current.findIndex(({ plan }) => !plan.victims.every(hasUid));
+  return count < 0 ? current : current.slice(0, count);
+}
+
+/**
+ * Returns the refusals that arrive while a pass may wait. The other victims need no answer yet,
+ * because all are asked for again before the first is evicted.
+ */
+async function refusalsAmong(
+  { kube, clock, log, refusedEvictions }: PlanTools,
+  victims: readonly TaskView[],
+): Promise<ReadonlyMap<TaskView, string>> {
+  const refusals = new Map<TaskView, string>();
+  let isLate = false;
+  function* inTime() {
+    for (const victim of victims) if (!isLate) yield victim;
+  }
+  const asking = dryRunEvictions(kube, inTime(), (victim, answer) => {
+    if (answer === undefined) return;
+    refusedEvictions.add(victim, answer);
+    refusals.set(victim, refusalCause(victim.pod, answer));
+  });
+  await within(clock, MAX_WAIT_MS, asking);
+  isLate = true;
+  asking.catch(logIfBug(log));
+  return refusals;
+}

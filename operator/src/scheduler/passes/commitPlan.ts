@@ -1,0 +1,175 @@
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { PURPOSES } from '../../capacity/hold.ts';
+import type { Forecast } from '../../placement/preemption/forecast.ts';
+import { MAX_VICTIMS } from '../../placement/preemption/searchVictims.ts';
+import { type PlannedRoom, roomOfSuccessor } from '../holds/assumedHolds.ts';
+import { guardOf } from '../holds/guardOf.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
+import { destinationOf } from '../holds/moveHolds.ts';
+import { recordPlaces } from '../records/gatheringRecords.ts';
+import { isOpen, MAX_OPEN, withRecords } from '../records/preemptionRecords.ts';
+import { taskShareOf } from '../shares/taskShare.ts';
+import type { Gathering, Workload } from '../workload.ts';
+import { askServer } from './askServer.ts';
+import { PROGRESS_MS } from './gathering/decideReview.ts';
+import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
+import type { GatheredState } from './gatherPreemption.ts';
+import { newRecord } from './newRecord.ts';
+import type { Pass } from './pass.ts';
+import type { PlannedTask, PlanTools } from './planTools.ts';
+
+/** What a pass has decided for the tasks of one workload. */
+export interface Plan {
+  readonly planned: readonly PlannedTask[];
+  /** The state in which it was decided. */
+  readonly state: GatheredState;
+  /** True for the missing members of a gang. Either all of them get their room, or none does. */
+  readonly isWhole?: boolean;
+  /** Gets the number of tasks that the API server accepts, and may delay or cancel the write. */
+  readonly mayStore?: (agreed: number) => Promise<boolean>;
+}
+
+interface Committed {
+  /** The tasks that now have a hold. */
+  readonly stored: readonly PlannedTask[];
+  /** The reason, if an eviction is refused. */
+  readonly refusal?: string | undefined;
+}
+
+/**
+ * Makes a plan take effect, as far as the API server accepts it in dry runs. It holds the room at
+ * once, and records the plan in one write. It changes no Pod: the preemption controller evicts the
+ * victims later.
+ */
+export function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Promise<Committed> {
+  const rooms = plan.planned.flatMap((entry) => roomsOf(tools, entry));
+  return pass.call(tools.holds.assumed.during(rooms, () => commit(tools, plan)));
+}
+
+async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
+  const { holds, workloads, clock } = tools;
+  const { planned, state, isWhole, mayStore } = plan;
+  const jobKey = planned[0]?.task.group.jobKey ?? '';
+  const { agreed, refusal } =
+    isWhole || planned.some(needsRecord)
+      ? await askServer(tools, jobKey, planned)
+      : { agreed: planned };
+  if (mayStore && !(await mayStore(agreed.length))) return { stored: [], refusal };
+  const workload = workloads.get(jobKey);
+  if (workload === undefined || agreed.length < (isWhole ? planned.length : 1))
+    return { stored: [], refusal };
+  const free = isWhole ? MAX_OPEN - workload.records.preemptions.filter(isOpen).length : Infinity;
+  const recorded = inFewRecords(agreed.filter(needsRecord), free);
+  if (recorded.length > free) {
+    const size = `the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
+    return { stored: [], refusal: `by its size: ${size}` };
+  }
+  // The other members of a gang get their holds from `status.gathering`.
+  const coming = isWhole ? [] : agreed.filter((entry) => !needsRecord(entry));
+  holds.expect(
+    [...recorded, ...coming].map((entry) => ({
+      target: requestFor(tools, entry),
+      state: isWhole || entry.old || entry.plan.awaitsQuota ? 'waiting' : 'usable',
+    })),
+  );
+  const gathering = isWhole ? startingGang(planned, clock.nowMs()) : undefined;
+  if (gathering || recorded.length > 0)
+    await record(tools, workload, { planned: recorded, gathering }, state.forecast);
+  for (const entry of coming) holds.comingRoom.add(requestFor(tools, entry));
+  tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
+  tools.nudge(workload.role);
+  const agents = new Set(agreed.map((entry) => entry.plan.agent.id));
+  if (isWhole) await dropTakenPlaces(tools, state, { jobKey, agents });
+  return { stored: agreed, refusal };
+}
+
+/** A successor gets a record even without victims, because nothing else would hold its room. */
+const needsRecord = ({ plan, old }: PlannedTask): boolean =>
+  plan.victims.length > 0 || old !== undefined;
+
+/** The agent of each member is stored, so that a new leader can start the rest of a half-started gang. */
+const startingGang = (planned: readonly PlannedTask[], nowMs: number): Gathering => ({
+  phase: 'Starting',
+  ...recordPlaces(
+    planned.map(({ task }) => task),
+    planned.map(({ plan }) => plan.agent),
+  ),
+  since: isoTime(nowMs),
+  until: isoTime(nowMs + PROGRESS_MS),
+});
+
+/**
+ * Merges the plans of a gang if their number exceeds `most`. Each resulting plan becomes one
+ * preemption record, and may evict victims for several members. A member without its own record
+ * still has a hold, because `status.gathering` stores the member's agent.
+ */
+function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
+  if (planned.length <= most) return planned;
+  const merged: PlannedTask[] = [];
+  for (const next of planned) {
+    const last = merged.at(-1);
+    const victims = [...(last?.plan.victims ?? []), ...next.plan.victims];
+    const rules = [...new Set([...(last?.plan.rules ?? []), ...next.plan.rules])];
+    if (last === undefined || victims.length > MAX_VICTIMS) merged.push(next);
+    else merged.splice(-1, 1, { ...last, plan: { ...last.plan, victims, rules } });
+  }
+  return merged;
+}
+
+/** Returns the room of a task, and the new places of the tasks that move for it. */
+function roomsOf(tools: PlanTools, entry: PlannedTask): readonly PlannedRoom[] {
+  const { task, plan, old, move } = entry;
+  const own = requestFor(tools, entry);
+  const successor = old && roomOfSuccessor(old, task.group, plan.agent.id);
+  const movesFor = { jobKey: own.jobKey, instance: own.instance };
+  return [
+    successor ? { ...own, ...successor, victims: [...plan.victims, old] } : own,
+    ...(move?.moves ?? []).map((each) => destinationOf(tools, each, movesFor)),
+  ];
+}
+
+function requestFor({ world }: PlanTools, entry: PlannedTask): HoldRequest {
+  const [{ group, instance }, { agent, quotaRole, victims }] = [entry.task, entry.plan];
+  const { role, tier, jobKey, resources, offer } = group;
+  const guard = guardOf(world, group, { agent: agent.id, quotaRole });
+  const purpose = needsRecord(entry) ? PURPOSES.plannedPreemption : PURPOSES.comingRoom;
+  const holder = { role, tier, jobKey, instance, ...(offer && { framework: offer.framework }) };
+  return { ...holder, purpose, agent: agent.id, resources, guard, victims };
+}
+
+/** Stores the plans on the workload in one write. */
+async function record(
+  tools: PlanTools,
+  workload: Workload,
+  {
+    planned,
+    gathering,
+  }: { readonly planned: readonly PlannedTask[]; readonly gathering: Gathering | undefined },
+  forecast: Forecast,
+) {
+  const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
+  const shareBefore = taskShareOf(planned[0]?.task.group.role ?? workload.role, held, [
+    ...forecast.agents.values(),
+  ]);
+  const nowMs = tools.clock.nowMs();
+  const records = planned.map((entry) => ({
+    ...newRecord(workload, entry, forecast, nowMs),
+    ...entry.move,
+    shareBefore,
+  }));
+  await tools.holds.gathered.save(workload, {
+    ...(records.length > 0 && { preemptions: withRecords(workload.records.preemptions, records) }),
+    ...(gathering && { gathering }),
+  });
+  for (const { id, preemptor, agent, victims, rule, moves, message = '' } of records) {
+    if (moves !== undefined) {
+      tools.metrics.move('Intended');
+      tools.recorder.event(workload.object, 'Normal', 'MoveStarted', message);
+      continue;
+    }
+    if (rule === 'ReclaimFairShare') tools.pace.note(victims.length);
+    tools.metrics.preemption('Intended');
+    const pods = victims.map(({ pod }) => pod);
+    tools.log.info('preemption intended', { id, preemptor, agent, victims: pods });
+  }
+}

@@ -1,0 +1,77 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import type { Forecast } from '../../placement/preemption/forecast.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { graceMsOf } from '../goneByMs.ts';
+import { attemptOf, podNameOf } from '../records/decidePause.ts';
+import { subjectOf } from '../records/decideStep.ts';
+import { withGround } from '../records/describeGround.ts';
+import type { Preemption, Workload } from '../workload.ts';
+import { warningMsOf } from './frameworks/evictionWarnings.ts';
+import type { PlannedTask } from './planTools.ts';
+
+/** Returns the time by which a task will have ended if it is evicted now. */
+export const endOf = ({ pod }: TaskView, nowMs: number): number =>
+  timeOf(pod.metadata.deletionTimestamp) ?? nowMs + graceMsOf(pod);
+
+/**
+ * True if `task` is a gated Pod, and the record is an abandoned preemption for the same instance.
+ * Such a record counts as an earlier attempt for `task`. The Pod names may differ, because the
+ * owner may have replaced the Pod since.
+ */
+const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
+  task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
+
+/** Returns the entry of `status.preemptions` for a plan. */
+export function newRecord(
+  workload: Workload,
+  { task, plan }: PlannedTask,
+  forecast: Forecast,
+  nowMs: number,
+): Preemption {
+  const { agent, victims, rule = victims.length > 0 ? 'TierAboveVictims' : 'NoVictims' } = plan;
+  // A record's id is `<podName>.<attempt>` and may have at most 253 characters, so leave room for
+  // the suffix.
+  const podName = task.podName.slice(0, 245);
+  // The next attempt number follows the highest one in the stored ids. Counting the records would
+  // be wrong, because older records may have been dropped.
+  const attempts = workload.records.preemptions
+    .filter((former) => podNameOf(former) === podName || isForPredecessor(former, task))
+    .map(attemptOf);
+  const awaited = plan.awaitsQuota
+    ? forecast.leaving()
+    : [...victims, ...forecast.leavingFrom(agent.id)];
+  const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
+  const what = victims.length === 0 ? 'holds room' : `evicts ${victims.length} task(s)`;
+  return {
+    id: `${podName}.${Math.max(0, ...attempts) + 1}`,
+    phase: 'Intended',
+    preemptor: task.group.jobKey,
+    instance: task.instance,
+    rule,
+    agent: agent.id,
+    victims: victims
+      .toSorted((left, right) => (left.key < right.key ? -1 : 1))
+      .map(({ key, pod, jobKey, framework, role }) => ({
+        pod: key,
+        uid: pod.metadata.uid ?? '',
+        job: jobKey ?? `Framework//${framework}`,
+        role,
+      })),
+    resources: formatResources(task.group.resources),
+    ...(plan.quotaRole && { quotaRole: plan.quotaRole }),
+    graceDeadline: isoTime(
+      awaited.reduce(
+        (latest, other) => Math.max(latest, endOf(other, nowMs + warningMsOf(rule, other))),
+        nowMs,
+      ),
+    ),
+    startedAt: isoTime(nowMs),
+    message: withGround(
+      `${what} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+      plan.rules,
+    ),
+  };
+}
