@@ -7,7 +7,6 @@ import {
   gradeOf,
   gradeOfNext,
   gradesOf,
-  hasExempt,
   isInWideMargin,
   SPARE,
 } from '../untidy/essential.ts';
@@ -32,7 +31,13 @@ import {
   type Scene,
   type SharedJob,
 } from './scene.ts';
-import { exceeds, findVictims, standingsOf, staysWithin } from './standings.ts';
+import {
+  exceeds,
+  findVictims,
+  hasExemptWithinShare,
+  standingsOf,
+  staysWithin,
+} from './standings.ts';
 import { SHARED } from './taskClasses.ts';
 
 export const reclaim: SharingOracle = {
@@ -269,7 +274,7 @@ function doBorrowedSuffice(decision: Decision): boolean {
   const victims = findVictims(scene, {
     isCandidate,
     mayGoTogether: (set) =>
-      !hasExempt(scene, set) &&
+      !hasExemptWithinShare(decision, set) &&
       !breaksBurst(scene, set, job) &&
       [...standingsOf(decision, set, job, 'must').values()].every(
         (standing) => standing === 'borrowed',

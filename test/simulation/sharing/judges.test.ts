@@ -46,6 +46,13 @@ const job = (role: string, cpus: number, on: string, more: Partial<SharedJob> = 
   ...more,
 });
 
+/** A Deployment that may not shrink, and needs this many Pods with the extra one. */
+const rollingOut = (needed: number): Partial<SharedJob> => ({
+  isUnnamed: true,
+  needed,
+  rollout: { needed, blocksOthers: true },
+});
+
 const guaranteeing = (role: string, cpus: number): Setting => ({
   quotas: [{ role, guarantees: { cpus: cpus * 1000 }, limits: {}, tierLimits: {} }],
 });
@@ -149,6 +156,16 @@ test.each<[string, Moment, string | undefined]>([
       ...guaranteeing('c', 4),
       ...budget('a-4', 1),
     }),
+    undefined,
+  ],
+  [
+    'the replicas that a rollout has borrowed',
+    moment([job('a', 1, '11112222', rollingOut(8)), job('b', 1, '', { instances: 4 })]),
+    'fair share',
+  ],
+  [
+    'no Pod of a rollout that exceeds its share only by the extra one',
+    moment([job('a', 1, '11112', rollingOut(5)), job('b', 1, '222', { instances: 4 })]),
     undefined,
   ],
   [

@@ -1,6 +1,5 @@
 import { onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
-import { hasExempt } from '../untidy/essential.ts';
 import { outranks, ranksAbove } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
 import { COVERS } from './entitlements.ts';
@@ -17,6 +16,7 @@ import {
 } from './scene.ts';
 import {
   findVictims,
+  hasExemptWithinShare,
   protectingCover,
   type Standing,
   standingsOf,
@@ -98,7 +98,11 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
         pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
       mayGoTogether: (set) =>
         (right === 'guarantee' ||
-          !(mayFairSharesPause(moment) || hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
+          !(
+            mayFairSharesPause(moment) ||
+            hasExemptWithinShare(moment, set) ||
+            breaksBurst(scene, set, job)
+          )) &&
         [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
           standings(pod).includes(standing),
         ),

@@ -1,6 +1,14 @@
 import { memoize } from '../../../common/model/memo.ts';
 import { type LivePod, sum } from '../untidy/cluster.ts';
-import { ESSENTIAL, EXEMPT, gradeOf, gradesOf, growsInto, SPARE } from '../untidy/essential.ts';
+import {
+  ESSENTIAL,
+  EXEMPT,
+  gradeOf,
+  gradesOf,
+  growsInto,
+  hasExempt,
+  SPARE,
+} from '../untidy/essential.ts';
 import { refusingBudgets, subsets } from '../untidy/reference.ts';
 import { COVERS, type Cover, type Entitlements, guarantee, used } from './entitlements.ts';
 import { placing } from './room.ts';
@@ -84,6 +92,25 @@ export function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, m
     covered = fill(entitled.ofTasks(inner, job.role), classes, covered, inner !== 'guaranteed');
   return Math.max(1, countOf(from(gradeOf(scene, pod)), key)) > countOf(covered, key);
 }
+
+/**
+ * Like `hasExempt`, with the shares. Victims of other jobs than that of the extra Pod may go first,
+ * and leave their part of the share. Source: docs/concepts/essential.md, "A rollout keeps no borrowed Pod".
+ */
+export const hasExemptWithinShare = (
+  { scene, entitled }: View,
+  victims: readonly LivePod[],
+): boolean =>
+  hasExempt(scene, victims, (pod, extra) => {
+    const isOfRollout = (other: LivePod): boolean => other.task?.job === extra.task?.job;
+    const isGone = (other: LivePod): boolean =>
+      other === extra || (other !== pod && victims.includes(other) && !isOfRollout(other));
+    const rest = dropping(scene, isGone);
+    // Any Pod of a rollout can be its extra one, so another one is judged in its place.
+    const judged =
+      pod === extra ? rest.pods.find((other) => isOfRollout(other) && isActive(other)) : pod;
+    return judged === undefined || !exceeds({ scene: rest, entitled }, judged, 'entitled', 'must');
+  });
 
 /** Returns the view with the job's next task, and that task. */
 function withNext({ scene, entitled }: View, job: SharedJob): [View, LivePod] {

@@ -56,14 +56,14 @@ export const extraPodsIn = (cluster: Cluster, role: string | undefined): readonl
     return job.role === role && (job.rollout ?? job.update) && hasAll ? live.slice(-1) : [];
   });
 
-/** Whether a fair share may have to spare the task, because it would pay for the extra Pod of a rollout. */
-export function mayStandForExtraPod(cluster: Cluster, pod: LivePod): boolean {
+/** Returns the extra Pods of rollouts that the task could be asked to pay for. */
+function extraPodsPaidBy(cluster: Cluster, pod: LivePod): readonly LivePod[] {
   const extras = extraPodsIn(cluster, pod.task?.role);
-  if (isInWideMargin(cluster, pod)) return extras.length > 0;
+  if (isInWideMargin(cluster, pod)) return extras;
   const takesTurns = (job: Job | undefined) => job?.isUnnamed && job.tier === 'preemptible';
-  return (
-    gradeOf(cluster, pod) === ESSENTIAL && extras.some((extra) => takesTurns(jobOf(cluster, extra)))
-  );
+  return gradeOf(cluster, pod) === ESSENTIAL
+    ? extras.filter((extra) => takesTurns(jobOf(cluster, extra)))
+    : [];
 }
 
 /** Returns the grade of a task once the tasks `gone` have left. Only a real, ready Pod stands for another such Pod. */
@@ -121,8 +121,17 @@ export const growsInto = (
   arePeers(job, jobOf(cluster, pod)) &&
   gradeOf(cluster, pod, victims) === SPARE;
 
-/** Whether a fair share need not take these victims. `judgeHeldShares` bounds what an extra Pod excuses. */
-export const hasExempt = (cluster: Cluster, victims: readonly LivePod[]): boolean =>
+/**
+ * Whether a fair share need not take these victims. An extra Pod protects a task only if the role's
+ * share may cover the task without it. A judge that knows the shares says so in `mayBeCovered`.
+ */
+export const hasExempt = (
+  cluster: Cluster,
+  victims: readonly LivePod[],
+  mayBeCovered: (pod: LivePod, extra: LivePod) => boolean = () => true,
+): boolean =>
   victims.some(
-    (pod) => gradeOf(cluster, pod, victims) === EXEMPT || mayStandForExtraPod(cluster, pod),
+    (pod) =>
+      gradeOf(cluster, pod, victims) === EXEMPT ||
+      extraPodsPaidBy(cluster, pod).some((extra) => mayBeCovered(pod, extra)),
   );
