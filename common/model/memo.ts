@@ -47,6 +47,13 @@ export function removeFrom<Key, Member>(
   if (entry?.delete(member) && entry.size === 0) entries.delete(key);
 }
 
+/** Adds to the count of a key. A key whose count is 0 has no entry. */
+export function addCount<Key>(counts: Map<Key, number>, key: Key, by: number): void {
+  const count = (counts.get(key) ?? 0) + by;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+}
+
 type Readers<Fields> = { readonly [Name in keyof Fields]: () => Fields[Name] };
 
 const readersOf = attached<object, Readers<Record<string, unknown>>>();

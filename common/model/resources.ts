@@ -42,6 +42,14 @@ export function sumOf(all: Iterable<Resources>): Resources {
   return total;
 }
 
+/** Adds up the `resources` of tasks, offers or holds. */
+export function resourcesOf(parts: Iterable<{ readonly resources: Resources }>): Resources {
+  const total: { [name: string]: number } = {};
+  for (const { resources: amounts } of parts)
+    for (const name in amounts) total[name] = amountOf(total, name) + amountOf(amounts, name);
+  return total;
+}
+
 export function times(of: Resources, count: number): Resources {
   const product: { [name: string]: number } = {};
   for (const name in of) product[name] = amountOf(of, name) * count;

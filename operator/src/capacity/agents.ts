@@ -11,6 +11,7 @@ import {
   NO_RESOURCES,
   type Resources,
   resources,
+  resourcesOf,
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
@@ -19,7 +20,7 @@ import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
 import { chargeReservations } from '../allocator/chargeReservations.ts';
-import type { AgentReservation, AllocatorAgent, Backing } from '../allocator/types.ts';
+import type { AgentReservation, Allocation, AllocatorAgent, Backing } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, type TaskView } from '../tasks/taskView.ts';
@@ -107,7 +108,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
 
 function pausedIn(usable: Resources, { node, ledger }: AgentInput): Resources {
   const tasks = ledger.tasks.filter(({ agent }) => agent === node.metadata.name);
-  const idle = subtract(usable, sumOf(tasks.map((task) => task.resources)));
+  const idle = subtract(usable, resourcesOf(tasks));
   const names = node.status?.deviceFaults?.paused.map(({ resource }) => resource) ?? [];
   return resources(Object.fromEntries(names.map((name) => [name, amountOf(idle, name)])));
 }
@@ -135,7 +136,8 @@ function splitReservations(
   const split = { total, reservations: inEffect, suspendedReservations: suspended };
   if (isClosed && !isTolerable(nodeFault(node, agent))) return split;
   // No other task may take the reserved room that is not in effect.
-  const tasks = inChargeOrder(ledger.tasks.filter((task) => task.agent === node.metadata.name));
+  const here = ledger.tasks.filter((task) => task.agent === node.metadata.name);
+  const tasks = inChargeOrder(here).map(taskAllocation);
   const bound = reservations.filter((each) => !each.volume || !suspended.includes(each));
   const [idle, idleInEffect] = [idleIn(bound, tasks), idleIn(inEffect, tasks)];
   const withheld = suspended
@@ -146,10 +148,10 @@ function splitReservations(
 }
 
 /** Returns a function that gives the unused part of one of the reservations. */
-export function idleIn(reservations: readonly AgentReservation[], tasks: readonly TaskView[]) {
+export function idleIn(reservations: readonly AgentReservation[], taken: readonly Allocation[]) {
   const idle = new Map(reservations.map((each) => [each.reservationId, each.resources]));
   const idleOf = ({ reservationId }: AgentReservation) => idle.get(reservationId) ?? NO_RESOURCES;
-  for (const { reservedParts } of chargeReservations({ reservations }, tasks.map(taskAllocation)))
+  for (const { reservedParts } of chargeReservations({ reservations }, taken))
     for (const { reservation, amount } of reservedParts)
       idle.set(reservation.reservationId, subtract(idleOf(reservation), amount));
   return idleOf;
@@ -160,6 +162,13 @@ export const isNodeReady = ({ status }: Node): boolean =>
   status?.conditions?.some(
     (condition) => condition.type === 'Ready' && condition.status === 'True',
   ) === true;
+
+/** Returns the time at which the node became not ready, or undefined if it is ready. */
+export function notReadySinceMs(node: Node): number | undefined {
+  const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
+  if (ready === undefined || ready.status === 'True') return undefined;
+  return timeOf(ready.lastTransitionTime);
+}
 
 /** Capacity of a node, including the devices by claim that count as resources. */
 export function nodeCapacity(node: Node): Resources {

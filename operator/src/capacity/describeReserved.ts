@@ -1,7 +1,8 @@
 import { amountOf } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
-import type { AgentReservation } from '../allocator/types.ts';
+import type { QuotaExcess } from '../allocator/quotaCheck.ts';
+import type { AgentReservation, QuotaScope } from '../allocator/types.ts';
 import { shortList } from './rolePermissions.ts';
 
 /** The Reservations that count against one limit of a role. */
@@ -19,17 +20,7 @@ const MAX_NAMED = 3;
 /** Names the Reservations that count against a limit. Returns undefined if there are none. */
 export function describeReserved(
   all: readonly AgentReservation[],
-  {
-    role,
-    resource,
-    limit,
-    pool,
-  }: {
-    readonly role: string;
-    readonly resource: string;
-    readonly limit: number;
-    readonly pool?: string | undefined;
-  },
+  { role, resource, limit, pool }: QuotaScope & Pick<QuotaExcess, 'resource' | 'limit'>,
 ): ReservedShare | undefined {
   const parts = all.filter(
     (part) => isWithin(part.role, role) && amountOf(part.resources, resource) > 0,

@@ -98,8 +98,7 @@ export function launchKeyOf({ guest, metadata }: Pod): string {
 
 /** True once the cache has a launched Pod. The cached Pod then counts instead of the assumed Pod. */
 export function isLaunchCached(pods: Pick<CacheReader<Pod>, 'get'>, assumed: Pod): boolean {
-  const { namespace = '', name } = assumed.metadata;
-  const cached = pods.get({ namespace, name });
+  const cached = pods.get(assumed.metadata);
   return (
     cached !== undefined &&
     chargedTaskOf(cached) !== undefined &&

@@ -1,10 +1,10 @@
-import { attached } from '../../../common/model/attached.ts';
 import {
   agentId,
   type FrameworkId,
   frameworkId,
   JOBS_FRAMEWORK,
 } from '../../../common/model/ids.ts';
+import { memoizeInKey } from '../../../common/model/memo.ts';
 import { isEmpty, NO_RESOURCES } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
@@ -111,14 +111,9 @@ export const inChargeOrder = (tasks: readonly TaskView[]): readonly TaskView[] =
     ? tasks.toSorted((left, right) => (left.key < right.key ? -1 : 1))
     : tasks;
 
-/** Caches the allocations: most tasks of an agent do not change between two snapshots. */
-const allocationCache = attached<TaskView, Allocation>();
-
-/** A task as the allocator counts it. */
-export function taskAllocation(task: TaskView): Allocation {
-  const known = allocationCache.get(task);
-  if (known !== undefined) return known;
-  const read: Allocation = {
+/** A task as the allocator counts it. It is cached: most tasks do not change between snapshots. */
+export const taskAllocation = memoizeInKey(
+  (task: TaskView): Allocation => ({
     agent: task.agent,
     framework: task.framework,
     role: task.role,
@@ -129,10 +124,8 @@ export function taskAllocation(task: TaskView): Allocation {
     tier: task.tier,
     ...(task.protectedBy !== undefined && { isProtected: true }),
     kind: 'task',
-  };
-  allocationCache.set(task, read);
-  return read;
-}
+  }),
+);
 
 /** An offer as the allocator counts it. */
 export function offerAllocation(offer: OutstandingOffer, reservations: Reservations): Allocation {

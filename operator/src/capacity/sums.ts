@@ -6,9 +6,9 @@ import {
   NO_RESOURCES,
   type Resources,
   resources,
+  resourcesOf,
   sizeKey,
   subtract,
-  sumOf,
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { chargeTier } from '../allocator/tierCheck.ts';
@@ -134,7 +134,7 @@ type Offered = { readonly resources: Resources };
 
 export const withOffers = (sums: Sums, offers: readonly Offered[] = []): Sums => ({
   ...sums,
-  offered: sumOf(offers.map((offer) => offer.resources)),
+  offered: resourcesOf(offers),
 });
 
 /** Adds up live tasks and offers. No task counts as measured. */

@@ -8,12 +8,12 @@ type Attributes = Readonly<Record<string, string>>;
  * Returns the first constraint that an agent with these `attributes` violates, or undefined if it
  * violates none.
  * Input: `sameJobPerValue` counts the job's live tasks on all agents that have a given attribute
- * value. Only `MaxPerValue` uses it.
+ * value. Only `MaxPerValue` uses it. Default: the job has no tasks.
  */
 export function brokenConstraint(
   constraints: readonly PlacementConstraint[],
   attributes: Attributes,
-  sameJobPerValue: (attribute: string, value: string) => number,
+  sameJobPerValue: (attribute: string, value: string) => number = () => 0,
 ): PlacementConstraint | undefined {
   for (const rule of constraints) if (!isMet(rule, attributes, sameJobPerValue)) return rule;
   return undefined;

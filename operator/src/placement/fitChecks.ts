@@ -194,7 +194,7 @@ const NOT_SELECTED = new Set<VetoCode>(['Constraint', 'PoolNotListed', 'Claim', 
  */
 export function whyNotSelected({ agent }: Host, context: FitContext): Veto | undefined {
   const { group, attributesOf, rules } = context;
-  const broken = brokenConstraint(group.constraints, attributesOf(agent.id), () => 0);
+  const broken = brokenConstraint(group.constraints, attributesOf(agent.id));
   const veto = broken && constraintVeto(broken);
   return veto !== undefined && NOT_SELECTED.has(veto.code)
     ? veto

@@ -44,5 +44,5 @@ export function maySelect(group: TaskGroup, { selector }: Pool): boolean {
 /** Checks only the constraints on the given attributes. */
 function mayHave({ constraints }: TaskGroup, attributes: Pool['selector']): boolean {
   const rules = constraints.filter(({ attribute }) => Object.hasOwn(attributes, attribute));
-  return brokenConstraint(rules, attributes, () => 0) === undefined;
+  return brokenConstraint(rules, attributes) === undefined;
 }

@@ -16,7 +16,7 @@ import { Simulation } from './simulation.ts';
 const OF_AGENT = checksReading('agent');
 
 /** Returns the context for checks that read no other task of the group's job. */
-export const contextAlone = (group: TaskGroup, cluster: SeenCluster): FitContext =>
+export const contextAlone = (group: TaskGroup, cluster: SeenCluster | undefined): FitContext =>
   new Simulation({ hosts: [], attributesOf: () => ({}), agentsOfJob: () => [], cluster }).contextOf(
     group,
   );
@@ -32,7 +32,7 @@ export function isAllowedWhenEmpty(
 ): boolean {
   const { role, constraints } = context.group;
   return (
-    !brokenConstraint(constraints, agent.attributes, () => 0) &&
+    !brokenConstraint(constraints, agent.attributes) &&
     !failedCheck({ agent, role, resources: agent.total, revocable: {} }, context, checks)
   );
 }

@@ -24,7 +24,7 @@ export const needOf = memoize((group: TaskGroup): Need => {
   const { role, tier, resources, revocable, placement } = group;
   const tolerations = (placement?.tolerations ?? []).filter((each) => !isDefault(each));
   const maySuit: Need['maySuit'] = ({ attributes }) =>
-    brokenConstraint(group.constraints, attributes, () => 0) === undefined;
+    brokenConstraint(group.constraints, attributes) === undefined;
   return { maySuit, role, tier, resources, revocable, borrows: mayBorrow(group), tolerations };
 });
 

@@ -6,9 +6,9 @@ import {
   fits,
   isEmpty,
   type Resources,
+  resourcesOf,
   shortfall,
   subtract,
-  sumOf,
 } from '../../../common/model/resources.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
@@ -88,7 +88,7 @@ export function shortageOn(
   const describe = (pods: readonly Occupant[], kind: string): string | undefined =>
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   const fitsWithout = (pods: readonly Occupant[]): boolean =>
-    !isShort(add(room, sumOf(pods.map((pod) => pod.resources))));
+    !isShort(add(room, resourcesOf(pods)));
   if (stuck.length > 0 && fitsWithout(stuck))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
   const describeCounted = (): string | undefined => {

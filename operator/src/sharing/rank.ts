@@ -7,7 +7,6 @@
 import { GRADE, type Grade, isEssential } from '../../../common/model/grade.ts';
 import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
-import type { Cover } from './decideEntitlements.ts';
 
 /** All that decides whether one task goes before another. A `TaskGroup` is the rank of a spare task. */
 export interface Rank extends Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'onlyReclaims'> {
@@ -15,7 +14,7 @@ export interface Rank extends Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'on
    * The innermost bound of its role that covers the task, or undefined if the task is borrowed.
    * `Taker` sets it on both sides, for the level at which their roles part.
    */
-  readonly cover?: Cover | undefined;
+  readonly cover?: Exclude<keyof typeof COVER_RANK, 'borrowed'> | undefined;
   readonly grade?: Grade | undefined;
   /** Set for a waiting task that has a right beyond its rank, because of the task that it replaces. */
   readonly succeeds?: 'smallerTask' | 'exemptTask' | undefined;

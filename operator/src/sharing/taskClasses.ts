@@ -1,6 +1,6 @@
 import { isAuxiliary, partMinimumOf } from '../../../common/model/gang.ts';
 import { GRADE, GRADES, type Grade, type GradeCounts } from '../../../common/model/grade.ts';
-import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import {
   amountOf,
@@ -13,6 +13,7 @@ import {
   times,
 } from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { byTierAndPriority } from './rank.ts';
 
 /** Tasks that are interchangeable in their role's entitlement. Each part of a gang is a class. */
 export interface TaskClass extends Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'resources'> {
@@ -133,8 +134,7 @@ export const usesDevices = ({ resources }: Pick<TaskClass, 'resources'>): boolea
 
 /** The order in which classes fill an entitlement: by tier, priority, grade, devices, fewer pools, size. */
 export const byPrecedence = (left: TaskClass, right: TaskClass): number =>
-  TIER_RANK[right.tier] - TIER_RANK[left.tier] ||
-  right.priority - left.priority ||
+  byTierAndPriority(left, right) ||
   (right.grade ?? 0) - (left.grade ?? 0) ||
   Number(usesDevices(right)) - Number(usesDevices(left)) ||
   (left.pools?.length ?? 1) - (right.pools?.length ?? 1) ||

@@ -1,5 +1,5 @@
 import { entryOf, memoize } from '../../../common/model/memo.ts';
-import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { type Resources, resourcesOf, subtract } from '../../../common/model/resources.ts';
 import { decideEntitlements, type Entitlements } from './decideEntitlements.ts';
 import { guaranteesOf } from './levels.ts';
 import { type EvictionRule, isForShare } from './rank.ts';
@@ -57,7 +57,7 @@ function entitlementsAfter(book: ShareBook, { victim, ended }: Loss): Entitlemen
     const production = new Map(
       Array.from(input.production, ([role, held]) => {
         const lost = others.filter((task) => task.role === role && task.tier === 'production');
-        return [role, subtract(held, sumOf(lost.map(({ resources }) => resources)))];
+        return [role, subtract(held, resourcesOf(lost))];
       }),
     );
     return decideEntitlements({ ...input, demand, production }, entitlements);

@@ -137,8 +137,7 @@ export class DeviceBook implements CountedDevices {
   #revise(slices: readonly ResourceSlice[]): void {
     const { nodes, pods } = this.#sources;
     for (const name of new Set(slices.flatMap(SLICE_INDEXERS.node))) {
-      for (const { metadata } of pods.byIndex('node', name))
-        pods.revise({ name: metadata.name, namespace: metadata.namespace ?? '' }, this.withCharge);
+      for (const pod of pods.byIndex('node', name)) pods.revise(keyOf(pod), this.withCharge);
       nodes.revise({ name }, this.withCapacity);
     }
   }

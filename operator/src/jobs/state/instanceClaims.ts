@@ -10,8 +10,8 @@ import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '../../../../common/schema/ku
 import type { PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { notReadySinceMs } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
-import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
 import { refusalReason } from '../../runtime/explainRefusal.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';

@@ -3,14 +3,14 @@ import {
   min,
   NO_RESOURCES,
   type Resources,
+  resourcesOf,
   subtract,
-  sumOf,
 } from '../../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
-import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { idleIn } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { World } from '../../runtime/world.ts';
@@ -50,18 +50,14 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
     reservedOn(agent) {
       if (agent.reservations.length === 0) return [];
       const { resources: free, taken } = roomOn(agent);
-      const used = chargeReservations(agent, taken).flatMap((charged) => charged.reservedParts);
+      const idleOf = idleIn(agent.reservations, taken);
       // Pods outside Mezzo may occupy reserved resources, so the unused part of a reservation can
       // exceed the agent's free room. Report no more than is free.
       let rest = subtract(free, roomFor(agent, role, taken).resources);
       return agent.reservations
         .filter((other) => other.volume !== undefined || !isAllocatableTo(other.role, role))
         .map((other) => {
-          const parts = used.filter(({ reservation }) => reservation === other);
-          const unused = min(
-            rest,
-            subtract(other.resources, sumOf(parts.map((part) => part.amount))),
-          );
+          const unused = min(rest, idleOf(other));
           rest = subtract(rest, unused);
           return [other.role, unused] as const;
         });
@@ -70,7 +66,7 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       const { resources: free, taken, hasHolds } = roomOn(agent);
       if (!hasHolds) return NOTHING_HELD;
       const sumWhere = (matches: (allocation: Allocation) => boolean) =>
-        sumOf(taken.filter(matches).map((allocation) => allocation.resources));
+        resourcesOf(taken.filter(matches));
       // Compute the held amount as total minus used minus free. Summing the holds would give too
       // much, because a hold includes room that its victims still use until they have stopped.
       const used = sumWhere((allocation) => !isHold(allocation));
@@ -88,8 +84,7 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       return occupantsOf(stuck.get(agent.id) ?? []);
     },
     foreignRequestsOn(agent) {
-      const known =
-        foreignRequests.get(agent) ?? sumOf(foreignOn(agent).map((pod) => pod.resources));
+      const known = foreignRequests.get(agent) ?? resourcesOf(foreignOn(agent));
       foreignRequests.set(agent, known);
       return known;
     },

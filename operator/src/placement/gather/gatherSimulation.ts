@@ -1,4 +1,4 @@
-import { subtract, sumOf } from '../../../../common/model/resources.ts';
+import { resourcesOf, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AgentRoom, AllocatorAgent } from '../../allocator/types.ts';
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
@@ -42,7 +42,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     deficitOn: (agent) => {
       const running = roomOn(agent).taken.filter(({ kind }) => kind === 'task');
       return {
-        resources: subtract(sumOf(running.map(({ resources }) => resources)), agent.total),
+        resources: subtract(resourcesOf(running), agent.total),
         revocable: subtract(sumOf(running.map(({ revocable }) => revocable)), agent.revocable),
       };
     },

@@ -36,7 +36,7 @@ const poolRulesOf = ({ constraints }: TaskGroup) =>
   constraints.filter(({ attribute, isPoolWait }) => attribute === POOL_ATTRIBUTE && !isPoolWait);
 
 const allowsPool = (group: TaskGroup, pool: string): boolean =>
-  !brokenConstraint(poolRulesOf(group), { [POOL_ATTRIBUTE]: pool }, () => 0);
+  !brokenConstraint(poolRulesOf(group), { [POOL_ATTRIBUTE]: pool });
 
 const concerns = (quota: Resources, { resources }: TaskGroup): boolean =>
   Object.keys(quota).some((name) => amountOf(resources, name) > 0);

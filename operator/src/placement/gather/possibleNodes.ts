@@ -35,7 +35,7 @@ export function isPossibleNode({ agents }: Sources, group: TaskGroup, node: Node
   );
   return (
     lasting.length === 0 ||
-    !brokenConstraint(lasting, attributesOf(node, agents.get(node.metadata)), () => 0)
+    !brokenConstraint(lasting, attributesOf(node, agents.get(node.metadata)))
   );
 }
 
@@ -55,7 +55,7 @@ export const allowsNode = (
   node: Node,
 ): boolean =>
   !nodeFaultFor(groupPlacement(group), seenNodeOf(node)) &&
-  !brokenConstraint(group.constraints, attributesOf(node, agents.get(node.metadata)), () => 0);
+  !brokenConstraint(group.constraints, attributesOf(node, agents.get(node.metadata)));
 
 /** Returns a test of whether a group could start on a node now, if the node had room. */
 export function gatherOpenNodes(world: World, inMaintenance: () => ReadonlySet<string>) {

@@ -142,8 +142,7 @@ export class CachedCluster implements SeenCluster {
   }
 
   #isCached(pod: Pod): boolean {
-    const { name, namespace = '' } = pod.metadata;
-    const known = this.#world.pods.get({ name, namespace });
+    const known = this.#world.pods.get(pod.metadata);
     return known !== undefined && launchKeyOf(known) === launchKeyOf(pod);
   }
 }

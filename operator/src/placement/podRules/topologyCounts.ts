@@ -1,4 +1,4 @@
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import type { DomainCounts, PodCounter, SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 /** Adds `by` to the count of the node's domain under each key. Skips a key that the node lacks. */
@@ -11,9 +11,7 @@ export function addToDomains(
     const domain = node.labels[key];
     if (domain === undefined) continue;
     const domains = entryOf(counts, key, () => new Map());
-    const count = (domains.get(domain) ?? 0) + by;
-    if (count === 0) domains.delete(domain);
-    else domains.set(domain, count);
+    addCount(domains, domain, by);
     if (domains.size === 0) counts.delete(key);
   }
 }

@@ -3,14 +3,14 @@ import { GRADE } from '../../../../common/model/grade.ts';
 import { NAMESPACE_TIER } from '../../../../common/model/guest.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import {
   amountOf,
   fits,
   isEmpty,
   type Resources,
+  resourcesOf,
   shortfall,
-  sumOf,
 } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL } from '../../../../common/model/sharing.ts';
@@ -230,9 +230,7 @@ export class Candidates {
     const estimate = this.#estimates.get(id);
     const wanted = this.#tasksLeft();
     if (wanted === 1 || estimate === undefined || 'veto' in estimate) return 0;
-    const freed = sumOf(
-      victims.filter(({ agent }) => agent === id).map(({ resources }) => resources),
-    );
+    const freed = resourcesOf(victims.filter(({ agent }) => agent === id));
     let [joined, alone] = [wanted, wanted];
     for (const [name, size] of Object.entries(this.group.resources)) {
       const free = amountOf(estimate.free, name);
@@ -289,8 +287,8 @@ export class Candidates {
    * instead. Omits an agent if `isSkipped` returns true for it.
    */
   *promisingAgents(
-    fail: (failure: Failure, agents?: number) => void,
-    isSkipped: (agent: AllocatorAgent) => boolean,
+    fail: (failure: Failure, agents?: number) => void = () => undefined,
+    isSkipped: (agent: AllocatorAgent) => boolean = () => false,
   ): Generator<AllocatorAgent> {
     const screening = (this.#screening ??= this.#screen());
     const { veto, lacking } = screening;
@@ -299,8 +297,7 @@ export class Candidates {
       const ranked: { readonly agent: AllocatorAgent; readonly damage: Damage }[] = [];
       for (const agent of batch) {
         if (isSkipped(agent)) continue;
-        const estimate = this.#estimates.get(agent.id) ?? this.#estimate(agent, veto);
-        this.#estimates.set(agent.id, estimate);
+        const estimate = entryOf(this.#estimates, agent.id, () => this.#estimate(agent, veto));
         if ('veto' in estimate) fail(estimate);
         else ranked.push({ agent, damage: this.#guess(agent, estimate) });
       }
@@ -321,8 +318,7 @@ export class Candidates {
     const here = this.#victimsOn(agent).filter(obstacle.isEasedBy);
     const { reach } = obstacle;
     if (reach === 'agent') return here;
-    const byDomain = this.#remote.get(obstacle.id) ?? this.#gatherRemote(obstacle);
-    this.#remote.set(obstacle.id, byDomain);
+    const byDomain = entryOf(this.#remote, obstacle.id, () => this.#gatherRemote(obstacle));
     const remote =
       byDomain.get(reach === 'cluster' ? '' : this.domainOf(agent.id, reach.label)) ?? [];
     const staying = remote.filter(
@@ -391,7 +387,7 @@ export class Candidates {
       .filter((task) => this.#mayStop(task) && this.limitOf(task)?.left !== 0);
     forecast.visits += TASK_VISITS * forecast.tasksOn(agent.id).length;
     const victims: TaskView[] = [];
-    const [scarce] = Object.keys(shortfall(lacks, sumOf(left.map(({ resources }) => resources))));
+    const [scarce] = Object.keys(shortfall(lacks, resourcesOf(left)));
     if (scarce !== undefined) return tooLittle(scarce);
     const damageOf = memoize((task: TaskView) => this.#state.order.damageOf([task]));
     while (!isEmpty(lacks)) {

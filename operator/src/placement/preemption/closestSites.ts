@@ -1,6 +1,6 @@
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
-import { fits, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { fits, resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { roomWhenEmpty } from '../roomWhenEmpty.ts';
@@ -63,7 +63,7 @@ export function* closestSites(
 ): Generator<Site> {
   const { group, count } = batches[0] as MemberBatch;
   const freeOn = memoize((agent: AllocatorAgent) => {
-    const leaving = sumOf(forecast.leavingFrom(agent.id).map(({ resources }) => resources));
+    const leaving = resourcesOf(forecast.leavingFrom(agent.id));
     const total = subtract(forecast.hostFor(agent, group).resources, leaving);
     return { id: agent.id, attributes: agent.attributes, total };
   });

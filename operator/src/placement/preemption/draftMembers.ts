@@ -54,12 +54,7 @@ export function draftMembers(
   let drafted: Drafted = { ...NOTHING_DRAFTED, changesAtMs };
   if ([...places.values()].reduce((sum, count) => sum + count, 0) < wanted.tasks) return drafted;
   const candidates = new Candidates(state, group, { agents, rights, heedsBudgets: false });
-  const ranked = [
-    ...candidates.promisingAgents(
-      () => undefined,
-      () => false,
-    ),
-  ];
+  const ranked = [...candidates.promisingAgents()];
   if (isSmall) ranked.sort((left, right) => (places.get(right) ?? 0) - (places.get(left) ?? 0));
   for (const first of ranked.slice(0, isSmall ? MAX_FIRST_AGENTS : 1)) {
     undraft(state, drafted.drafts);

@@ -1,6 +1,6 @@
 import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import {
   gradeBeside,
@@ -52,8 +52,7 @@ export class Essentials {
   /** Places a task of the group, or takes it out again. Returns its grade. */
   place(group: TaskGroup, by: 1 | -1): Grade {
     const grade = this.gradeOfWaiting(group, { isPlaced: by === -1 });
-    for (const { key } of this.#quorumsFor(group))
-      this.#placed.set(key, (this.#placed.get(key) ?? 0) + by);
+    for (const { key } of this.#quorumsFor(group)) addCount(this.#placed, key, by);
     return grade;
   }
 

@@ -138,7 +138,7 @@ export class Forecast {
       ...input,
       hosts: [],
       attributesOf,
-      agentsOfJob: (uid) => this.index.agentsOfJob(uid),
+      agentsOfJob: (uid) => this.index.tasksOfJob(uid).map(({ agent }) => agent),
     });
   }
 

@@ -1,7 +1,7 @@
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { fits, sumOf } from '../../../../common/model/resources.ts';
+import { fits, resourcesOf } from '../../../../common/model/resources.ts';
 import { isReclaim } from '../../sharing/rank.ts';
 import { closestSites, levelsOf, type Site } from './closestSites.ts';
 import { type Domain, draftFreeRoom, type FreeRoomDrafts, preferenceFor } from './draftFreeRoom.ts';
@@ -143,7 +143,7 @@ export class PartSearch {
 
 /** True if a placed member needs none of the room of the tasks that are still ending on its agent. */
 function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draft): boolean {
-  const leaving = sumOf(forecast.leavingFrom(agent.id).map(({ resources }) => resources));
+  const leaving = resourcesOf(forecast.leavingFrom(agent.id));
   return fits(leaving, forecast.hostFor(agent, group).resources);
 }
 

@@ -6,7 +6,7 @@ import {
   withGraded,
 } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { byPrecedence, type TaskClass } from '../../sharing/taskClasses.ts';
 import { marginGradeOf, type OwnerTerms, type Quorum, type Stake } from '../../tasks/essential.ts';
@@ -28,7 +28,7 @@ export class Members {
     if (this.tasks.has(task) === (by === 1)) return;
     this.tasks[by === 1 ? 'add' : 'delete'](task);
     if (isServing(task)) this.ready += by;
-    adjust(this.byAgent, task.agent, by);
+    addCount(this.byAgent, task.agent, by);
   }
 }
 
@@ -101,8 +101,9 @@ export class Quorums {
     for (const quorum of quorumsOf(stake)) {
       const members = entryOf(this.#members, quorum.key, () => new QuorumMembers());
       members.change(task, by);
-      if (running && grading.length > 0) adjust(members.byClass, running, by);
-      if (stake.service && quorum === stake.budget) adjust(members.services, stake.service.key, by);
+      if (running && grading.length > 0) addCount(members.byClass, running, by);
+      if (stake.service && quorum === stake.budget)
+        addCount(members.services, stake.service.key, by);
       this.#changed.add(quorum.key);
     }
   }
@@ -138,12 +139,12 @@ export class Quorums {
   #subtractServices(budget: QuorumMembers | undefined): void {
     if (!budget?.services.size) return;
     const left = new Map<GradedClass, number>();
-    for (const [running, , count] of budget.allotted) adjust(left, running, count);
+    for (const [running, , count] of budget.allotted) addCount(left, running, count);
     const allotted = [...budget.services.keys()]
       .flatMap((key) => this.#members.get(key)?.allotted ?? [])
       .map(([running, grade, count]) => {
         const twice = Math.min(count, left.get(running) ?? 0);
-        adjust(left, running, -twice);
+        addCount(left, running, -twice);
         return [running, grade, -twice] as const;
       });
     book({ allotted }, 1);
@@ -154,10 +155,4 @@ export class Quorums {
 function book({ allotted }: Pick<QuorumMembers, 'allotted'>, by: 1 | -1): void {
   for (const [running, grade, count] of allotted)
     running.graded = withGraded(running.graded, grade, by * count);
-}
-
-function adjust<Key>(counts: Map<Key, number>, key: Key, by: number): void {
-  const count = (counts.get(key) ?? 0) + by;
-  if (count === 0) counts.delete(key);
-  else counts.set(key, count);
 }

@@ -2,7 +2,6 @@ import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.t
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
-import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { coverAt, type Level } from '../../sharing/levels.ts';
@@ -21,6 +20,7 @@ import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { Taker } from '../../sharing/taker.ts';
 import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
+import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { ruleForMember, ruleInFamily } from './ruleInFamily.ts';
@@ -139,10 +139,12 @@ export class Rights {
    */
   #borrowsOnlyExtraPod(service: string | undefined, own: Booked | undefined): boolean {
     const { essentials } = this.#state.forecast;
+    if (own === undefined) return false;
+    // Any rollout of the role counts for a wide margin. For other tasks, only one that takes turns does.
     const takesTurns = essentials.withWideMargin(service) === undefined;
-    const extra =
-      own && this.#asEssential(essentials.surgingIn(own.taskClass.role, { takesTurns }));
-    return extra?.book.supposing(extra.taskClass, -1, () => isBorrowed(own)) === false;
+    const extra = this.#asEssential(essentials.surgingIn(own.taskClass.role, { takesTurns }));
+    if (extra === undefined) return false;
+    return extra.book.supposing(extra.taskClass, -1, () => !isBorrowed(own));
   }
 
   #asEssential(task: TaskView | undefined): Booked | undefined {
@@ -505,10 +507,8 @@ export class Rights {
   }
 }
 
-const isOfService = ({ pod: { guest, metadata } }: TaskView, { service }: TaskGroup): boolean =>
-  service !== undefined &&
-  guest !== undefined &&
-  ownerKeyOf(metadata.namespace ?? '', guest.owner) === service;
+const isOfService = ({ pod }: TaskView, { service }: TaskGroup): boolean =>
+  service !== undefined && ownerKeyOfPod(pod) === service;
 
 /** A class of tasks in the book of their pool. */
 interface Booked {

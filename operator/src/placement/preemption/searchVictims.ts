@@ -1,5 +1,5 @@
 import { stableJson } from '../../../../common/model/hash.ts';
-import { memoizeInKey } from '../../../../common/model/memo.ts';
+import { entryOf, memoizeInKey } from '../../../../common/model/memo.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { stakeOf } from '../../tasks/essential.ts';
@@ -143,14 +143,12 @@ function chooseGreedily(search: VictimSearch) {
     const obstacle = search.obstacle();
     if (obstacle === undefined) return { chosen, obstacle };
     if (chosen.length === MAX_VICTIMS) return { chosen, obstacle: withTooMany(obstacle) };
-    const damages =
-      byObstacle.get(obstacle.id) ??
-      new Map(
-        mostPromisingFirst(search.candidates(obstacle), obstacle.lacks, (task) =>
-          search.damageOf([task]),
-        ).map(({ task, damage }) => [task, damage]),
+    const damages = entryOf(byObstacle, obstacle.id, () => {
+      const options = mostPromisingFirst(search.candidates(obstacle), obstacle.lacks, (task) =>
+        search.damageOf([task]),
       );
-    byObstacle.set(obstacle.id, damages);
+      return new Map(options.map(({ task, damage }) => [task, damage]));
+    });
     search.forecast.visits += STEP_VISITS + damages.size;
     const next = nextVictim(search, chosen, obstacle, damages);
     if (next === undefined) return { chosen, obstacle };

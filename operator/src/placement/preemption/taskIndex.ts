@@ -7,7 +7,7 @@ import {
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId, JOBS_FRAMEWORK, rolePath } from '../../../../common/model/ids.ts';
 import type { Tier } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { entryOf, memoize, removeFrom } from '../../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import {
   add,
@@ -229,10 +229,6 @@ export class TaskIndex {
     return [...(this.#byJob.get(jobUid)?.keys() ?? [])];
   }
 
-  agentsOfJob(jobUid: string): readonly AgentId[] {
-    return this.tasksOfJob(jobUid).map(({ agent }) => agent);
-  }
-
   /**
    * Summarizes all tasks in a few allocations. The summary preserves each role's consumption and
    * each agent's free resources.
@@ -307,7 +303,7 @@ export class TaskIndex {
     const twin = pool === undefined ? undefined : twinOf(task, standing);
     const place = pool === undefined ? '' : `${pool} ${twin && twinKey(twin)} `;
     const id = `${place}${taskClass.key} ${taskClass.minCount} ${standing.gang && sizeKey(task.resources)} ${tolerations.map(({ key }) => key).join()}`;
-    const running = kind.classes.get(id) ?? {
+    const running = entryOf(kind.classes, id, () => ({
       id,
       tolerations,
       count: 0,
@@ -316,9 +312,8 @@ export class TaskIndex {
       pool,
       twin,
       ...taskClass,
-    };
+    }));
     running.newestMs = Math.max(running.newestMs, task.createdAtMs);
-    kind.classes.set(id, running);
     const entry = { task, kind, running, standing, stake: stakeOf(task, standing) };
     this.#count(entry, 1);
     return entry;
@@ -328,7 +323,7 @@ export class TaskIndex {
     const rank = { role, tier, priority };
     const key = kindKey(rank, chargedTier);
     if (!this.#kinds.has(key)) this.#kindList = undefined;
-    const kind = this.#kinds.get(key) ?? {
+    return entryOf(this.#kinds, key, () => ({
       rank,
       chargedTier,
       tasks: new Set(),
@@ -336,9 +331,7 @@ export class TaskIndex {
       resources: {},
       revocable: {},
       staying: 0,
-    };
-    this.#kinds.set(key, kind);
-    return kind;
+    }));
   }
 
   #count(entry: Entry, by: 1 | -1): void {
@@ -351,11 +344,8 @@ export class TaskIndex {
     if (!task.deleting) this.families.count(task, by);
     if (running.count === 0) this.#emptied.push(entry);
     kind.tasks[by === 1 ? 'add' : 'delete'](task);
-    const ofJob = this.#byJob.get(task.jobUid) ?? new Map<TaskView, Entry>();
-    if (by === 1) ofJob.set(task, entry);
-    else ofJob.delete(task);
-    if (ofJob.size > 0) this.#byJob.set(task.jobUid, ofJob);
-    else this.#byJob.delete(task.jobUid);
+    if (by === 1) entryOf(this.#byJob, task.jobUid, () => new Map()).set(task, entry);
+    else removeFrom(this.#byJob, task.jobUid, task);
   }
 }
 

@@ -74,11 +74,7 @@ export class VictimOrder {
   spareMembers(task: TaskView): number {
     return entryOf(this.#spare, this.#quorumKey(task), () => {
       const { gang = { minCount: 0 } } = this.standingOf(task);
-      const members = this.#forecast.index.tasksOfJob(task.jobUid);
-      return spareAmong(
-        gang,
-        members.filter(({ deleting }) => !deleting),
-      );
+      return spareAmong(gang, this.#membersOf(task));
     });
   }
 
@@ -88,11 +84,13 @@ export class VictimOrder {
     return `${task.jobUid} ${gang?.needsEachPart && gang.part}`;
   }
 
+  #membersOf({ jobUid }: TaskView): readonly TaskView[] {
+    return this.#forecast.index.tasksOfJob(jobUid).filter(({ deleting }) => !deleting);
+  }
+
   #gangOf(task: TaskView) {
     return entryOf(this.#gangs, task.jobUid, () => {
-      const members = this.#forecast.index
-        .tasksOfJob(task.jobUid)
-        .filter((member) => !member.deleting);
+      const members = this.#membersOf(task);
       const starts = members.map(startOf).sort((left, right) => left - right);
       const sinceMs = starts.slice(0, this.standingOf(task).gang?.minCount).at(-1) ?? 0;
       return { members: members.length, sinceMs };
@@ -227,10 +225,8 @@ export class VictimOrder {
 
   /** See `RoleShares.compareShares`. Without a pool, the shares are those in the whole cluster. */
   compareShares(left: string, right: string, pool?: string): number {
-    return this.#sharesIn(this.#forecast.pools.length > 1 ? pool : undefined).compareShares(
-      left,
-      right,
-    );
+    const scope = this.#forecast.pools.length > 1 ? pool : undefined;
+    return this.#sharesIn(scope).compareShares(left, right);
   }
 
   #poolAt(agent: AgentId): string | undefined {

@@ -16,13 +16,13 @@ import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema
 import { formatResources, parseCount } from '../../../../common/schema/quantity.ts';
 import {
   nodeFault,
+  notReadySinceMs,
   REVOCABLE_MAX_AGE_MS,
   revocableTarget,
   type SilentReason,
 } from '../../capacity/agents.ts';
 import { isCapacityChange, isNodeChange } from '../../capacity/changes.ts';
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
-import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import { countSums, type Sums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';

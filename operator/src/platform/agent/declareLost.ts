@@ -4,7 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
+import { notReadySinceMs } from '../../capacity/agents.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';

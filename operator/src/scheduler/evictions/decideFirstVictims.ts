@@ -1,4 +1,4 @@
-import { amountOf, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { amountOf, type Resources, resourcesOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { TierTask } from '../../allocator/tierCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
@@ -28,7 +28,7 @@ export function decideFirstVictims<V extends Pick<TierTask, 'role' | 'resources'
     roles.flatMap(({ path, guarantees }) => {
       const names = isWithin(preemptor, path) ? [] : Object.keys(guarantees);
       const within = names.length === 0 ? [] : victims.filter(({ role }) => isWithin(role, path));
-      const lost = sumOf(within.map(({ resources }) => resources));
+      const lost = resourcesOf(within);
       const fallsShort = (name: string): boolean =>
         amountOf(lost, name) > 0 &&
         amountOf(consumedBy(path), name) - amountOf(lost, name) < amountOf(guarantees, name);

@@ -8,6 +8,7 @@ import {
   isEmpty,
   NO_RESOURCES,
   type Resources,
+  resourcesOf,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
@@ -111,9 +112,9 @@ export class HeldOffers {
     const declined = {
       pool,
       wasRequested,
-      resources: sumOf(offers.map(({ resources }) => resources)),
+      resources: resourcesOf(offers),
     };
-    const used = sumOf(launches.map(({ resources }) => resources));
+    const used = resourcesOf(launches);
     for (const launch of launches) {
       const task = this.#owner.tasks.take(offers[0], launch, heldOn, offered);
       history.noteLaunch(pool, launch, task?.need);

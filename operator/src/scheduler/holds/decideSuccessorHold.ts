@@ -1,11 +1,11 @@
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { type Hold, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
+import { taskAllocation } from '../../capacity/snapshot.ts';
 import { replacedBy } from '../../placement/quotaChecks.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { isPast, type Observation } from './decideReplacement.ts';
 import type { HoldRequest } from './holdBook.ts';
-import { promisedStart } from './promisedStarts.ts';
 import { CAUSES, mayKeepOnlyQuota, type Replacement } from './replacement.ts';
 
 export interface SuccessorFacts extends Observation {
@@ -124,5 +124,7 @@ function promiseOf(
     return undefined;
   const checked = successor.needsVictims ? old : successor;
   const resources = heir === undefined ? min(whole.resources, checked.resources) : whole.resources;
-  return promisedStart({ ...whole, resources }, whole, whole.victims);
+  const { jobKey, role, tier, priority, revocable, instance, agent } = whole;
+  const replaces = whole.victims.map(taskAllocation);
+  return { jobKey, role, tier, priority, resources, revocable, instance, agent, replaces };
 }

@@ -49,7 +49,7 @@ export function decideOverhead(
       agents.some(
         ({ node, attributes }) =>
           nodeFaultFor(groupPlacement(group), node) === undefined &&
-          brokenConstraint(constraints, attributes, () => 0) === undefined,
+          brokenConstraint(constraints, attributes) === undefined,
       ),
     )
     .reduce<Resources>((largest, { perAgent }) => max(largest, perAgent), {});

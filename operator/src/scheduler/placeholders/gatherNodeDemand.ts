@@ -1,8 +1,8 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
-import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty, sizeKey } from '../../../../common/model/resources.ts';
 import { holdKey, holdKeyFor, servesInstance } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures, ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
@@ -145,7 +145,7 @@ const updateApplicants = ({ scheduler, world }: DemandSources): readonly Applica
   Array.from(scheduler.heldUpdates.values(), (successors) => ({
     demands: successors.map((successor) => ({
       ...successor,
-      replacedIn: poolOf(world.nodes.get({ name: successor.replacedOn })?.status).name,
+      replacedIn: poolOfAgentOrDefault(world.nodes, successor.replacedOn),
       count: 1,
       hasLiveTasks: true,
     })),

@@ -4,6 +4,7 @@ import {
   isEmpty,
   max,
   type Resources,
+  resourcesOf,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
@@ -71,7 +72,7 @@ function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
     return {
       node: seenNodeOf(node),
       attributes: agent.attributes,
-      room: subtract(sumOf(parts.map(({ resources }) => resources)), heldBy(daemons)),
+      room: subtract(resourcesOf(parts), heldBy(daemons)),
       perAgent: heldBy(own),
     };
   });

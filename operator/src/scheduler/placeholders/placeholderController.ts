@@ -40,6 +40,7 @@ import { frameworkKey } from '../frameworks/needs.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
+import { frameworkKeyOf } from '../workload.ts';
 import { AdmittedWorkloads } from './admittedWorkloads.ts';
 import { ASKING_MINUTES, AskingOrder } from './askingOrder.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
@@ -133,12 +134,7 @@ export class PlaceholderController implements Controller {
 
   /** Records that a task was launched, and returns the key of its workload or framework. */
   #noteLaunch(task: Pod): string {
-    const { jobKey, framework } = taskViewOf(task);
-    const object =
-      jobKey === undefined
-        ? this.#options.world.frameworks.list().find(({ spec }) => spec.frameworkId === framework)
-        : undefined;
-    const key = object === undefined ? (jobKey ?? '') : frameworkKey(object);
+    const key = taskViewOf(task).jobKey ?? frameworkKeyOf(task);
     this.#admitted.noteLaunch(key);
     this.#askingOrder.noteLaunch(key);
     this.#outdated.add(key);

@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { MAX_EXACT } from '../../../../common/model/queuePosition.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import type { Demand } from '../workload.ts';
@@ -156,10 +156,8 @@ export class Backlogs {
 /** Returns false if nothing changes. */
 function setBehind(member: Member, isBehind: boolean): boolean {
   if (member.isBehind === isBehind) return false;
-  const [{ sizes }, { length }] = [member.backlog, member.demands];
   member.isBehind = isBehind;
-  sizes.set(length, (sizes.get(length) ?? 0) + (isBehind ? 1 : -1));
-  if (sizes.get(length) === 0) sizes.delete(length);
+  addCount(member.backlog.sizes, member.demands.length, isBehind ? 1 : -1);
   return true;
 }
 

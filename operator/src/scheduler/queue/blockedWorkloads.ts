@@ -1,6 +1,6 @@
 import { isEssential } from '../../../../common/model/grade.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
@@ -113,9 +113,7 @@ export class BlockedWorkloads {
 
   #store(key: string, blocked: BlockedTask | undefined): void {
     const before = this.#blocked.get(key);
-    const peers = before && this.#byCause.get(causeKeyOf(before));
-    if (before && peers?.delete(before) && peers.size === 0)
-      this.#byCause.delete(causeKeyOf(before));
+    if (before) removeFrom(this.#byCause, causeKeyOf(before), before);
     if (blocked === undefined) return void this.#blocked.delete(key);
     this.#blocked.set(key, blocked);
     entryOf(this.#byCause, causeKeyOf(blocked), () => new Set()).add(blocked);

@@ -1,5 +1,5 @@
 import type { PendingTask, PriorityClasses } from '../../../../common/model/job.ts';
-import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
@@ -16,7 +16,6 @@ import {
   quotaCharges,
   type ResourceQuota,
 } from './decideQuotaRoom.ts';
-
 
 export interface AdmissionSources {
   readonly kube: Pick<KubeApi, 'create' | 'list' | 'patch'>;
@@ -139,10 +138,6 @@ function promisedToOthers(sources: AdmissionSources, { key, object }: Workload):
  */
 async function quotasOf({ kube }: AdmissionSources, { object }: Workload) {
   const { namespace = '' } = object.metadata;
-  try {
-    return (await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items;
-  } catch (error) {
-    if (isKubeError(error)) return [];
-    throw error;
-  }
+  const quotas = await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace }).catch(ignoring());
+  return quotas?.items ?? [];
 }

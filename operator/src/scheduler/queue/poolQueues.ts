@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { addCount, entryOf, memoize } from '../../../../common/model/memo.ts';
 import { DEFAULT_POOL, type Pool } from '../../../../common/model/pools.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
@@ -76,12 +76,13 @@ export class PoolQueues {
 
   /** Returns the role's lines in the pool. The next one comes last. */
   of(pool: string, role: RolePath): readonly Cursor[] {
-    return this.#sorted(pool, role);
+    const queue = this.#queues.get(pool)?.get(role) ?? [];
+    return this.#unsorted.delete(queue) ? queue.sort((left, right) => byTurn(right, left)) : queue;
   }
 
   /** Removes the role's next line in the pool. Assumes: there is one. */
   take(pool: string, role: RolePath): Cursor {
-    const [roles, queue] = [this.#queues.get(pool), this.#sorted(pool, role)];
+    const [roles, queue] = [this.#queues.get(pool), this.of(pool, role) as Cursor[]];
     const cursor = queue.pop() as Cursor;
     this.turns += 1;
     if (queue.length === 0) roles?.delete(role);
@@ -131,18 +132,13 @@ export class PoolQueues {
   /** Lets a role keep its turn here while a line of higher rank waits in another pool, and may come. */
   postpones(pool: string, role: RolePath): boolean {
     if (!this.#expected.get(pool) || this.#postponed >= MAX_POSTPONED) return false;
-    const own = this.#sorted(pool, role).at(-1) as Cursor;
+    const own = this.of(pool, role).at(-1) as Cursor;
     const mayCome = ({ rank, line }: Cursor): boolean =>
       compareRanks(rank, own.rank) > 0 && this.#aheadOf(line).includes(pool);
     if (![...this.#queues.values()].some((roles) => roles.get(role)?.some(mayCome))) return false;
     this.#postponed += 1;
     this.turns += 1;
     return true;
-  }
-
-  #sorted(pool: string, role: RolePath): Cursor[] {
-    const queue = this.#queues.get(pool)?.get(role) ?? [];
-    return this.#unsorted.delete(queue) ? queue.sort((left, right) => byTurn(right, left)) : queue;
   }
 
   #poolOf({ pool, group }: Line): string {
@@ -161,7 +157,6 @@ export class PoolQueues {
   }
 
   #expect(line: Line, by: 1 | -1): void {
-    for (const name of this.#aheadOf(line))
-      this.#expected.set(name, (this.#expected.get(name) ?? 0) + by);
+    for (const name of this.#aheadOf(line)) addCount(this.#expected, name, by);
   }
 }

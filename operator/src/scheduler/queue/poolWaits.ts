@@ -2,11 +2,12 @@ import { isInMainPart } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
-import { POOL_ATTRIBUTE, poolOf } from '../../../../common/model/pools.ts';
+import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import type { CancelTimer } from '../../../../common/ports/clock.ts';
 import { POD_SETS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { type Hold, PURPOSES } from '../../capacity/hold.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import { isSpecChange } from '../../runtime/controller.ts';
@@ -139,7 +140,7 @@ export class PoolWaits {
       mayUseReservations: this.#options.mayUseReservations(group.role),
       sinceMs,
       nowMs: clock.nowMs(),
-      heldIn: holds.map(({ agent }) => poolOf(world.nodes.get({ name: agent })?.status).name),
+      heldIn: holds.map(({ agent }) => poolOfAgentOrDefault(world.nodes, agent)),
     });
   }
 

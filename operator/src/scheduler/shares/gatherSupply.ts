@@ -6,6 +6,7 @@ import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
 import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { idleIn } from '../../capacity/agents.ts';
+import { taskAllocation } from '../../capacity/snapshot.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { PoolSupply } from '../../sharing/pools/allotment.ts';
@@ -32,7 +33,7 @@ export function idleClasses(
 ): readonly ClassDemand[] {
   const idle = new Map<RolePath, Resources>();
   for (const { id, reservations } of splitAgents(agents).reserving) {
-    const idleOf = idleIn(reservations, index.stockOn(id).tasks);
+    const idleOf = idleIn(reservations, index.stockOn(id).tasks.map(taskAllocation));
     for (const each of reservations)
       idle.set(each.role, add(idle.get(each.role) ?? {}, idleOf(each)));
   }

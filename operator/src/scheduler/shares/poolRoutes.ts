@@ -11,8 +11,7 @@ import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import { nodeRulesKey, type PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { Stock, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { followsPods } from '../../placement/preemption/twins.ts';
-import { roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import { Simulation } from '../../placement/simulation.ts';
+import { contextAlone, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { countAllowed, limitAccounts } from '../../sharing/pools/accounts.ts';
 import type { Route, RouteOf } from '../../sharing/shareBooks.ts';
 
@@ -87,16 +86,11 @@ export class PoolRoutes {
 
   /** Leaves out the pools that Pod affinity or a spread rule closes to the group's next task. */
   openNow(group: TaskGroup, pools: readonly string[]): readonly string[] {
-    const { rules } = this.#contextOf(group);
+    const { rules } = contextAlone(group, this.#cluster());
     const isOpen = ({ id }: AllocatorAgent): boolean =>
       !['PodAffinity', 'TopologySpread'].includes(rules?.podFault(id)?.code ?? '');
     const open = pools.filter((pool) => this.agentsFor(group, pool).some(isOpen));
     return open.length > 0 ? open : pools;
-  }
-
-  #contextOf(group: TaskGroup) {
-    const empty = { hosts: [], attributesOf: () => ({}), agentsOfJob: () => [] };
-    return new Simulation({ ...empty, cluster: this.#cluster() }).contextOf(group);
   }
 
   readonly #routeOf = memoize((group: TaskGroup): Route => {
@@ -125,7 +119,7 @@ export class PoolRoutes {
 
   readonly #allowedFor = memoize((group: TaskGroup) =>
     entryOf(this.#allowed, nodeRulesKey(group), () => {
-      const context = this.#contextOf({ ...group, resources: {} });
+      const context = contextAlone({ ...group, resources: {} }, this.#cluster());
       return agentsByPool(this.#possible.of(this.snapshot.agents, context).agents);
     }),
   );

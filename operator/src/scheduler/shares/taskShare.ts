@@ -1,5 +1,5 @@
 import { dominantShare, formatShare } from '../../../../common/model/dominantShare.ts';
-import { type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { type Resources, resourcesOf, sumOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { TierTask } from '../../allocator/tierCheck.ts';
 
@@ -12,8 +12,6 @@ export function taskShareOf(
   tasks: readonly Pick<TierTask, 'role' | 'resources'>[],
   agents: readonly { readonly total: Resources }[],
 ): string {
-  const held = sumOf(
-    tasks.filter((task) => isWithin(task.role, role)).map((task) => task.resources),
-  );
+  const held = resourcesOf(tasks.filter((task) => isWithin(task.role, role)));
   return formatShare(dominantShare(held, sumOf(agents.map((agent) => agent.total))).share);
 }

@@ -1,6 +1,6 @@
 import type { Tier } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
-import { add, NO_RESOURCES, sumOf } from '../../../../common/model/resources.ts';
+import { add, NO_RESOURCES, resourcesOf } from '../../../../common/model/resources.ts';
 import type { Charge } from '../../allocator/types.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { findOverrun, type LimitUse, totalChargeOf } from '../../capacity/limits.ts';
@@ -79,7 +79,7 @@ class TierChanges {
       gatherNamespaceRole(this.#world, pod.metadata.namespace ?? '') !== role
     )
       return false;
-    const resources = sumOf(tasks.map((task) => task.resources));
+    const resources = resourcesOf(tasks);
     // Reserved resources count only in the limits of tiers, and no other use changes.
     const charge = { role, tier, resources, reserved: resources };
     const { tiers } = taskTableOf(pods).sums;

@@ -14,7 +14,7 @@ import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { NO_AGENT } from '../../../../common/model/guest.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import { amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { amountOf, resourcesOf } from '../../../../common/model/resources.ts';
 import { isStandIn } from '../../../../common/model/standIn.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -292,7 +292,7 @@ export class StandIns implements Controller, HandOver {
       ...pods.byIndex('node', task.agent).filter((pod) => !hasEnded(pod)),
       ...others,
     ];
-    const used = sumOf([task, ...counted.map(taskViewOf)].map(({ resources }) => resources));
+    const used = resourcesOf([task, ...counted.map(taskViewOf)]);
     const capacity = nodeCapacity(node);
     return Object.keys(task.resources).some(
       (name) => amountOf(used, name) > amountOf(capacity, name),

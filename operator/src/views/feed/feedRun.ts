@@ -1,6 +1,6 @@
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
+import { notReadySinceMs } from '../../capacity/agents.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';

@@ -11,6 +11,7 @@ import {
   fits,
   max,
   type Resources,
+  resourcesOf,
   subtract,
   sumOf,
   times,
@@ -105,7 +106,7 @@ const offersBy = memoize(({ allocation, demands }: PlanTools) =>
       name,
       offered: Array.from(
         Map.groupBy(offers, ({ role }) => role),
-        ([role, own]) => [role, sumOf(own.map(({ resources }) => resources))] as const,
+        ([role, own]) => [role, resourcesOf(own)] as const,
       ),
       expected: offers.flatMap((offer): ExpectedUse[] => {
         const size = demands.get(offer.framework)?.taskSizeFor(offer);

@@ -1,7 +1,7 @@
 import { JOBS_FRAMEWORK } from '../../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
-import { fits, sumOf } from '../../../../../common/model/resources.ts';
+import { fits, resourcesOf } from '../../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
 import { rolesIn } from '../../../allocator/poolRoles.ts';
@@ -98,7 +98,7 @@ function requestsIn(
       ([framework, own]) => ({
         framework,
         agent: agent.id,
-        resources: sumOf(own.map(({ resources }) => resources)),
+        resources: resourcesOf(own),
         unavailability: {
           startMs: Math.max(...own.map(askedFromMs)),
           durationMs: Number.POSITIVE_INFINITY,

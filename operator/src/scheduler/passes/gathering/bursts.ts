@@ -2,7 +2,7 @@ import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../../../common/model/memo.ts';
-import { fits, subtract, sumOf } from '../../../../../common/model/resources.ts';
+import { fits, resourcesOf, subtract, sumOf } from '../../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { type Burst, MAX_ROLES_AHEAD } from '../../../../../common/schema/crd/gathering.ts';
@@ -264,7 +264,7 @@ export class Bursts {
         .tasks.filter((task) => isNewTo(record, task) && isLate(task));
       if (late.length === 0) continue;
       const { total = {} } = shares.refresh().agents.find(({ id }) => id === agent) ?? {};
-      const needed = sumOf([...places, ...late].map((each) => each.resources));
+      const needed = resourcesOf([...places, ...late]);
       if (!fits(needed, total)) return late[0];
     }
     return undefined;

@@ -1,4 +1,5 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
+import { entryOf } from '../../../../../common/model/memo.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import {
   fits,
@@ -36,13 +37,11 @@ export const earnsEviction = (budgets: Budgets, { task, order }: Mover): boolean
 export function mayFitElsewhere(forecast: Forecast): (mover: Mover) => boolean {
   const mostFree = new Map<string, Resources>();
   return ({ group }) => {
-    let most = mostFree.get(group.role);
-    if (most === undefined) {
+    const most = entryOf(mostFree, group.role, () => {
       const agents = [...forecast.agents.values()];
-      most = agents.map((agent) => forecast.hostFor(agent, group).resources).reduce(max, {});
-      mostFree.set(group.role, most);
       forecast.visits += agents.length;
-    }
+      return agents.map((agent) => forecast.hostFor(agent, group).resources).reduce(max, {});
+    });
     return fits(group.resources, most);
   };
 }
