@@ -85,7 +85,7 @@ function chargeTo(states: readonly ReservationState[], allocation: Allocation): 
  * Merges holds with the same framework and role, and subtracts the outstanding offers that were
  * made from them.
  */
-function joinHolds(allocations: readonly Allocation[]): readonly Allocation[] {
+export function joinHolds(allocations: readonly Allocation[]): readonly Allocation[] {
   if (!allocations.some((allocation) => allocation.kind === 'hold')) return allocations;
   const holds = new Map<string, Allocation>();
   const rest: Allocation[] = [];

@@ -8,7 +8,7 @@ import { consumptionIn, countsPreemptible, sumConsumption } from '../allocator/q
 import { RoleSums } from '../allocator/roleSums.ts';
 import { hasTierLimits } from '../allocator/tierCheck.ts';
 import type { AgentFacts, ClusterTotals, RoleSpec, TierAmounts } from '../allocator/types.ts';
-import { freeOn, isTaken, roomBeside } from './roomFor.ts';
+import { freeOn, isTaken } from './roomFor.ts';
 
 export const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };
 
@@ -129,19 +129,16 @@ function sumsAfter(
   };
 }
 
-/** Without reservations and holds, what a task consumes does not depend on the other tasks. */
-const isAdditive = ({ agent, allocations }: AgentFacts): boolean =>
-  agent?.reservations.length === 0 && allocations.every(({ kind }) => kind !== 'hold');
-
 /**
  * Adds up the agents after their changes. The consumption leaves out the tasks that stayed. Their
  * roles then keep the same sums, so that what was derived from those is not computed again.
  */
 function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]): ClusterTotals {
   const allocations = changes.flatMap(([before, after]) => {
-    const isComparable = before.agent === after.agent && isAdditive(before) && isAdditive(after);
-    const stayed = isComparable ? before.allocations : [];
-    return after.allocations.filter((each) => isTaken(each) && !stayed.includes(each));
+    // Without reservations, what an allocation consumes does not depend on the others.
+    const isAdditive = before.agent === after.agent && after.agent?.reservations.length === 0;
+    const stayed = isAdditive ? before.allocations : [];
+    return after.allocations.filter((each) => !stayed.includes(each) && isTaken(each));
   });
   const takenOn = new Map(
     changes.map(([, after]) => [after.agent, after.allocations.filter(isTaken)]),
@@ -153,7 +150,7 @@ function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]
     for (const { role, resources } of reservations) reserved.add(role, resources);
   return {
     consumption: sumConsumption({ agents, allocations, roles }),
-    free: freeOn(agents, (agent) => roomBeside(agent, takenOn.get(agent) ?? [])),
+    free: freeOn(agents, (agent) => ({ taken: takenOn.get(agent) ?? [] })),
     total: sumOf(agents.map((agent) => agent.total)),
     liveCapacity: sumOf(live.map((agent) => agent.allocatable ?? agent.total)),
     reserved: reserved.withSubRoles(),

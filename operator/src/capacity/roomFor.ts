@@ -84,12 +84,10 @@ export const roomBeside = (agent: AllocatorAgent, taken: readonly Allocation[]):
 /** Adds up the free resources that are not reserved, for each group of agents. */
 export function freeOn(
   agents: readonly AllocatorAgent[],
-  roomOn: (agent: AllocatorAgent) => AgentRoom,
+  roomOn: (agent: AllocatorAgent) => Pick<AgentRoom, 'taken'>,
 ): ClusterTotals['free'] {
   const unreservedOn = (agent: AllocatorAgent): Resources =>
-    agent.reservations.length === 0
-      ? roomOn(agent).resources
-      : roomFor(agent, '', roomOn(agent).taken).resources;
+    roomFor(agent, '', roomOn(agent).taken).resources;
   const freeIn = (backing: Backing): Resources =>
     sumOf(agents.filter((agent) => freeBackingOf(agent) === backing).map(unreservedOn));
   return { untainted: freeIn('untainted'), tainted: freeIn('tainted') };

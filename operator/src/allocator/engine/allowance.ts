@@ -59,9 +59,11 @@ function boundsIn({ quota, headroom, totals }: Scope, role: number, borrows: boo
   quota.claim(role, claim, left);
   quota.hardRoom(role, hard);
   quota.roomBesideGuarantees(role, borrows, beside, left);
+  const held = vector();
+  quota.heldFrom(role, borrows, nothing, held);
   const unclaimed: number[] = [];
   for (const row of ROWS) {
-    quota.heldFrom(role, borrows, nothing, left);
+    left.set(held);
     if (row === BACKING_ROW.untainted) quota.addPending(role, left);
     headroom.leftIn(row, nothing, left);
     for (let k = 0; k < stride; k++)

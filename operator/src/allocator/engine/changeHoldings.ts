@@ -1,23 +1,23 @@
 import { TIERS } from '../../../../common/model/job.ts';
 import { equal, isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import { joinHolds } from '../chargeReservations.ts';
 import type { AgentFacts, Allocation } from '../types.ts';
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
 
-/**
- * Whether an agent has no reservations and no holds. The allocations of such an agent can be
- * changed one by one.
- */
-export const isPlain = ({ agent, allocations }: AgentFacts): boolean =>
-  agent?.reservations.length === 0 && allocations.every((allocation) => allocation.kind !== 'hold');
+/** Whether an agent has no reservations. Its tasks can then be changed one by one. */
+export const isPlain = ({ agent }: AgentFacts): boolean => agent?.reservations.length === 0;
 
-/** Whether an agent is plain and has no offers either. */
-export const hasOnlyTasks = ({ agent, allocations }: AgentFacts): boolean =>
-  agent?.reservations.length === 0 && allocations.every((allocation) => allocation.kind === 'task');
+const isTask = ({ kind }: Allocation): boolean => kind === 'task';
+
+/** Whether an agent is plain, and has neither offers nor holds. */
+export const hasOnlyTasks = (facts: AgentFacts): boolean =>
+  isPlain(facts) && facts.allocations.every(isTask);
 
 /**
- * Credits the allocations that an agent no longer has, and charges its new allocations. Offers are
- * always charged again, because `before` may lack the offers of the last run.
+ * Credits the allocations that an agent no longer has, and charges its new allocations. Offers and
+ * holds are always charged again: `before` may lack the offers of the last run, and these may have
+ * taken a part of a hold.
  * Output: the credited clients. They may have no allocations left.
  * Assumes: the ledger's tasks match `before`, and `isPlain` is true for both `before` and `now`.
  */
@@ -29,10 +29,11 @@ export function changeHoldings(
 ): readonly number[] {
   const clients: number[] = [];
   withdrawOffers(core, agent, clients);
+  endHolds(core, agent, clients);
   let first = 0;
   while (first < before.length && isSame(before[first], now[first])) first++;
-  let lastBefore = before.length;
-  let lastNow = now.length;
+  let lastBefore = before.findLastIndex(isTask) + 1;
+  let lastNow = now.findLastIndex(isTask) + 1;
   while (
     lastBefore > first &&
     lastNow > first &&
@@ -44,15 +45,14 @@ export function changeHoldings(
   const own = core.ledger.agents.firstBucket[agent] as number;
   for (let at = first; at < lastBefore; at++) {
     const allocation = before[at] as Allocation;
-    if (allocation.kind === 'offer') continue;
+    if (!isTask(allocation)) continue;
     clients.push(core.clientOf(allocation.framework, allocation.role));
     vacate(core, agent, own, allocation, allocation.resources);
     if (!isEmpty(allocation.revocable))
       vacate(core, agent, core.revocableBucket(agent), allocation, allocation.revocable);
   }
-  for (let at = 0; at < now.length; at++) {
-    const allocation = now[at] as Allocation;
-    if (allocation.kind !== 'offer' && (at < first || at >= lastNow)) continue;
+  const others = joinHolds(now.filter(({ kind }) => kind !== 'task'));
+  for (const allocation of [...now.slice(first, lastNow).filter(isTask), ...others]) {
     admitAllocation(core, allocation);
     enter(core, agent, own, allocation, allocation.resources);
     if (!isEmpty(allocation.revocable))
@@ -79,6 +79,23 @@ export function withdrawOffers(core: Core, agent: number, idle?: number[]): void
     }
     row = next;
   }
+}
+
+/** Ends all holds of the agent, and adds their clients to `idle`. Withdraw its offers first. */
+function endHolds(core: Core, agent: number, idle: number[]): void {
+  const { ledger } = core;
+  const { agents, holdings } = ledger;
+  if (agents.holds[agent] === 0) return;
+  for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
+    const next = holdings.next[row] as number;
+    if (holdings.held.hasAny(row)) {
+      idle.push(holdings.client[row] as number);
+      ledger.hold(row, core.copy(holdings.held, row), 0, -1);
+      ledger.dropIfEmpty(agent, row);
+    }
+    row = next;
+  }
+  agents.holds[agent] = 0;
 }
 
 function isSame(left: Allocation | undefined, right: Allocation | undefined): boolean {

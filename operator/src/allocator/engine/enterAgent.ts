@@ -62,7 +62,7 @@ export function putAgent(
   return row;
 }
 
-/** Like `putAgent`, for an agent that stays in its pool, and has no reservations or holds. */
+/** Like `putAgent`, for an agent that stays in its pool, and has no reservations. */
 export function changeAgent(core: Core, row: number, before: AgentFacts, now: AgentFacts): void {
   const agent = now.agent as AllocatorAgent;
   const idle: number[] = [];

@@ -47,7 +47,7 @@ export class Ledger {
    * are never cleared.
    */
   #minimumMask = new Int32Array(16);
-  readonly #maybeClosed: number[] = [];
+  readonly #maybeClosed = new Set<number>();
   readonly #scratch: VectorColumn;
   readonly #counted: VectorColumn;
   #isHeadroomExact = true;
@@ -331,7 +331,7 @@ export class Ledger {
 
   noteLimits(role: number): void {
     for (let row = role; row !== ROOT; row = this.roles.parent[row] as number)
-      if (this.quota.limited.has(row) || this.roles.isClosed(row)) this.#maybeClosed.push(row);
+      if (this.quota.limited.has(row) || this.roles.isClosed(row)) this.#maybeClosed.add(row);
   }
 
   /** Records that a role uses a minimum-offer list. */
@@ -347,7 +347,7 @@ export class Ledger {
    * called while a sorter is being iterated.
    */
   refreshClosed(): void {
-    if (this.#maybeClosed.length === 0) return;
+    if (this.#maybeClosed.size === 0) return;
     const { stride } = this.space;
     const left = this.#scratch.data;
     for (const role of this.#maybeClosed) {
@@ -359,7 +359,7 @@ export class Ledger {
       if (own !== NONE) this.roles.setClosed(role, false);
       this.roles.setClosed(own === NONE ? role : own, mask === 0);
     }
-    this.#maybeClosed.length = 0;
+    this.#maybeClosed.clear();
   }
 
   /**

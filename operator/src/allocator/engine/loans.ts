@@ -53,7 +53,8 @@ export class Loans {
       row === ROOT || row === NONE ? undefined : this.#ledger.roles.paths[row];
     return (row, except, borrows) => {
       kept ??= this.#read();
-      return kept.map((ofName) => ofName?.below(pathOf(row), pathOf(except), borrows) ?? 0);
+      const [path, child] = [pathOf(row), pathOf(except)];
+      return kept.map((ofName) => ofName?.below(path, child, borrows) ?? 0);
     };
   }
 
