@@ -355,9 +355,11 @@ function checksOf(input: MatchInput) {
     },
   });
   for (const [{ group }, { agent }] of holders) simulation.nominate(group, agent, 1);
+  // Only the rules of Pods are asked of this one, so it need not read the tasks of jobs.
+  const onlyRules = { ...input, hosts: [], agentsOfJob: () => [] };
   return {
     simulation,
-    withoutHolders: holders.size > 0 ? new Simulation<Room>({ ...input, hosts: [] }) : undefined,
+    withoutHolders: holders.size > 0 ? new Simulation<Room>(onlyRules) : undefined,
     guards: holds.filter(({ guard }) => guard !== undefined),
     guarantees: guarantees && new GuaranteeGuard(guarantees),
   };
