@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { KUEUE_LABEL, QUEUE_LABEL, RUN_TIME } from '../../../common/model/queues.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { parseJson } from '../../../common/schema/parseJson.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 
 /** The time in which a Pod was on its node. */
@@ -11,15 +12,6 @@ export interface Run {
 
 /** The value of `RUN_TIME`. It has the object's uid, so that a copy starts at 0. */
 const Recorded = z.object({ uid: z.string(), seconds: z.number().min(0), untilMs: z.number() });
-
-function recordOf({ metadata }: KubeObject) {
-  try {
-    const record = Recorded.parse(JSON.parse(metadata.annotations?.[RUN_TIME] ?? ''));
-    return record.uid === metadata.uid ? record : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 export const runRecord = ({ metadata }: KubeObject, seconds: number, untilMs: number) => ({
   [RUN_TIME]: JSON.stringify({ uid: metadata.uid, seconds, untilMs }),
@@ -36,7 +28,9 @@ export function maxRunSecondsOf({ metadata: { labels = {} } }: KubeObject): numb
 export function decideRunSeconds(object: KubeObject, runs: readonly Run[], nowMs: number): number {
   // The runs of an earlier object of this name do not count.
   const createdMs = timeOf(object.metadata.creationTimestamp) ?? 0;
-  let { seconds = 0, untilMs = createdMs } = recordOf(object) ?? {};
+  const record = parseJson(Recorded, object.metadata.annotations?.[RUN_TIME]);
+  const isOwn = record !== undefined && record.uid === object.metadata.uid;
+  let { seconds, untilMs } = isOwn ? record : { seconds: 0, untilMs: createdMs };
   for (const { startMs, endMs = nowMs } of runs.toSorted((a, b) => a.startMs - b.startMs)) {
     seconds += Math.max(0, Math.min(endMs, nowMs) - Math.max(startMs, untilMs)) / 1000;
     untilMs = Math.max(untilMs, endMs);

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { ADMISSION_GATE, ADMITTED_AS } from '../../../common/model/guest.ts';
 import { TIERS } from '../../../common/model/job.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { parseJson } from '../../../common/schema/parseJson.ts';
 
 const AdmittedAs = z.object({
   /** The uid of the Pod, so that a copy of the Pod does not inherit the terms. */
@@ -39,10 +40,6 @@ export const hasAdmissionGate = ({ spec }: Pod): boolean =>
 export function admittedAsOf(pod: Pod): AdmittedAs | undefined {
   const text = pod.metadata.annotations?.[ADMITTED_AS];
   if (text === undefined || hasAdmissionGate(pod)) return undefined;
-  try {
-    const terms = AdmittedAs.parse(JSON.parse(text));
-    return terms.uid === pod.metadata.uid ? terms : undefined;
-  } catch {
-    return undefined;
-  }
+  const terms = parseJson(AdmittedAs, text);
+  return terms?.uid === pod.metadata.uid ? terms : undefined;
 }

@@ -11,6 +11,7 @@ import {
   OWN_DEADLINE,
 } from '../../../../common/model/guest.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import { parseJson } from '../../../../common/schema/parseJson.ts';
 import { isJobStopped, type OwnerObject } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { decideManagers, MEZZO, managersOf } from './decideManagers.ts';
@@ -30,13 +31,8 @@ const Credit = z.object({
   managers: z.array(z.string()).optional(),
 });
 
-function creditOf({ metadata }: OwnerObject): z.infer<typeof Credit> {
-  try {
-    return Credit.parse(JSON.parse(metadata.annotations?.[DEADLINE_CREDIT] ?? ''));
-  } catch {
-    return { seconds: 0 };
-  }
-}
+const creditOf = ({ metadata }: OwnerObject): z.infer<typeof Credit> =>
+  parseJson(Credit, metadata.annotations?.[DEADLINE_CREDIT]) ?? { seconds: 0 };
 
 /** Earlier releases wrote only this annotation, and recorded neither the former value nor its managers. */
 const coveredMsOf = ({ metadata }: OwnerObject) =>

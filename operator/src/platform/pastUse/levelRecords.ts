@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Resources } from '../../../../common/model/resources.ts';
+import { parseJson } from '../../../../common/schema/parseJson.ts';
 
 export const PAST_USE_MAP = 'mezzo-past-use';
 /** A ConfigMap holds 1 MiB. */
@@ -41,13 +42,7 @@ const Saved = z.object({
 export type LevelRecord = z.infer<typeof Level>;
 
 /** Returns undefined if the text is damaged. */
-export function parseLevels(text: string): z.infer<typeof Saved> | undefined {
-  try {
-    return Saved.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-}
+export const parseLevels = (text: string) => parseJson(Saved, text);
 
 /** Guarantees: the text fits in a ConfigMap. Series are left out first, then the lightest users. */
 export function formatLevels(

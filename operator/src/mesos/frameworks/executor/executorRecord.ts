@@ -15,6 +15,7 @@ import {
 } from '../../../../../common/schema/mesos/event.ts';
 import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
 import { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { parseJson } from '../../../../../common/schema/parseJson.ts';
 import { parseResources } from '../../../../../common/schema/quantity.ts';
 import { taskPodName } from '../names.ts';
 import { frameworkOf } from '../status/taskRecord.ts';
@@ -93,12 +94,13 @@ function readView(pod: Pod): ExecutorView | undefined {
   const annotations = pod.metadata.annotations ?? {};
   const text = annotations[ANNOTATION.executorInfo];
   const framework = text === undefined ? undefined : frameworkOf(pod);
-  const info = parsed(ExecutorInfo, text);
+  const info = parseJson(ExecutorInfo, text);
   if (framework === undefined || info === undefined) return undefined;
   const tasks = new Map<TaskId, StoredTask>();
   for (const [key, value] of Object.entries(annotations)) {
     if (!key.startsWith(EXECUTOR_TASK_PREFIX)) continue;
-    const task = parsed(StoredTask, value);
+    // A task whose annotation cannot be parsed is ignored.
+    const task = parseJson(StoredTask, value);
     if (task !== undefined) tasks.set(taskId(task.info.task_id.value), task);
   }
   const agent = agentId(pod.spec.nodeName ?? '');
@@ -108,24 +110,10 @@ function readView(pod: Pod): ExecutorView | undefined {
 
 /** Parses the quantities in an annotation. An annotation that cannot be parsed counts as empty. */
 export function parsedAmounts(text: string | undefined): Resources {
-  return parseResources(parsed(Quantities, text));
+  return parseResources(parseJson(Quantities, text));
 }
 
 const Quantities = z.record(z.string(), z.union([z.string(), z.number()]));
-
-/** A task whose annotation cannot be parsed is ignored. */
-function parsed<Schema extends z.ZodType>(
-  schema: Schema,
-  text: string | undefined,
-): z.infer<Schema> | undefined {
-  if (text === undefined) return undefined;
-  try {
-    const result = schema.safeParse(JSON.parse(text));
-    return result.success ? result.data : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 /** Returns the annotation key of a task. */
 export const taskKey = (framework: FrameworkId, task: TaskId): string =>
