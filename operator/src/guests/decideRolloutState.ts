@@ -14,7 +14,7 @@ import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import type { Preempted, Preemption } from '../scheduler/workload.ts';
-import { decideRolloutSize, replicaSetOf, type SuccessionFacts } from './decideSuccession.ts';
+import { replicaSetOf, type SuccessionFacts } from './decideSuccession.ts';
 import { createdMsOf, type GuestPod, serves, startOf } from './rules/members.ts';
 
 export interface RolloutStateFacts extends Pick<SuccessionFacts, 'ofOwner' | 'owner'> {
@@ -49,11 +49,10 @@ const MAX_NAME_PREFIX = 58;
 const isFor = (record: Preemption, replicaSet: string): boolean =>
   podNameOf(record).startsWith(`${replicaSet}-`.slice(0, MAX_NAME_PREFIX));
 
-export function decideRolloutState(facts: RolloutStateFacts): RolloutState {
+/** `size` is the result of `decideRolloutSize`, and is not 0. */
+export function decideRolloutState(size: number, facts: RolloutStateFacts): RolloutState {
   const { ofOwner, nowMs } = facts;
   const { gated, staying } = ofOwner;
-  const size = decideRolloutSize(ofOwner, facts.owner);
-  if (size === 0) return { size };
   const { spec, current } = typeof facts.owner === 'object' ? facts.owner : {};
   const deadlineMs = Math.min(
     TIME_LIMITS.rolloutMs,

@@ -16,7 +16,6 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { userLabelOf } from '../scheduler/queue/userUse.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
-import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate } from '../tasks/handOver.ts';
 import { hasClaims } from '../tasks/hasClaims.ts';
 import { trackAgain, trackedAgainAtMs } from '../tasks/jobTracking.ts';
@@ -173,12 +172,12 @@ export class PodSetController implements Controller {
     const before = kind === 'modified' ? event.previous : pod;
     const isDeleted = kind === 'deleted' || pod.metadata.deletionTimestamp !== undefined;
     if (isDeleted && isGuestPod(before)) {
-      if (stateOf(before) === 'gated') this.#reports.reportDeleted(before);
-      this.#reports.events.forget(before);
-      for (const key of stateOf(before) === 'gated' ? podSetKeysOf(before) : []) {
-        this.#queues.vacate(key, before);
+      if (stateOf(before) === 'gated') {
+        this.#reports.reportDeleted(before);
+        this.#queues.vacate(before);
         this.#options.metrics.gatedPodDeleted(before.guest.owner.kind);
       }
+      this.#reports.events.forget(before);
     }
     if (!isDeleted && before.guest && hasAdmissionGate(before))
       this.#reports.reportGateRemoved(pod);
@@ -191,11 +190,8 @@ export class PodSetController implements Controller {
     const related = isVacancy
       ? this.#options.world.pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '')
       : [];
-    return [
-      ...new Set(
-        [before, pod, ...related.filter(({ guest }) => guest?.isWaiting)].flatMap(podSetKeysOf),
-      ),
-    ];
+    const pods = [before, pod, ...related.filter(({ guest }) => guest?.isWaiting)];
+    return [...new Set(pods.flatMap(podSetKeysOf))];
   }
 
   readonly #clearNominations = async ({ members }: PodSetQueue): Promise<void> => {
@@ -308,7 +304,8 @@ export class PodSetController implements Controller {
     return hasOtherScheduler(pod) && reportMs > this.#options.clock.nowMs() ? [reportMs] : [];
   }
 
-  #nextCheckMs({ key, members, tickets, pending, gang, stuck, turn }: PodSetQueue): number {
+  #nextCheckMs(queue: PodSetQueue): number {
+    const { key, members, unbound, tickets, pending, gang, stuck, turn } = queue;
     const { world, clock, successors } = this.#options;
     const nowMs = clock.nowMs();
     const stored = world.podSets.get(parseJobKey(key));
@@ -333,7 +330,7 @@ export class PodSetController implements Controller {
       stored?.status?.successors !== undefined && nowMs + longestMs,
       members.leaving.some(isPreempted) && nowMs + longestMs,
       ...[...members.staying, ...members.ended].flatMap((pod) => trackedAgainAtMs(pod) ?? []),
-      ...members.staying.filter(isUnbound).flatMap((pod) => this.#unboundCheckMs(pod)),
+      ...unbound.flatMap((pod) => this.#unboundCheckMs(pod)),
       tickets.size === 0 && stored !== undefined && neededUntilMs(stored.status ?? {}),
     ];
     return Math.max(REFRESH_MS.min, Math.min(...times.filter((ms) => ms !== false)) - nowMs);

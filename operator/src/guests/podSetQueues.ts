@@ -16,6 +16,7 @@ import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { oldTaskOf, openMoves } from '../scheduler/records/moveRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { BlockedTask, Workloads } from '../scheduler/workload.ts';
+import { isUnbound } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { decideLastEnd } from './deadlines/decideLastEnd.ts';
 import { decideDemand, decideStartingMembers, PENDING, type PodSetDemand } from './decideDemand.ts';
@@ -37,6 +38,7 @@ import {
   applySuccession,
   gatherOwner,
   gatherRolloutState,
+  readOwnerPods,
   type SuccessionOptions,
 } from './successions.ts';
 
@@ -58,6 +60,8 @@ export interface PodSetQueue
     Pick<SuccessionPlan, 'rollout'> {
   readonly key: string;
   readonly members: Members;
+  /** The released members that have no node yet. */
+  readonly unbound: readonly GuestPod[];
   readonly gang: GuestGangPlan | undefined;
   readonly stuck: StuckPlan;
   readonly turn?: RolloutEntry | undefined;
@@ -92,8 +96,8 @@ export class PodSetQueues {
   }
 
   /** Keeps the place of a Pod that was deleted while it waited. */
-  vacate(key: string, { metadata }: GuestPod): void {
-    const ticket = this.#tickets.get(key)?.get(metadata.uid ?? '');
+  vacate(pod: GuestPod): void {
+    const [key = '', ticket] = [podSetKeysOf(pod)[0], this.#ticketOf(pod)];
     const places = this.#vacated.get(key) ?? [];
     if (ticket !== undefined) places.push(ticket.sinceMs);
     this.#vacated.set(key, places, VACATED_MS);
@@ -110,7 +114,8 @@ export class PodSetQueues {
     const moved = status.moves === undefined ? [] : this.#movedNumbers(key);
     const promised = promisedIn(status, moved);
     const whole = promisedIn({ ...status, gathering: undefined }, moved);
-    const succession = applySuccession(this.#options, key, owner);
+    const ofOwner = { ...readOwnerPods(this.#options, key), key, owner };
+    const succession = applySuccession(this.#options, ofOwner);
     const former = this.#tickets.get(key) ?? new Map();
     const places = this.#vacated.get(key)?.sort((left, right) => left - right) ?? [];
     const { tickets, vacated, unused } = decideTickets({
@@ -135,12 +140,13 @@ export class PodSetQueues {
     if (stuck.fault ?? gatherRestartFault(world, facts, { key, vacancies: succession.own }))
       for (const { instance } of succession.own) successors.release({ jobKey: key, instance });
     const { staying } = members;
+    const sinceMsOf = (pod: GuestPod) => this.#ticketOf(pod)?.sinceMs ?? createdMsOf(pod);
     const shared = {
       unused,
       promised,
       halt: stuck.fault,
       succession,
-      overtakenSinceMs: this.#earliestOf(succession.overtaken),
+      overtakenSinceMs: Math.min(...succession.overtaken.map(sinceMsOf)),
       mayStartOn: gatherOpenNodes(world, this.#options.inMaintenance),
       claims,
       missed: this.#options.missed.ruleFor(key),
@@ -153,23 +159,19 @@ export class PodSetQueues {
       const bounds = plan && gatherGangBounds(world, plan, where);
       return decideDemand({ ...shared, gang: plan, tickets: asking, bounds });
     });
-    const queue = { ...demand, key, members, stuck, tickets, rollout: succession.rollout };
+    const [{ rollout }, unbound] = [succession, staying.filter(isUnbound)];
+    const queue = { ...demand, key, members, unbound, stuck, tickets, rollout };
     const view = this.#viewOf(queue);
     const turn = workloads.setRollout(key, view, (service) =>
-      gatherRolloutState(this.#options, service, owner),
+      gatherRolloutState(this.#options, service, ofOwner),
     );
     workloads.set(key, view && { ...view, labels, blockedTask: blockedIn(demand, claims) });
     scheduler.sync(key);
     return { ...queue, turn };
   }
 
-  /** Returns when the first of these Pods began to wait. They may be in any PodSet. */
-  #earliestOf(pods: readonly GuestPod[]): number {
-    return pods.reduce((first, pod) => {
-      const { uid = '', creationTimestamp } = pod.metadata;
-      const ticket = this.#tickets.get(podSetKeysOf(pod)[0] ?? '')?.get(uid);
-      return Math.min(first, ticket?.sinceMs ?? timeOf(creationTimestamp) ?? first);
-    }, Infinity);
+  #ticketOf(pod: GuestPod) {
+    return this.#tickets.get(podSetKeysOf(pod)[0] ?? '')?.get(pod.metadata.uid ?? '');
   }
 
   /** Returns the numbers by which room is held for the replacements of Pods that a move has evicted. */
@@ -227,7 +229,7 @@ export class PodSetQueues {
         isBlocked: gang?.isForming && pending.length === 0 && hasFault,
         needed: new Set(needed.map(({ instance }) => instance)),
         deadlineMs: live.some(isService) ? undefined : this.#lastEndOf(key, live, gang),
-        createdAtMs: members.staying.map(createdMsOf).sort((left, right) => left - right)[0],
+        createdAtMs: members.staying[0] && Math.min(...members.staying.map(createdMsOf)),
       }
     );
   }

@@ -9,7 +9,7 @@ import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
-import { agentOfPod, isUnbound } from '../tasks/agentOfPod.ts';
+import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
@@ -121,22 +121,22 @@ export class PodSetReports {
   }
 
   /** Reports what is wrong with the Pods that have no gate. */
-  reportUngated({ members: { staying }, gang }: PodSetQueue, { gathering }: PodSetStatus): void {
+  reportUngated({ members, unbound, gang }: PodSetQueue, { gathering }: PodSetStatus): void {
     const { world, clock } = this.#options;
-    for (const pods of Map.groupBy(staying, ({ guest }) => guest.fault?.message).values()) {
+    for (const pods of Map.groupBy(members.staying, ({ guest }) => guest.fault?.message).values()) {
       const { guest, metadata } = pods[0] as GuestPod;
       if (guest.fault === undefined) continue;
       const fault = withNearestRoles(world, metadata.namespace ?? '', guest.fault);
       const message = `the Pod counts as production in role \`${guest.role}\`, because ${fault.message}`;
       for (const pod of pods) this.events.report(pod, { ...fault, message });
     }
-    for (const pod of staying) {
+    for (const pod of members.staying) {
       const why = whyUnreadable(pod);
       if (why === undefined) continue;
       const message = `the Pod is treated as no member of a gang, because ${why}`;
       this.events.report(pod, { reason: 'OwnerUnreadable', message }, 'gang');
     }
-    for (const pod of staying.filter(isUnbound)) {
+    for (const pod of unbound) {
       const message = whyNotBound(pod, clock.nowMs());
       if (message !== undefined) this.events.report(pod, { reason: 'NotBound', message });
     }

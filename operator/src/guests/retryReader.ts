@@ -17,11 +17,16 @@ interface Options extends GuestTools {
 const MAX_JOBS = 50_000;
 const LONGEST_REST_MS = 750;
 
+const byGangOwner = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries;
+/** No other owner can forbid retries. */
+const isOfJobOrGang = (pod: Pod): boolean =>
+  pod.guest !== undefined &&
+  (byGangOwner(pod) !== undefined || controllerOf(pod)?.kind === BATCH_JOBS.kind);
 const isPlaced = (pod: Pod): boolean =>
+  isOfJobOrGang(pod) &&
   isLive(pod) &&
   (pod.guest?.isEvictable === true ||
     (pod.guest?.releasedAtMs !== undefined && Boolean(pod.spec.nodeName)));
-const byGangOwner = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries;
 const factsOf = (pod: Pod) => `${pod.guest?.set} ${byGangOwner(pod)}`;
 
 /**
@@ -31,8 +36,7 @@ const factsOf = (pod: Pod) => `${pod.guest?.set} ${byGangOwner(pod)}`;
 export function createRetryReader({ world, kube, workloads }: Options): Controller {
   const byJobUid = new BoundedMap<string, boolean>(MAX_JOBS);
   const byJob = async (pod: Pod): Promise<boolean> => {
-    const { kind, uid = '' } = controllerOf(pod) ?? {};
-    if (kind !== BATCH_JOBS.kind) return false;
+    const { uid = '' } = controllerOf(pod) ?? {};
     const known = byJobUid.get(uid);
     const job = known === undefined ? await readJobOf(kube, pod) : undefined;
     workloads.noteJob(pod, job);
@@ -45,7 +49,7 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
     watches: [
       watch(world.pods, (event) => {
         const pods = [event.object, ...(event.kind === 'modified' ? [event.previous] : [])];
-        if (event.kind === 'deleted') return podSetKeysOf(event.object);
+        if (event.kind === 'deleted') return pods.filter(isOfJobOrGang).flatMap(podSetKeysOf);
         const placed = pods.filter(isPlaced);
         const isSame = placed.length === 2 && new Set(placed.map(factsOf)).size === 1;
         return isSame ? [] : placed.flatMap(podSetKeysOf);

@@ -16,6 +16,7 @@ import {
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
+import { isJobStopped } from '../tasks/ownerKinds.ts';
 import { killRequestedMs, timeOf } from '../tasks/podTimes.ts';
 import { exitOf } from '../tasks/program.ts';
 import { decideRunSeconds, maxRunSecondsOf, type Run, runRecord } from './decideRunSeconds.ts';
@@ -44,19 +45,12 @@ const REST_MS = 5_000;
 const RETRY_MS = 60_000;
 const LONGEST_DELAY_MS = 3_600_000;
 
-const ENDINGS = [
-  'FailureTarget',
-  'Failed',
-  'SuccessCriteriaMet',
-  'Complete',
-  'Completed',
-  'Succeeded',
-];
-
+/** JobSets and Kubeflow's jobs have conditions of their own for a success. */
 const isStopped = (object: Owner): boolean =>
   isSuspended(object) ||
+  isJobStopped(object) ||
   (object.status?.conditions ?? []).some(
-    ({ type, status }) => status === 'True' && ENDINGS.includes(type),
+    ({ type, status }) => status === 'True' && (type === 'Completed' || type === 'Succeeded'),
   );
 
 /**

@@ -13,6 +13,7 @@ import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts
 import { decideRolloutState, type RolloutState } from './decideRolloutState.ts';
 import {
   blockedVacancy,
+  decideRolloutSize,
   decideSuccession,
   hasGap,
   hasRevisions,
@@ -22,7 +23,7 @@ import {
   type SuccessionFacts,
   type SuccessionPlan,
 } from './decideSuccession.ts';
-import { podSetKeysOf } from './guestBook.ts';
+import { podSetKeysOf, replicasOf } from './guestBook.ts';
 import type { GuestTools } from './guestTools.ts';
 import { createdMsOf, type Members, membersAmong, serves, startOf } from './rules/members.ts';
 import { awaitsOwner } from './rules/readings.ts';
@@ -38,11 +39,12 @@ export async function gatherOwner(
   options: SuccessionOptions,
   key: string,
 ): Promise<SuccessionFacts['owner']> {
-  const { owner, ofOwner, vacancies } = readOwnerPods(options, key);
+  const owner = ownerOf(options, key);
   const { ref } = ownerKindOf(owner).succession;
-  const isChanging =
-    vacancies.length > 0 || isRollingOut(ofOwner) || hasRevisions(ofOwner) || hasGap(ofOwner);
-  if (!owner || !ref || !isChanging) return undefined;
+  if (!owner || !ref) return undefined;
+  const { ofOwner, vacancies } = readOwnerPods(options, key);
+  if (!(vacancies[0] || isRollingOut(ofOwner) || hasRevisions(ofOwner) || hasGap(ofOwner)))
+    return undefined;
   // Other API groups have kinds of the same name. A stored vacancy does not record the group.
   const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;
   const group =
@@ -99,53 +101,56 @@ async function readCurrent({ kube }: GuestTools, { metadata }: Owner, { gated, s
 
 /** Frees the room for which no successor comes, and moves vacancies to the PodSet that needs them. */
 export function applySuccession(
-  options: SuccessionOptions,
-  key: string,
-  owner: SuccessionFacts['owner'],
+  { successors }: SuccessionOptions,
+  facts: SuccessionFacts & OwnerPods,
 ): SuccessionPlan {
-  const blocked = blockedVacancy({ ...readOwnerPods(options, key), key, owner });
-  if (blocked) options.successors.move(blocked.vacancy, blocked.vacancy.jobKey, blocked.instance);
-  const plan = decideSuccession({ ...readOwnerPods(options, key), key, owner });
-  for (const vacancy of plan.unneeded) options.successors.release(vacancy);
-  for (const vacancy of plan.ofRollout) options.successors.noteRollout(vacancy);
-  for (const vacancy of plan.own) options.successors.move(vacancy, key);
+  const blocked = blockedVacancy(facts);
+  if (blocked) successors.move(blocked.vacancy, blocked.vacancy.jobKey, blocked.instance);
+  const vacancies = blocked ? successors.vacanciesOfOwner(facts.ownerKey) : facts.vacancies;
+  const plan = decideSuccession({ ...facts, vacancies });
+  for (const vacancy of plan.unneeded) successors.release(vacancy);
+  for (const vacancy of plan.ofRollout) successors.noteRollout(vacancy);
+  for (const vacancy of plan.own) successors.move(vacancy, facts.key);
   return plan;
 }
 
-function readOwnerPods({ world, successors }: SuccessionOptions, key: string) {
-  const { namespace } = parseJobKey(key);
-  const owner =
-    world.pods.byIndex('podSet', key).find((pod) => !awaitsOwner(pod))?.guest?.owner ??
-    successors.vacanciesOfPodSet(key)[0]?.old.pod.guest?.owner;
-  const ownerKey = owner && ownerKeyOf(namespace, owner);
-  const vacancies = ownerKey ? successors.vacanciesOfOwner(ownerKey) : [];
+const ownerOf = ({ world, successors }: SuccessionOptions, key: string) =>
+  world.pods.byIndex('podSet', key).find((pod) => !awaitsOwner(pod))?.guest?.owner ??
+  successors.vacanciesOfPodSet(key)[0]?.old.pod.guest?.owner;
+
+type OwnerPods = ReturnType<typeof readOwnerPods>;
+
+export function readOwnerPods(options: SuccessionOptions, key: string) {
+  const owner = ownerOf(options, key);
+  const ownerKey = owner ? ownerKeyOf(parseJobKey(key).namespace, owner) : '';
+  const vacancies = owner ? options.successors.vacanciesOfOwner(ownerKey) : [];
   const { isService, succession } = ownerKindOf(owner);
-  const pods =
-    ownerKey && (isService || vacancies.length > 0)
-      ? world.pods.byIndex('guestOwner', ownerKey)
-      : [];
+  const pods = isService || vacancies[0] ? options.world.pods.byIndex('guestOwner', ownerKey) : [];
   const ofOwner = membersAmong(succession.isMember ? pods : pods.filter(isReplica));
-  return { owner, ofOwner, vacancies };
+  return { ownerKey, ofOwner, vacancies };
 }
 
 /** Returns the state of the rollout of a PodSet's owner, or undefined if the owner must be read for that. */
 export function gatherRolloutState(
   { world, clock, snapshot }: SuccessionOptions,
   { key, owner }: { readonly key: string; readonly owner: GuestOwner },
-  object: SuccessionFacts['owner'],
+  facts: SuccessionFacts & OwnerPods,
 ): RolloutState | undefined {
   const { isService, succession } = ownerKindOf(owner);
   if (!isService) return { size: 0 };
-  const replicas = world.pods.byIndex('guestOwner', key).filter(isReplica);
-  const sets = [...new Set(replicas.flatMap(podSetKeysOf))];
+  // A PodSet that has lost its last Pod has read no Pods of its owner.
+  const ofOwner = key === facts.ownerKey ? facts.ofOwner : replicasOf(world, key);
+  const size = decideRolloutSize(ofOwner, facts.owner);
+  if (size === 0) return { size };
+  if (succession.ref && facts.owner === undefined) return undefined;
+  const sets = [...new Set(Object.values(ofOwner).flat().flatMap(podSetKeysOf))];
   const statuses = sets.flatMap((set) => world.podSets.get(parseJobKey(set))?.status ?? []);
-  const state = decideRolloutState({
-    ofOwner: membersAmong(replicas),
-    owner: object,
+  return decideRolloutState(size, {
+    ofOwner,
+    owner: facts.owner,
     records: statuses.flatMap(({ preemptions = [] }) => preemptions),
     preempted: statuses.flatMap(({ preempted = [] }) => preempted),
     hasFairShare: () => hasFairShare(snapshot().snapshot.roles),
     nowMs: clock.nowMs(),
   });
-  return state.size > 0 && succession.ref && object === undefined ? undefined : state;
 }

@@ -19,7 +19,7 @@ import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
 import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';
 import { STAND_INS } from '../scheduler/standIns/standIns.ts';
-import { hasNode, isUnbound } from '../tasks/agentOfPod.ts';
+import { hasNode } from '../tasks/agentOfPod.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -58,9 +58,9 @@ export class UnboundGuests {
   }
 
   /** Takes the room from the released Pods that will not be bound there. */
-  readonly freeRoom = async ({ members }: PodSetQueue): Promise<void> => {
+  readonly freeRoom = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { kube, recorder } = this.#options;
-    const due = members.staying.filter((pod) => this.stepOf(pod) !== undefined);
+    const due = unbound.filter((pod) => this.stepOf(pod) !== undefined);
     await tryEach(due, async (pod) => {
       // The room that one Pod gives up may be enough for the next.
       const { kind } = this.stepOf(pod) ?? {};
@@ -83,13 +83,13 @@ export class UnboundGuests {
   };
 
   /** Binds the released Pods that kube-scheduler ignores, because others of their PodGroup are gated. */
-  readonly bindGroups = async ({ members }: PodSetQueue): Promise<void> => {
+  readonly bindGroups = async ({ unbound }: PodSetQueue): Promise<void> => {
     const { world, kube, clock } = this.#options;
     const canStart = (pod: GuestPod): boolean => {
       const node = world.nodes.get({ name: taskViewOf(pod).agent });
       return node !== undefined && !needsClaims(pod, node) && this.#nodeOf(pod).hasRoom;
     };
-    const keys = new Set(members.staying.filter(isUnbound).flatMap(podGroupKeysOf));
+    const keys = new Set(unbound.flatMap(podGroupKeysOf));
     const due = [...keys].flatMap((key) =>
       decideBindings(world.pods.byIndex(POD_GROUP, key), { canStart, nowMs: clock.nowMs() }),
     );
@@ -97,14 +97,14 @@ export class UnboundGuests {
   };
 
   /** Releases the Pods of other schedulers without an agent, as far as their role's limits allow. */
-  readonly passOn = ({ blocked, tickets, members }: PodSetQueue): Promise<void> => {
+  readonly passOn = ({ blocked, tickets, unbound: earlier }: PodSetQueue): Promise<void> => {
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();
     const releasing = new Set(launcher.assumed().map(uidOf));
     const isReleasing = (pod: GuestPod): boolean => releasing.has(uidOf(pod));
     const limits = consumption();
-    const released = [...members.staying.filter(isUnbound), ...due.filter(isReleasing)];
+    const released = [...earlier, ...due.filter(isReleasing)];
     let unbound = sumOf(released.map((pod) => taskViewOf(pod).resources));
     for (const pod of due.filter((each) => !isReleasing(each))) {
       const task = taskViewOf(pod);
