@@ -73,6 +73,25 @@ function drain({ api }: GuestWorld, [pod]: readonly Pod[], spec: object): void {
   evictPod(api, keyOf(pod as Pod), { by: 'drain' });
 }
 
+// A new leader can only presume the vacancies of Pods that wait, so this hold must be stored at once.
+test('a deleted replica keeps its room if the leader dies at once, and the successor comes late', async () => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  const web = await world.launch(ArgoReplicaSet, 'web/web-5f7c9d', 2, { stopSeconds: 1 });
+  const backlog = world.run(BatchJob, 'web/backlog', 1);
+  await world.pass(5);
+  web.isRemoved = true;
+  web.deletePod(web.running[0] as Pod);
+  await world.pass(0.2);
+  world.leader.clock.kill();
+  await world.pass(3);
+  world.startOperator();
+  await world.pass(20);
+  web.isRemoved = false;
+  web.scale(2);
+  await world.pass(10);
+  expect([web.running.length, backlog.running.length]).toEqual([2, 0]);
+});
+
 describe.each([...Object.keys(OWNERS), 'ServiceJob'])('an evicted Pod of a %s', (kind) => {
   test.each([
     ['open', 'the same'],
