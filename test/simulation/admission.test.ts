@@ -183,7 +183,7 @@ describe('preemption', () => {
       onDryRun = () => Promise.resolve();
       // No hold stops a Pod that its author has bound.
       const metadata = { name: 'late', namespace: 'plain' };
-      world.api.create(PODS, { metadata, spec: { ...late.spec, nodeName: 'node-2' } });
+      world.api.create(PODS, { metadata, spec: { ...late.spec, nodeName: 'node-2' } } as Pod);
       await sleep(world.clock, 500);
     };
     await world.clock.advance(45_000);
