@@ -6,6 +6,7 @@ import { PATH, SWITCH, text } from '../../common/system/flagTypes.ts';
 import { COUNT, report, runBenchmark } from '../harness.ts';
 import { bundleCommit, bundleOperator } from './bundles.ts';
 import { combined, ratio } from './figures.ts';
+import { measureOverload } from './measureOverload.ts';
 import { measureBare, measureReads, measureSize } from './measureSize.ts';
 
 const AGENTS: typeof COUNT = {
@@ -33,11 +34,15 @@ const FLAGS = {
     type: SWITCH,
     help: "Measure the requests of Mesos's tools, instead of rounds.",
   },
+  overload: { type: SWITCH, help: 'Double the ends for two minutes, and measure the recovery.' },
   profile: { type: PATH, help: 'Profile further rounds, and write the CPU profile to this file.' },
 } as const;
 
 async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
-  if (flags.agents % 500 !== 0 && !(flags.skipTenth || flags.bare || flags.mesosReads))
+  if (
+    flags.agents % 500 !== 0 &&
+    !(flags.skipTenth || flags.bare || flags.mesosReads || flags.overload)
+  )
     throw new Error('the run on a tenth needs a multiple of 500 for --agents; or add --skip-tenth');
   const folder = mkdtempSync(join(tmpdir(), 'bench-full-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
@@ -45,6 +50,7 @@ async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   const size = { ...flags, folder };
   if (flags.bare) return [await measureBare(size)];
   if (flags.mesosReads) return await measureReads(size);
+  if (flags.overload) return [await measureOverload(size)];
   const brief = { ...size, skipRestart: true, profile: undefined };
   const sizes = new Map([['full', size]]);
   if (flags.beside !== undefined) {

@@ -45,6 +45,8 @@ export class Load {
   /** The agents of which the operator has taken a report. */
   readonly connected = new Set<string>();
   readonly feedDelay = new FeedDelay();
+  /** Multiplies the rate at which tasks end. */
+  endFactor = 1;
   readonly #scrapes: { readonly fromMs: number; untilMs?: number }[] = [];
   readonly #api: FakeApiServer;
   readonly #teams: readonly string[];
@@ -106,7 +108,10 @@ export class Load {
 
   /** Every other change is the end of a task, and the rest are the starts of their successors. */
   startChanges(perSecond: number): void {
-    this.#whileChanging(2000 / perSecond, () => this.tasks.end());
+    let due = 0;
+    this.#whileChanging(2000 / perSecond, () => {
+      for (due += this.endFactor; due >= 1; due -= 1) this.tasks.end();
+    });
   }
 
   /** Starts the short jobs and the updates. Their rates follow the changes, and not the agents. */

@@ -37,6 +37,8 @@ export interface OperatorPlace {
   readonly server: string;
   readonly port: number;
   readonly heapMb: number;
+  /** If set, the lease has its default length. */
+  readonly overload?: boolean;
 }
 
 /** How long dead Pods stay. With the default of two minutes, the warm-up would last as long. */
@@ -44,13 +46,22 @@ export const RETENTION_MS = 10_000;
 const STOP_MS = 30_000;
 const SHOWN_WARNINGS = 5;
 
+/**
+ * Node sizes both generations of its heap by the container's memory limit, but the young one by
+ * the machine's memory outside a container. Measured with Node 24: 16 MB under 1Gi, 64 from 2560Mi on.
+ */
+const heapFlags = (heapMb: number): readonly string[] => [
+  `--max-old-space-size=${heapMb}`,
+  `--max-semi-space-size=${Math.min(64, 2 ** Math.ceil(Math.log2(heapMb / 32)))}`,
+];
+
 /** The bundled operator in a process of its own, with `probe.mjs` loaded. */
 export class OperatorProcess {
   readonly #child: ChildProcess;
   #warnings = 0;
   #isCounting = true;
 
-  constructor({ folder, server, port, heapMb }: OperatorPlace) {
+  constructor({ folder, server, port, heapMb, overload }: OperatorPlace) {
     const kubeconfig = join(folder, 'kubeconfig');
     writeFileSync(kubeconfig, JSON.stringify(kubeconfigOf(server)));
     const pems = { 'ca.crt': TLS.ca, 'tls.crt': TLS.cert, 'tls.key': TLS.key };
@@ -64,7 +75,7 @@ export class OperatorProcess {
       'log-level': 'warn',
       'framework-namespace': 'apps',
       // On a busy machine, a pause must show in the figures and not end the run.
-      'lease-seconds': 300,
+      ...(!overload && { 'lease-seconds': 300 }),
       reclaim: 'FairShare',
       journal: join(folder, `journal-${port}.db`),
     };
@@ -75,7 +86,7 @@ export class OperatorProcess {
       `--import=${import.meta.resolve('./probe.mjs')}`,
     ];
     this.#child = fork(join(folder, 'operator.mjs'), ['--insecure-loopback', ...args], {
-      execArgv: [...probe, `--max-old-space-size=${heapMb}`, ...NODE_FLAGS],
+      execArgv: [...probe, ...heapFlags(heapMb), ...NODE_FLAGS],
       env: {},
       stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
     });

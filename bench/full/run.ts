@@ -13,7 +13,7 @@ import { Load, ROUND_MS } from './load.ts';
 import { type OperatorPlace, OperatorProcess, RETENTION_MS } from './operatorProcess.ts';
 import { seed } from './seed.ts';
 
-export interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
+export interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb' | 'overload'> {
   readonly agents: number;
   readonly pools: number;
   readonly changes: number;
