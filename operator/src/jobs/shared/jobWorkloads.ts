@@ -1,6 +1,6 @@
 import { desiredInstances, isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
-import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
@@ -234,7 +234,7 @@ function needsInstance({ metadata, spec, status = {} }: JobObject, instance: num
   const isTooLarge = status.conditions?.some(({ reason }) => reason === 'GangTooLarge');
   if (isTooLarge && !keepsFormerTemplate(status)) return false;
   return 'numbers' in status && status.numbers !== undefined
-    ? decodeIndexRanges(status.numbers).has(instance)
+    ? new IndexRanges(status.numbers).has(instance)
     : instance < desired;
 }
 

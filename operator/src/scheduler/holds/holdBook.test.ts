@@ -19,6 +19,7 @@ const REQUEST: HoldRequest = {
 const victimOn = (agent: string) => taskViewOf(taskPod({ job: 'batch', cpus: '2', agent }));
 const bookWith = (state: HoldState) =>
   new HoldBook(new HoldTable(new FakeClock()), {
+    version: 0,
     verdictOn: () => ({ state }),
     reservedForOthers: () => ({}),
     maybeEnd: () => false,

@@ -57,19 +57,28 @@ export interface Decided {
 type ReservedForOthers = (victims: readonly TaskView[], hold: HoldTarget) => Resources;
 
 interface HoldRules {
+  /** Changes whenever a verdict does, or a stored hold ends. */
+  readonly version: number;
   readonly verdictOn: (request: HoldRequest) => Decided;
   readonly reservedForOthers: ReservedForOthers;
   /** Ends the hold if it is over, and then returns true. */
   readonly maybeEnd: (request: HoldRequest) => boolean;
-  /** True if the instance has a place in a gang that is starting. */
-  readonly isStarting: (request: HoldRequest) => boolean;
+  /** True if the instance with this `holdKey` has a place in a gang that is starting. */
+  readonly isStarting: (key: string) => boolean;
+}
+
+interface Entry {
+  readonly key: string;
+  readonly request: HoldRequest;
+  readonly hold: Hold;
 }
 
 /** Collects the requests of all sources in order, and turns each request into a hold. */
 export class HoldBook {
   readonly table: HoldTable;
-  readonly #requests = new Map<string, HoldRequest>();
-  readonly #holds = new Map<string, Hold>();
+  readonly #entries = new Map<string, Entry>();
+  readonly #requests: HoldRequest[] = [];
+  readonly #holds: Hold[] = [];
   readonly #rules: HoldRules;
 
   constructor(table: HoldTable, rules: HoldRules) {
@@ -78,16 +87,16 @@ export class HoldBook {
   }
 
   get requests(): readonly HoldRequest[] {
-    return [...this.#requests.values()];
+    return this.#requests;
   }
 
   /** The holds that were added so far, except those in the state `idle`, which keep no room. */
   get holds(): readonly Hold[] {
-    return [...this.#holds.values()];
+    return this.#holds;
   }
 
   has(instance: Pick<Hold, 'jobKey' | 'instance'>): boolean {
-    return this.#requests.has(holdKey(instance));
+    return this.#entries.has(holdKey(instance));
   }
 
   /**
@@ -96,9 +105,19 @@ export class HoldBook {
    * for a member of a starting gang, whose place there covers all that it needs.
    */
   add(request: HoldRequest | undefined): Hold | undefined {
-    if (request === undefined || this.#rules.maybeEnd(request)) return undefined;
-    if (request.purpose.covers === 'part' && this.#rules.isStarting(request)) return undefined;
-    return this.#enter(holdKey(request), request, this.#rules.verdictOn(request));
+    const entry = request && this.#entryOf(request);
+    return entry && this.#put(entry);
+  }
+
+  /**
+   * Like `add`, for the requests of one workload. `read` is not called again while `version` and the
+   * rows that it has asked for stay the same, so `version` must change when the workload does.
+   */
+  addAll(jobKey: string, version: number, read: () => readonly HoldRequest[]): void {
+    const entries = this.table.row(`all ${jobKey}`, [version, this.#rules.version], () =>
+      read().flatMap((request) => this.#entryOf(request) ?? []),
+    );
+    for (const entry of entries) this.#put(entry);
   }
 
   /**
@@ -106,21 +125,33 @@ export class HoldBook {
    * if that hold is whole.
    */
   addBeside(request: HoldRequest): void {
-    const key = holdKey(request);
-    const [own, kept] = [this.#requests.get(key), this.#holds.get(key)];
-    if ((own && isWhole(own)) || this.#rules.maybeEnd(request)) return;
-    const deferred = kept?.agent === request.agent ? kept.resources : undefined;
-    this.#enter(`${key} beside`, request, { state: 'waiting', deferred });
+    const { hold: own } = this.#entries.get(holdKey(request)) ?? {};
+    if (own && isWhole(own)) return;
+    const isHere = own?.agent === request.agent && own.state !== 'idle';
+    const entry = this.#entryOf(request, {
+      state: 'waiting',
+      deferred: isHere ? own.resources : {},
+    });
+    if (entry) this.#put({ ...entry, key: `${entry.key} beside` });
   }
 
-  #enter(key: string, request: HoldRequest, verdict: Decided): Hold | undefined {
-    if (this.#requests.has(key)) return undefined;
-    const hold = this.table.row(request, [verdict.state, verdict.deferred], (on) => {
-      on.topics.push(request.agent, holdKey(request));
-      return holdOf(request, verdict, this.#rules.reservedForOthers);
+  #entryOf(request: HoldRequest, given?: Decided): Entry | undefined {
+    if (this.#rules.maybeEnd(request)) return undefined;
+    const verdict = given ?? this.#rules.verdictOn(request);
+    return this.table.row(request, [verdict.state, verdict.deferred], ({ topics }) => {
+      const key = holdKey(request);
+      topics.push(request.agent, key);
+      return { key, request, hold: holdOf(request, verdict, this.#rules.reservedForOthers) };
     });
-    this.#requests.set(key, request);
-    if (hold.state !== 'idle') this.#holds.set(key, hold);
+  }
+
+  #put(entry: Entry): Hold | undefined {
+    const { key, request, hold } = entry;
+    if (this.#entries.has(key)) return undefined;
+    if (request.purpose.covers === 'part' && this.#rules.isStarting(key)) return undefined;
+    this.#entries.set(key, entry);
+    this.#requests.push(request);
+    if (hold.state !== 'idle') this.#holds.push(hold);
     return hold;
   }
 }

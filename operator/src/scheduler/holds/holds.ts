@@ -28,7 +28,7 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
-import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import { type Hold, type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -158,8 +158,10 @@ export class Holds {
 
   /** Ends a hold for good. The instance also loses the holds that this one has superseded. */
   end(request: HoldRequest, cause: { readonly why?: string } = {}): void {
-    if (request.id !== undefined) this.#ended.set(request.id, cause);
-    this.#version += 1;
+    if (request.id !== undefined) {
+      this.#ended.set(request.id, cause);
+      this.#version += 1;
+    }
     this.comingRoom.release(request);
     this.successors.release(request);
     this.assumed.release(request);
@@ -248,22 +250,27 @@ export class Holds {
     const { world, workloads } = this.#options;
     table.poll(() => [this.#version]);
     const blocked = new Map<string, readonly unknown[]>();
-    const isBlocked = (key: string) =>
-      entryOf(blocked, key, () => table.poll(() => [workloads.get(key)?.isBlocked]))[0] === true;
+    const isBlocked = ({ jobKey, purpose }: HoldRequest): boolean => {
+      const read = () => [workloads.get(jobKey)?.isBlocked];
+      // `SuccessorHolds` hears of each change of a workload, so its holds need no poll.
+      const isHeard = purpose.source === PURPOSES.successor.source;
+      return (isHeard ? read() : entryOf(blocked, jobKey, () => table.poll(read)))[0] === true;
+    };
     // A framework's task leaves its pending tasks in the same step as it is launched.
     const isAwaited = ({ jobKey, instance }: HoldRequest) =>
       table.poll(() => [workloads.get(jobKey)?.needs(instance)])[0] === true;
     const starting = lazy(() => this.gathered.startingKeys());
     const book = new HoldBook(table, {
-      isStarting: (request) => starting().has(holdKey(request)),
+      version: this.#version,
+      isStarting: (key) => starting().has(key),
       verdictOn: (request) => withFreedRoom(world, table, this.#verdictOn(request)),
       reservedForOthers: (victims, hold) =>
         reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
       maybeEnd: (request) => {
         if (request.id !== undefined && this.hasEnded(request.id)) return true;
         if (request.framework !== undefined) return !isAwaited(request);
-        const isOver = isUsed(world, request) || isBlocked(request.jobKey);
-        if (isOver) this.end(request);
+        const isOver = isUsed(world, request) || isBlocked(request);
+        if (isOver && !table.isNew) this.end(request);
         return isOver;
       },
     });

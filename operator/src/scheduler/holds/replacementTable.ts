@@ -1,7 +1,6 @@
 import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import { type Hold, holdKey } from '../../capacity/hold.ts';
 import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
-import type { Workload } from '../workload.ts';
 import type { Replacement } from './replacement.ts';
 
 export type Instance = Pick<Hold, 'jobKey' | 'instance'>;
@@ -12,8 +11,6 @@ export interface Entry extends Instance {
   replacement: Replacement;
   /** Counts the calls of `update`. */
   version: number;
-  /** The inputs of its row in the table of holds, and what they were read from. */
-  row?: { workload: Workload | undefined; isVictim: boolean; inputs: unknown[] } | undefined;
 }
 
 export const MAX_REPLACEMENTS = 10_000;
@@ -55,7 +52,7 @@ export class ReplacementTable {
 
   /** Stores the next state of a replacement, and outdates its row. */
   update(entry: Entry, replacement: Replacement): void {
-    Object.assign(entry, { replacement, version: entry.version + 1, row: undefined });
+    Object.assign(entry, { replacement, version: entry.version + 1 });
     this.#onChange(entry.jobKey);
   }
 
@@ -80,10 +77,9 @@ export class ReplacementTable {
     return [...(this.#byOwner.get(ownerKey) ?? [])];
   }
 
-  /** Assumes that each workload has entries. The workload with the oldest entry comes first. */
-  ofJobs(jobKeys: Iterable<string>) {
-    return Array.from(jobKeys, (jobKey) => {
-      const entries = this.#byJob.get(jobKey) as ReadonlySet<Entry>;
+  /** Groups the entries by workload. The workload with the oldest entry comes first. */
+  byJob() {
+    return Array.from(this.#byJob, ([jobKey, entries]) => {
       return { jobKey, entries, serial: oldestOf(entries).serial };
     }).sort((left, right) => left.serial - right.serial);
   }

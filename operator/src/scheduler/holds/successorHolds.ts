@@ -13,7 +13,7 @@ import { decideReplacement, nextDeadlines, type ReplacementEvent } from './decid
 import { decideSuccessorHold } from './decideSuccessorHold.ts';
 import { gatherSuccessorFacts, workloadFactsOf } from './gatherSuccessorFacts.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
-import { type Dependencies, OVER_COMMITTED } from './holdTable.ts';
+import { type Dependencies, type HoldTable, isSameList, OVER_COMMITTED } from './holdTable.ts';
 import { inheritReplacements } from './inheritReplacements.ts';
 import { CAUSES, isOfReplica, type Replacement, renumbered } from './replacement.ts';
 import { type OldGuest, type ReplacementSources, Replacements } from './replacements.ts';
@@ -43,17 +43,17 @@ type Step = ReturnType<typeof stepOf>;
 export class SuccessorHolds implements HoldSource {
   readonly #all = new ReplacementTable((jobKey) => {
     this.#promises.outdate(jobKey);
-    this.#wake(jobKey);
+    this.#changedAt.delete(jobKey);
+    this.#version += 1;
+    this.noteWorkload(jobKey);
   });
   readonly #options: Options & { readonly all: ReplacementTable };
   readonly #replacements: Replacements;
   readonly #promises: SuccessorPromises;
-  /**
-   * The workloads whose replacements each update of the holds visits. The others hold no room, and
-   * rest until an event concerns them: a lost zone leaves thousands of those.
-   */
-  readonly #awake = new Set<string>();
+  /** For each workload with replacements, the `#version` at which it or one of them last changed. */
+  readonly #changedAt = new Map<string, number>();
   #version = 0;
+  #victims = { of: [] as readonly Workload[], has: victimsOf([]) };
 
   constructor(options: Options) {
     this.#options = { ...options, all: this.#all };
@@ -68,42 +68,45 @@ export class SuccessorHolds implements HoldSource {
 
   /** Call this when a workload may have changed. */
   noteWorkload(jobKey: string): void {
-    if (this.#all.hasJob(jobKey) && !this.#awake.has(jobKey)) this.#wake(jobKey);
+    if (this.#all.hasJob(jobKey)) this.#changedAt.set(jobKey, ++this.#version);
   }
 
-  #wake(jobKey: string): void {
-    if (this.#all.hasJob(jobKey)) this.#awake.add(jobKey);
-    else this.#awake.delete(jobKey);
-    this.#version += 1;
-  }
-
+  /** Reads only the workloads that have changed: an overload or a lost zone leaves thousands of holds. */
   addTo(book: HoldBook): void {
-    const [{ table }, { workloads }] = [book, this.#options];
-    if (table.isNew) return this.#recount().forEach(({ hold }) => void book.add(hold?.request));
-    table.poll(() => [this.#version]);
-    if (this.#awake.size === 0) return;
-    const isTaken = victimsOf(table.poll(() => workloads.preempting()));
-    for (const { jobKey, entries } of this.#all.ofJobs(this.#awake)) {
-      const workload = workloads.get(jobKey);
-      let mayRest = true;
-      for (const entry of entries) {
-        const { replacement } = entry;
-        const isVictim = isTaken(replacement);
-        let step: Step | undefined;
-        const request = table.row(entry, inputsOf(entry, workload, isVictim), (on) => {
-          step = stepOf(this.#options, replacement, { workload, isVictim });
-          noteDependencies(on, replacement, step);
-          return step.next ? step.hold?.request : 'over';
-        });
-        if (step) this.#apply(entry, step);
-        if (request !== 'over') book.add(request);
-        mayRest &&= !request && !isVictim && entry.replacement.state.endedMs !== undefined;
-      }
-      if (mayRest) {
-        this.#awake.delete(jobKey);
-        for (const entry of entries) table.rest(entry, () => this.noteWorkload(jobKey));
-      } else table.poll(() => [workloads.get(jobKey)]);
+    if (book.table.isNew)
+      return this.#recount().forEach(({ hold }) => void book.add(hold?.request));
+    const preempting = book.table.poll(() => this.#preemptingNow());
+    if (!isSameList(preempting, this.#victims.of)) {
+      this.#victims = { of: preempting, has: victimsOf(preempting) };
+      for (const jobKey of this.#changedAt.keys()) this.noteWorkload(jobKey);
     }
+    book.table.poll(() => [this.#version]);
+    for (const { jobKey, entries } of this.#all.byJob())
+      book.addAll(jobKey, this.#changedAt.get(jobKey) ?? 0, () =>
+        this.#requestsOf(book.table, this.#options.workloads.get(jobKey), entries),
+      );
+  }
+
+  #preemptingNow(): readonly Workload[] {
+    return this.#all.entries.size === 0 ? [] : this.#options.workloads.preempting();
+  }
+
+  #requestsOf(table: HoldTable, workload: Workload | undefined, entries: Iterable<Entry>) {
+    const requests: HoldRequest[] = [];
+    for (const entry of entries) {
+      const { replacement, version } = entry;
+      const isVictim = this.#victims.has(replacement);
+      let step: Step | undefined;
+      const inputs = [version, isVictim, workloadFactsOf(workload, replacement)];
+      const request = table.row(entry, inputs, (on) => {
+        step = stepOf(this.#options, replacement, { workload, isVictim });
+        noteDependencies(on, replacement, step);
+        return step.next && step.hold?.request;
+      });
+      if (step) this.#apply(entry, step);
+      if (request) requests.push(request);
+    }
+    return requests;
   }
 
   #apply(entry: Entry, { facts, hold, next }: Step): void {
@@ -130,7 +133,7 @@ export class SuccessorHolds implements HoldSource {
   /** Returns the next step of each replacement, in the order of `addTo`, and applies none. */
   #recount(): Step[] {
     const { workloads } = this.#options;
-    const isVictim = victimsOf(this.#all.entries.size === 0 ? [] : workloads.preempting());
+    const isVictim = victimsOf(this.#preemptingNow());
     const entries = [...Map.groupBy(this.#all.list(), ({ jobKey }) => jobKey).values()].flat();
     return entries.map(({ jobKey, replacement }) => {
       const about = { workload: workloads.get(jobKey), isVictim: isVictim(replacement) };
@@ -258,15 +261,6 @@ function stepOf(...[sources, replacement, about]: Parameters<typeof gatherSucces
   const observed = decideReplacement(replacement, facts);
   const hold = observed && decideSuccessorHold(observed, facts);
   return { facts, hold, next: observed && hold && decideReplacement(observed, hold) };
-}
-
-/** Returns what the row of a replacement is compared by. An unchanged row needs no new list. */
-function inputsOf(entry: Entry, workload: Workload | undefined, isVictim: boolean) {
-  const { row, version, replacement } = entry;
-  if (row && row.workload === workload && row.isVictim === isVictim) return row.inputs;
-  const inputs = [version, isVictim, workloadFactsOf(workload, replacement)];
-  entry.row = { workload, isVictim, inputs };
-  return inputs;
 }
 
 /** Notes the events and the times that outdate the row of a replacement. */

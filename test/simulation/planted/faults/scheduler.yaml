@@ -1,8 +1,8 @@
 - name: successorHoldMissesAgent
   bug: a hold is not derived again when its agent or one of its Pods changes
   file: scheduler/holds/holdTable.ts
-  text: row.inputs = undefined;
-  replacement: ''
+  text: first; row; row = row.parent) row.inputs = undefined;
+  replacement: first; row; row = row.parent);
   scenario: everything
 
 - name: holdMissesItsVerdict
@@ -16,7 +16,7 @@
 - name: holdMissesItsDeadline
   bug: the time limit of a hold takes effect only after the next pass, in a cluster where no object changes
   file: scheduler/holds/holdTable.ts
-  text: this.#untilMs = Math.min(this.#untilMs, row.untilMs);
+  text: parent.untilMs = Math.min(parent.untilMs, row.untilMs);
   replacement: ''
   scenario: everything
   caughtBy: recount
