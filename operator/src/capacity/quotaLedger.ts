@@ -18,6 +18,7 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import {
   add,
@@ -88,34 +89,32 @@ interface Cluster {
 
 /** Returns the entries of all promises. It reads the tasks only of agents with reservations. */
 export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger {
-  const instances = new Map<string, Resources>();
+  const { starts, rollbacks: kept } = promises;
+  // Only the instances of these jobs can have more than one promise.
+  const repeated = new Set([
+    ...cluster.holds.filter(({ isAssumed }) => isAssumed).map(({ heldFor }) => heldFor),
+    ...starts.map(({ jobKey }) => jobKey),
+  ]);
+  const counted = new Map<string, Resources>();
   const entries: LedgerEntry[] = [];
-  const enter = (to: Promisee, room: Allocation, instance: Instance): void => {
-    for (const entry of entriesOf(cluster, room, instance)) {
-      const key = `${to.jobKey}#${instance.instance} ${entry.limit.key}`;
-      const promised = subtract(entry.promised, instances.get(key) ?? {});
-      instances.set(key, add(promised, instances.get(key) ?? {}));
-      entries.push({
-        ...to,
-        ...entry,
-        instance: instance.instance,
-        promised,
-        room: { agent: room.agent, role: room.role },
-      });
+  const enter = (own: QuotaLedger): void => {
+    for (const entry of own) {
+      if (!repeated.has(entry.jobKey)) entries.push(entry);
+      else {
+        const key = `${entry.jobKey}#${entry.instance} ${entry.limit.key}`;
+        const promised = subtract(entry.promised, counted.get(key) ?? {});
+        counted.set(key, add(promised, counted.get(key) ?? {}));
+        if (!isEmpty(promised) || !isEmpty(entry.held)) entries.push({ ...entry, promised });
+      }
     }
   };
-  for (const hold of cluster.holds) {
-    const { heldFor: jobKey = '', framework, holder } = hold;
-    if (holder) enter({ kind: 'hold', jobKey, framework }, hold, holder);
+  for (const hold of cluster.holds) enter(entriesOfHold(cluster, hold));
+  for (const start of starts) {
+    const room = { ...start, ...NO_ROOM, heldFor: start.jobKey };
+    enter(entriesOf(cluster, { kind: 'start', jobKey: start.jobKey, rank: start }, room, start));
   }
-  for (const start of promises.starts)
-    enter(
-      { kind: 'start', jobKey: start.jobKey, rank: start },
-      { ...start, ...NO_ROOM, heldFor: start.jobKey },
-      start,
-    );
-  const byJob = Map.groupBy(entries, ({ jobKey }) => jobKey);
-  const rollbacks = promises.rollbacks.flatMap((quota) => {
+  const byJob = Map.groupBy(kept.length === 0 ? [] : entries, ({ jobKey }) => jobKey);
+  const rollbacks = kept.flatMap((quota) => {
     const launches = promises.launches
       .filter(({ jobKey }) => jobKey === quota.jobKey)
       .map((task) => chargeOn(cluster.factsOf(task.agent)?.agent, task));
@@ -123,16 +122,37 @@ export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger
       add(promisedIn(byJob.get(quota.jobKey) ?? [], limit), totalChargeOf(launches, limit)),
     );
   });
-  return [...entries, ...rollbacks].filter(
-    (each) => !isEmpty(each.promised) || !isEmpty(each.held),
-  );
+  return entries.concat(rollbacks.filter(({ promised }) => !isEmpty(promised)));
+}
+
+const lastEntries = memoize(
+  (_roles: readonly RoleSpec[]) => new WeakMap<Allocation, [pool: string, QuotaLedger]>(),
+);
+
+/** The entries of most holds depend only on the roles and the agent's pool, so they are derived once. */
+function entriesOfHold(cluster: Cluster, hold: Allocation): QuotaLedger {
+  const { heldFor: jobKey = '', framework, holder } = hold;
+  if (holder === undefined) return [];
+  const derive = () => entriesOf(cluster, { kind: 'hold', jobKey, framework }, hold, holder);
+  const agent = cluster.factsOf(hold.agent)?.agent;
+  const readsMore = holder.replaces.some((task) => task.agent !== hold.agent);
+  if (readsMore || agent?.reservations.length) return derive();
+  const [known, pool] = [lastEntries(cluster.roles), poolOf(agent).name];
+  let last = known.get(hold);
+  if (last?.[0] !== pool) known.set(hold, (last = [pool, derive()]));
+  return last[1];
 }
 
 const NO_ROOM = { kind: 'hold', framework: JOBS_FRAMEWORK, resources: {}, revocable: {} } as const;
 
 type Instance = HeldInstance & Pick<PromisedStart, 'pool'>;
 
-function entriesOf({ roles, factsOf }: Cluster, room: Allocation, instance: Instance) {
+function entriesOf(
+  { roles, factsOf }: Cluster,
+  to: Promisee,
+  room: Allocation,
+  instance: Instance,
+): QuotaLedger {
   const { agent, allocations = [] } = factsOf(room.agent) ?? {};
   const { tier, replaces, inherits, pool = poolOf(agent).name } = instance;
   const limits = limitsOn(roles, { role: room.role, tier, pool });
@@ -158,11 +178,18 @@ function entriesOf({ roles, factsOf }: Cluster, room: Allocation, instance: Inst
     ...earlier.map((each) => asTask(each, each.holder ?? each)),
   ]);
   const replaced = replaces.map((task) => chargeOn(factsOf(task.agent)?.agent, task));
-  return limits.map((limit) => {
-    const promised = subtract(chargeOf(whole, limit), totalChargeOf(replaced, limit));
-    const inherited = min(promised, chargeOf(inherits, limit));
-    return { limit, promised, held: chargeOf(held, limit), inherited };
-  });
+  const shared = {
+    ...to,
+    instance: instance.instance,
+    room: { agent: room.agent, role: room.role },
+  };
+  return limits
+    .map((limit) => {
+      const promised = subtract(chargeOf(whole, limit), totalChargeOf(replaced, limit));
+      const inherited = min(promised, chargeOf(inherits, limit));
+      return { ...shared, limit, promised, held: chargeOf(held, limit), inherited };
+    })
+    .filter((entry) => !isEmpty(entry.promised) || !isEmpty(entry.held));
 }
 
 type Size = Pick<Allocation, 'resources' | 'revocable'>;

@@ -1,7 +1,10 @@
+import { memoize } from '../../../common/model/memo.ts';
 import { amountOf, max, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { QuotaScope } from '../allocator/types.ts';
 import { scopeKey } from './limits.ts';
 import { promisedIn, type QuotaLedger } from './quotaLedger.ts';
+
+const byLimit = memoize((ledger: QuotaLedger) => Map.groupBy(ledger, ({ limit }) => limit.key));
 
 /**
  * Returns the consumption that users see, given what the allocator has `charged` to a role.
@@ -18,7 +21,9 @@ export function shownConsumed(
   const withHoldsUpTo = (part: 'promised' | 'inherited') =>
     subtract(
       charged,
-      promisedIn(ledger, limit, (entry) => subtract(entry.held, entry[part])),
+      promisedIn(byLimit(ledger).get(limit.key) ?? [], limit, (entry) =>
+        subtract(entry.held, entry[part]),
+      ),
     );
   const once = withHoldsUpTo('promised');
   const excess = Object.entries(scope.limits)

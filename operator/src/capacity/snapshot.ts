@@ -149,7 +149,7 @@ export function offerAllocation(offer: OutstandingOffer, reservations: Reservati
 }
 
 /** A hold as the allocator counts it. Like a task, it uses its role's reservations first. */
-export function holdAllocation(hold: Hold): Allocation {
+export const holdAllocation = memoizeInKey((hold: Hold): Allocation => {
   const { instance, tier, resources, revocable = NO_RESOURCES, inherits, promise } = hold;
   return {
     agent: agentId(hold.agent),
@@ -165,7 +165,7 @@ export function holdAllocation(hold: Hold): Allocation {
     ...(displacesOffers(hold) && { displacesOffers: true }),
     ...(isAssumed(hold) && { isAssumed: true }),
   };
-}
+});
 
 /**
  * Returns the framework that is offered the held room. An external framework would decline room

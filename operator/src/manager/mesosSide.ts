@@ -76,7 +76,7 @@ export class MesosSide {
       portsIn: (offer) => this.#hub?.portsIn(offer) ?? [],
       counts: this.#counts && {
         ...this.#counts.figures(),
-        'allocator/mesos/allocation_runs': loop.cycles(),
+        'allocator/mesos/allocation_runs': loop.state.cycles(),
       },
       inverseAnswers: loop.state.inverseAnswers(),
     };

@@ -7,7 +7,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { AgentFacts, OfferFilter } from '../allocator/types.ts';
-import { displacesOffers } from '../capacity/hold.ts';
+import { displacesOffers, type Hold } from '../capacity/hold.ts';
 import { findOverrun, limitsOn } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
@@ -21,10 +21,10 @@ import type { LimitSums } from './limitSums.ts';
 import { beyondHold } from './rescindRules.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
-interface AdmittedFitOptions extends Pick<SchedulingOptions, 'world' | 'clock'> {
+interface AdmittedFitOptions extends Pick<SchedulingOptions, 'world' | 'clock' | 'holds'> {
   readonly agentCache: AgentCache;
   readonly limits: LimitSums;
-  readonly ledger: () => QuotaLedger;
+  readonly ledgerFor: (role: string) => QuotaLedger;
   readonly addFilter: (filter: OfferFilter) => void;
   /** Called when a task gets more than it took from its offer. */
   readonly onAddition: () => void;
@@ -87,27 +87,26 @@ export class AdmittedFit {
     if (first === undefined) return [];
     if (this.#overrunOf(first, sumOf(offers.map(beyondHold))))
       return offers.map((offer) => ({ offer, reason: 'LimitExceeded' }));
-    const { agentCache } = this.#options;
-    agentCache.updateHolds();
-    const isInDoubt =
-      this.#checked !== this.#additions || agentCache.holds.get(first.agent)?.some(displacesOffers);
+    const displaces = (hold: Hold): boolean => hold.agent === first.agent && displacesOffers(hold);
+    const isInDoubt = this.#checked !== this.#additions || this.#options.holds().some(displaces);
     const facts = isInDoubt ? this.#factsOf(first.agent) : undefined;
     return facts === undefined ? [] : decideOverdrawn(offers, facts);
   }
 
   /** Says which limit of its tier a task would pass. It may use what is held for its framework. */
   whyOverTier(task: TaskView): string | undefined {
-    const { limits, ledger } = this.#options;
+    const { limits, ledgerFor } = this.#options;
     if (limitsOn(limits.roles, task).every(({ tier }) => tier === undefined)) return undefined;
     return limits.whyOverTier(
       task,
-      ledger().filter(({ framework }) => framework !== task.framework),
+      ledgerFor(task.role).filter(({ framework }) => framework !== task.framework),
     );
   }
 
   #overrunOf({ role, agent }: Pick<TaskView, 'role' | 'agent'>, resources: Resources) {
     const { world, limits } = this.#options;
-    const [ledger, pool] = [lazy(this.#options.ledger), poolOfAgentOrDefault(world.nodes, agent)];
+    const ledger = lazy(() => this.#options.ledgerFor(role));
+    const pool = poolOfAgentOrDefault(world.nodes, agent);
     return findOverrun(limits, { role, pool, resources }, (limit) => promisedIn(ledger(), limit));
   }
 

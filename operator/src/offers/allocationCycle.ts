@@ -36,7 +36,6 @@ const MAX_ROUNDS = 100;
 export class AllocationCycle {
   readonly #parts: CycleParts;
   readonly #turns: SchedulerTurns;
-  #number = 0;
   /** The cycle whose rounds ran out in vain searches. The next one continues it, behind those tasks. */
   #unfinished: number | undefined;
   #unavailable: ReadonlyMap<string, Unavailability> = new Map();
@@ -47,11 +46,6 @@ export class AllocationCycle {
     this.#turns = new SchedulerTurns(parts);
   }
 
-  /** Number of cycles since the process started. */
-  get count(): number {
-    return this.#number;
-  }
-
   /** Number of offers made by the last cycle. */
   get offered(): number {
     return this.#offered;
@@ -59,7 +53,7 @@ export class AllocationCycle {
 
   *run(startedMs: number): Generator<void, void> {
     const { options, outstanding, inverse } = this.#parts;
-    this.#number += 1;
+    this.#parts.cycles += 1;
     this.#offered = 0;
     this.#expire(startedMs);
     yield* this.#update();
@@ -95,7 +89,7 @@ export class AllocationCycle {
    */
   *#place(): Generator<void, void> {
     const { options, scheduler } = this.#parts;
-    const cycle = { number: this.#unfinished ?? this.#number, offered: new Map() };
+    const cycle = { number: this.#unfinished ?? this.#parts.cycles, offered: new Map() };
     for (let round = 0; round < MAX_ROUNDS; round++) {
       this.#unfinished = undefined;
       const isDue = scheduler?.hasWork(cycle.number) || scheduler?.ordersOffers();
@@ -249,7 +243,7 @@ export class AllocationCycle {
 
   *#offer(): Generator<void, void> {
     const { options, updater } = this.#parts;
-    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#number });
+    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#parts.cycles });
     const steps = options.sliceMs === 0 ? 1 : RUN_STEPS;
     for (let isDone = false; !isDone; ) {
       isDone = run.step(steps);

@@ -66,11 +66,6 @@ export class AllocationLoop {
     this.#parts.scheduler = scheduler;
   }
 
-  /** Number of cycles since the process started. */
-  cycles(): number {
-    return this.#cycle.count;
-  }
-
   /**
    * Compares the allocator's state with the Kubernetes objects, repairs the state, and returns the
    * differences.
@@ -89,7 +84,7 @@ export class AllocationLoop {
     const monotonicMs = this.#parts.nowMs();
     const untilMs = Math.min(
       safetyNetMs,
-      isKeeping || scheduler?.hasWork(this.#cycle.count + 1) ? RECHECK_MS : safetyNetMs,
+      isKeeping || scheduler?.hasWork(this.#parts.cycles + 1) ? RECHECK_MS : safetyNetMs,
       (updater.allocator.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
       this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
       this.#parts.inverse.nextChangeMs() - monotonicMs,

@@ -44,6 +44,11 @@ export class AllocationState {
     return this.#parts.snapshot();
   }
 
+  /** Number of cycles since the process started. Each change that may alter an allocation brings one. */
+  cycles(): number {
+    return this.#parts.cycles;
+  }
+
   /** The sums of `snapshot`. It reads only the agents that have changed. */
   totals(): ClusterTotals {
     this.#parts.agentCache.update();

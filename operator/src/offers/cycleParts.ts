@@ -40,6 +40,8 @@ export class CycleParts {
   readonly updater: LedgerUpdater;
   readonly divided: DividedAgents;
   scheduler: OwnScheduler | undefined;
+  /** Number of cycles since the process started. */
+  cycles = 0;
   readonly #snapshots: SnapshotCache;
   readonly #roles = memoize((specs: readonly RoleSpec[]) =>
     withTopLevelSharing(specs, this.options.sharing),
@@ -80,9 +82,10 @@ export class CycleParts {
     this.admitted = new AdmittedFit({
       world,
       clock,
+      holds: options.holds,
       agentCache: this.agentCache,
       limits: this.limits,
-      ledger: () => this.promises.ledger(),
+      ledgerFor: (role) => this.promises.ledgerFor(role),
       addFilter: (filter) => this.updater.refuse(filter),
       onAddition: trigger,
     });

@@ -50,6 +50,7 @@ interface Sources {
 
 /** What the sums count of one agent. */
 interface Counted {
+  readonly agent: AllocatorAgent | undefined;
   readonly pool: string;
   readonly charges: ReadonlySet<Charge>;
 }
@@ -66,6 +67,8 @@ export class LimitSums implements LimitUse {
   readonly #counted = new Map<string, Counted>();
   /** Undefined until the first question, so that a cluster without limits keeps no sums. */
   #changed: Set<string | undefined> | undefined;
+  /** The agents whose record was read again since the last question. */
+  readonly #reread = new Set<AgentId>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -77,8 +80,12 @@ export class LimitSums implements LimitUse {
 
   used({ key }: Pick<Limit, 'key'>): Resources {
     this.#changed ??= this.#follow();
+    // A record changes with each offer and hold too, but the sums read only its Reservations.
+    for (const id of this.#reread)
+      if (this.#agentOf(id) !== this.#counted.get(id)?.agent) this.#changed.add(id);
     for (const agent of this.#changed) if (agent) this.#count(agentId(agent));
     this.#changed.clear();
+    this.#reread.clear();
     return this.#sums.get(key) ?? NO_RESOURCES;
   }
 
@@ -131,7 +138,7 @@ export class LimitSums implements LimitUse {
     });
     world.nodes.track((before, after) => note((after ?? before)?.metadata.name));
     launcher.follow(note);
-    agentCache.follow(note);
+    agentCache.follow((agent) => this.#reread.add(agent));
     return changed;
   }
 
@@ -143,7 +150,7 @@ export class LimitSums implements LimitUse {
         : tasks.map(outsideReservations),
     );
     const before = this.#counted.get(id);
-    const now = { pool: poolOfAgentOrDefault(this.#sources.world.nodes, id), charges };
+    const now = { agent, pool: poolOfAgentOrDefault(this.#sources.world.nodes, id), charges };
     if (before !== undefined) this.#change(before, now, subtract);
     this.#change(now, before, add);
     if (charges.size === 0) this.#counted.delete(id);

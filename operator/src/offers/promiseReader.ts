@@ -1,5 +1,7 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { isLaunchCached } from '../capacity/ledger.ts';
 import {
   NO_PROMISES,
@@ -7,9 +9,9 @@ import {
   type QuotaLedger,
   quotaLedgerOf,
 } from '../capacity/quotaLedger.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { quotasOver, roleTableOf } from '../capacity/roleTable.ts';
 import { rollbackQuotasIn } from '../capacity/rollbackQuota.ts';
-import { holdAllocation, taskAllocation } from '../capacity/snapshot.ts';
+import { holdAllocation, openHoldsNow, taskAllocation } from '../capacity/snapshot.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
@@ -45,21 +47,32 @@ export class PromiseReader {
 
   /** Returns the ledger with the holds that the agent cache has last read. */
   lastLedger(): QuotaLedger {
-    const { roles, quotas } = this.#options.world;
-    if (quotas.size === 0) return [];
-    const cluster = {
-      roles: roleTableOf(roles.list(), quotas.list()).specs,
-      holds: [...this.#agentCache.holds.values()].flat().map(holdAllocation),
-      factsOf: (agent: AgentId) => this.#agentCache.record(agent)?.facts,
-    };
-    return quotaLedgerOf(cluster, this.promises());
+    if (this.#options.world.quotas.size === 0) return [];
+    return this.#ledgerOf([...this.#agentCache.holds.values()].flat(), this.promises());
   }
 
-  /** Returns the current ledger. While no room is held, it reads no agent. */
-  ledger(): QuotaLedger {
-    const { world, holds } = this.#options;
-    if (world.quotas.size > 0 && this.#agentCache.holds.size + holds().length > 0)
-      this.#agentCache.update();
-    return this.lastLedger();
+  /** Returns the current entries under the limits of a role. It reads only the agents of their holds. */
+  ledgerFor(role: string): QuotaLedger {
+    const [{ world, launcher, holds }, agentCache] = [this.#options, this.#agentCache];
+    const top = quotasOver(world, role).at(-1)?.spec.role;
+    if (top === undefined) return [];
+    const counts = (promise: { readonly role: string }): boolean => isWithin(promise.role, top);
+    const held = openHoldsNow(world, launcher.assumed(), holds().filter(counts));
+    const { starts, rollbacks, launches } = this.promises();
+    const own = { starts: starts.filter(counts), rollbacks: rollbacks.filter(counts), launches };
+    const agents = [...held, ...own.starts].map(({ agent }) => agentCache.freshRecord(agent));
+    // The holds of all roles share the reserved room of an agent.
+    if (agents.some((record) => record?.facts.agent?.reservations.length)) agentCache.update();
+    return this.#ledgerOf(held, own);
+  }
+
+  #ledgerOf(holds: readonly Hold[], promises: Promises): QuotaLedger {
+    const { roles, quotas } = this.#options.world;
+    const cluster = {
+      roles: roleTableOf(roles.list(), quotas.list()).specs,
+      holds: holds.map(holdAllocation),
+      factsOf: (agent: AgentId) => this.#agentCache.record(agent)?.facts,
+    };
+    return quotaLedgerOf(cluster, promises);
   }
 }

@@ -179,9 +179,9 @@ test('the allocator rests while the place of a larger successor is partly free',
   await start('shop');
   await start('large', { template: template(4) });
   await update({ template: template(3) });
-  const cycles = operator.set.loop.cycles();
+  const cycles = operator.set.loop.state.cycles();
   await clock.advance(10_000);
-  expect(operator.set.loop.cycles() - cycles).toBeLessThan(30);
+  expect(operator.set.loop.state.cycles() - cycles).toBeLessThan(30);
 });
 
 test('a successor starts at once while requests for offers are paused', async () => {

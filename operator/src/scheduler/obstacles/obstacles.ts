@@ -37,7 +37,7 @@ const MAX_GROUPS = 20;
 interface Options
   extends Pick<ClusterSources, 'world' | 'coming'>,
     Pick<SchedulerTools, 'clock' | 'workloads'> {
-  readonly allocation: Pick<AllocationState, 'snapshot' | 'followAgents'>;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'followAgents' | 'cycles'>;
 }
 
 /** The parts of a pending report that need all agents. */
@@ -81,6 +81,7 @@ export class Obstacles {
   readonly #byShape = new BoundedMap<string, Findings>(MAX_SHAPES);
   readonly #readers = new Map<string, BoundedMap<string, Reader>>();
   #sources: ClusterSources | undefined;
+  #refreshedInCycle = -1;
   #blockedShapes = 0;
   /** The cluster version at which all readers had the right obstacle. */
   #settledAt: string | undefined;
@@ -99,6 +100,7 @@ export class Obstacles {
   refresh(index?: TaskIndex): ClusterSources {
     const { world, coming, clock, allocation } = this.#options;
     const gathered = allocation.snapshot();
+    this.#refreshedInCycle = allocation.cycles();
     this.#changes.read(gathered.snapshot);
     if (index !== undefined) this.#changes.readTasks(gathered.snapshot, index);
     return (this.#sources = { world, coming, nowMs: clock.nowMs(), snapshot: () => gathered });
@@ -118,9 +120,14 @@ export class Obstacles {
     return fixed.fillAgents(subject, searchIn(findings, remedy)) ? 'room' : undefined;
   }
 
-  /** Returns the obstacle for a report. The workload is asked for another when the obstacle changes. */
+  /**
+   * Returns the obstacle for a report. The workload is asked for another when the obstacle changes.
+   * All reports between two cycles share one snapshot, however many Pods change meanwhile.
+   */
   read(group: TaskGroup) {
-    this.refresh();
+    const { allocation, clock } = this.#options;
+    if (this.#refreshedInCycle !== allocation.cycles()) this.refresh();
+    else this.#sources = { ...this.sources, nowMs: clock.nowMs() };
     const obstacle = this.obstacleOf(group);
     const reader: Reader = { group, shown: obstacle, found: obstacle };
     const readers = entryOf(this.#readers, group.jobKey, () => new BoundedMap(MAX_GROUPS));

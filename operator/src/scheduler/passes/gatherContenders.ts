@@ -46,6 +46,9 @@ export function gatherContenders(
     // Skip a group that has waited less than `delayMs`, because most tasks have started by then.
     // Never skip a gang: it can start only in room that a pass has held for it.
     if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
+    // The next cycle places such a task. An operator that is behind has hundreds of them.
+    if (!group.gang && tools.scheduler.isUntried(group) && !tools.obstacles.obstacleOf(group))
+      return [];
     const { drained = [], others = [] } = Object.groupBy(
       inPlanOrder(stopsNothing || group.gang ? all : preempting),
       (task) => (!group.gang && holds.successors.isDrained(task) ? 'drained' : 'others'),

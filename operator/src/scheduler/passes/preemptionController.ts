@@ -5,6 +5,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import type { Decision } from '../../placement/preemption/decidePreemption.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
@@ -54,6 +55,7 @@ import { StepRound } from './stepRound.ts';
 import type { SupposedTasks } from './supposeTasks.ts';
 
 export interface PreemptionOptions extends PlanOptions {
+  readonly allocation: PlanOptions['allocation'] & Pick<AllocationState, 'cycles'>;
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];

@@ -164,6 +164,14 @@ export class WorkloadScheduler implements OwnScheduler {
       : tasks.filter(({ group }) => !isKeptForRollback(kept, group));
   }
 
+  /** True if the group's tasks wait for a turn, and none of them has failed to find a place. */
+  isUntried(group: TaskGroup): boolean {
+    const { lines } = this.#queue;
+    return lines
+      .of(group.jobKey)
+      .some((line) => line.group === group && !line.hasMissed && lines.awake.has(line));
+  }
+
   /**
    * Returns the time at which the workload's instances became pending, as of its last `sync`.
    * Returns undefined if no instance is pending.
