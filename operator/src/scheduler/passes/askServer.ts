@@ -4,9 +4,9 @@ import { servesInstance } from '../../capacity/hold.ts';
 import { isLaunchCached } from '../../capacity/ledger.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
+import { MAX_WAIT_MS } from '../../tasks/dryRunTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { dryRunEvictions } from '../evictions/evictVictims.ts';
-import { MAX_WAIT_MS } from '../../tasks/dryRunTimes.ts';
 import type { PlannedTask, PlanTools } from './planTools.ts';
 
 /**
