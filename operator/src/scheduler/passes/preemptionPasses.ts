@@ -246,6 +246,7 @@ export class PreemptionPasses {
     budget: Budget,
   ): Promise<void> {
     const before = pass.visits;
+    let followsPlan = false;
     for (const next of this.#searchOrder.order(due, budget.tier)) {
       const maxVisits = budget.maxVisits + Math.min(budget.fruitful, MAX_GROUP_VISITS);
       if (budget.used + pass.visits - before >= maxVisits) {
@@ -258,13 +259,16 @@ export class PreemptionPasses {
         continue;
       }
       if (pass.isSliceOver) await pass.yield();
-      // Read the cluster again before the first promising group searches. That group is likely
-      // to get a plan, and a plan based on an outdated forecast would have to be made again.
-      if (this.#isPromising(next) && budget.used === 0 && pass.visits === before) pass.refresh();
-      if (budget.tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
+      // A plan based on an outdated forecast would have to be made again. So read the cluster again
+      // where a plan is likely: for the first promising group, and for a group that follows a plan.
+      const isFirst = budget.used === 0 && pass.visits === before;
+      if (followsPlan || (isFirst && this.#isPromising(next))) pass.refresh();
+      else if (budget.tier === 'preemptible' && pass.hasYielded)
+        await this.#prepareReclaim(pass, next);
       const [visits, plans] = [pass.visits, searches.batch.size];
       await this.#search(pass, next, searches);
-      if (searches.batch.size > plans) budget.fruitful += pass.visits - visits;
+      followsPlan = searches.batch.size > plans;
+      if (followsPlan) budget.fruitful += pass.visits - visits;
       await this.#repeatSearch(pass, next, searches, before + maxVisits - budget.used);
     }
     budget.used += pass.visits - before;
