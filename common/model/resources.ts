@@ -132,4 +132,8 @@ export const devicesIn = (of: Resources): Resources =>
   Object.fromEntries(Object.entries(of).filter(([name]) => isDevice(name)));
 
 /** Returns a key that is equal for equal amounts. */
-export const sizeKey = (size: Resources): string => Object.entries(size).map(String).sort().join();
+export const sizeKey = (size: Resources): string =>
+  Object.keys(size)
+    .sort()
+    .map((name) => `${name},${size[name]}`)
+    .join();

@@ -305,14 +305,13 @@ export function ruleOnceStarted(
   starting: TaskClass,
 ): EvictionRule | undefined {
   if (waiting.tier === 'revocable' || starting.role === waiting.role) return undefined;
-  const best = (taskClass: TaskClass): Rank => {
+  const bestCover = (taskClass: TaskClass): Cover | undefined => {
     const covers = readLevels(book, taskClass).map((level) => coverAt(level));
-    return rankOf(
-      taskClass,
-      COVERS.find((cover) => covers.includes(cover)),
-    );
+    return COVERS.find((cover) => covers.includes(cover));
   };
-  if (compareRanks(best(waiting), best(starting)) <= 0) return undefined;
+  const own = rankOf(waiting, bestCover(waiting));
+  if (own.cover === undefined) return undefined;
+  if (compareRanks(own, rankOf(starting, bestCover(starting))) <= 0) return undefined;
   return book.supposing(starting, book.nextCountOf(starting), () =>
     new Taker(book, waiting).ruleFor(starting),
   );
