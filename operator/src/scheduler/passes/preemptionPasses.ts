@@ -386,8 +386,8 @@ export class PreemptionPasses {
         ? batch.commit(contender, roomPlan, state)
         : commitPlan(this.#tools, pass, { planned, state, isWhole: isGang }),
     ).then(({ refusal } = { stored: [] }) => {
-      if (refusal)
-        this.#outcomes.set(keyOf(contender), blocked(group, `preemption is blocked ${refusal}`));
+      const outcome = refusal && blocked(group, `preemption is blocked ${refusal}`);
+      return outcome && this.#outcomes.set(keyOf(contender), outcome);
     });
     if (batch) return;
     await committed;
