@@ -42,8 +42,6 @@ export interface PlanTools extends PlanOptions, PreemptionSources {
   readonly obstacles: Obstacles;
   readonly backlogReasons: BacklogReasons;
   readonly pace: ReclaimPace;
-  /** For each workload in the `PlanBatch`: whether its plan and all earlier ones were stored. */
-  readonly storing: Map<string, Promise<boolean>>;
 }
 
 export interface PlannedTask {

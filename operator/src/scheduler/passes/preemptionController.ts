@@ -131,7 +131,6 @@ function toolsOf(options: PreemptionOptions): PreemptionOptions & PlanTools {
     backlogReasons: new BacklogReasons({ ...options, backlogs, obstacles }),
     pace: new ReclaimPace(clock, () => frameworks?.workloads.awaitsDemand() === true),
     refusedEvictions: new RefusedEvictions(clock),
-    storing: new Map(),
   };
 }
 
@@ -146,7 +145,6 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   let isConsidering = false;
   return {
     name: 'preemption',
-    concurrency: 16,
     watches: options.watches,
     obstacles: tools.obstacles,
     backlogReasons: tools.backlogReasons,

@@ -47,7 +47,7 @@ export class StepRound {
   }
 
   add({ evict: due, next: record }: Step<TaskView>): void {
-    const { world, holds, protectHolds, storing } = this.#tools;
+    const { world, holds, protectHolds } = this.#tools;
     if (due.length === 0) this.note(record);
     if (record.phase !== 'Evicting' || holds.isInDoubt(record)) return;
     const agents = new Set([record.agent, ...due.map(({ agent }) => agent)]);
@@ -58,7 +58,6 @@ export class StepRound {
       isWanted: () => this.#isWanted(record),
       isWithdrawn: () => !this.#isOpen(record),
       prepare: lazy(async () => {
-        await storing.get(this.#workload.key);
         this.#hasBegun = true;
         await protectHolds?.(...agents);
       }),
