@@ -15,11 +15,11 @@ function cacheFor(use: keyof typeof DRY_RUN_USES) {
 
 test.each([
   { use: 'template', kind: 'admitted', dryRuns: 6 },
-  { use: 'template', kind: 'refused', dryRuns: 120 },
-  { use: 'template', kind: 'undecided', dryRuns: 120 },
+  { use: 'template', kind: 'refused', dryRuns: 240 },
+  { use: 'template', kind: 'undecided', dryRuns: 240 },
   { use: 'template', kind: 'unavailable', dryRuns: 58 },
   { use: 'launch', kind: 'admitted', dryRuns: 53 },
-  { use: 'launch', kind: 'unavailable', dryRuns: 120 },
+  { use: 'launch', kind: 'unavailable', dryRuns: 240 },
   { use: 'launch', kind: 'failed', dryRuns: 3_600 },
   { use: 'preemption', kind: 'admitted', dryRuns: 3_600 },
   { use: 'preemption', kind: 'refused', dryRuns: 362 },

@@ -11,7 +11,7 @@ import type { BackOff } from '../../../common/model/backOff.ts';
  */
 const ADMITTED_MS = 10 * 60_000;
 /** How long a failed dry run stands, unless it is repeated sooner. */
-const FAILED_MS = 30_000;
+const FAILED_MS = 15_000;
 /** The longest time between two checks for a task that waits for room. */
 export const RECHECK_MS = 10_000;
 /** The first delay after a failure. A new namespace has its service account by then. */

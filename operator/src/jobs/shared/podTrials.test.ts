@@ -56,9 +56,9 @@ test("reports a refusal with the API server's message, and retries later", async
   const policy =
     "pods \"web\" is forbidden: ValidatingAdmissionPolicy 'x' with binding 'x' denied request: no";
   const { asked, clock, of } = trialsWith('forbidden', policy);
-  const fault = { reason: 'PodForbidden', message: 'no', retryAtMs: clock.nowMs() + 30_000 };
+  const fault = { reason: 'PodForbidden', message: 'no', retryAtMs: clock.nowMs() + 15_000 };
   expect(await of('a')).toEqual({ kind: 'refused', fault });
-  await clock.advance(30_001);
+  await clock.advance(15_001);
   await of('a');
   expect(asked).toHaveLength(2);
 });
