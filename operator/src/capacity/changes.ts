@@ -57,15 +57,15 @@ const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): 
   event.kind === 'modified' && !equalJson(field(event.object), field(event.previous));
 
 /**
- * Calls `trigger` for each change that may alter an allocation. Returns a function that
- * unsubscribes.
+ * Calls `trigger` for each change that may alter an allocation, and says whether it is that of a Pod.
+ * Returns a function that unsubscribes.
  */
-export function triggerOnChanges(world: World, trigger: () => void): () => void {
+export function triggerOnChanges(world: World, trigger: (isOfPod?: true) => void): () => void {
   const stops = [
-    world.pods.subscribe(trigger),
+    world.pods.subscribe(() => trigger(true)),
     world.nodes.subscribe((event) => isNodeChange(event) && trigger()),
-    world.reservations.subscribe(trigger),
-    world.maintenanceWindows.subscribe(trigger),
+    world.reservations.subscribe(() => trigger()),
+    world.maintenanceWindows.subscribe(() => trigger()),
     world.agents.subscribe((event) => isCapacityChange(event) && trigger()),
     world.roles.subscribe((event) => isSpecChange(event) && trigger()),
     world.quotas.subscribe((event) => isQuotaChange(event) && trigger()),

@@ -2,6 +2,7 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import { triggerOnChanges } from '../../capacity/changes.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { holdsIn, quotaLedgerAt } from '../../placement/clusterFigures.ts';
@@ -81,7 +82,7 @@ export class Obstacles {
   readonly #byShape = new BoundedMap<string, Findings>(MAX_SHAPES);
   readonly #readers = new Map<string, BoundedMap<string, Reader>>();
   #sources: ClusterSources | undefined;
-  #refreshedInCycle = -1;
+  #refreshedInCycle: number | undefined;
   #blockedShapes = 0;
   /** The cluster version at which all readers had the right obstacle. */
   #settledAt: string | undefined;
@@ -89,6 +90,9 @@ export class Obstacles {
   constructor(options: Options) {
     this.#options = options;
     this.#changes = new AgentChanges(options.world, options.allocation);
+    triggerOnChanges(options.world, (isOfPod) => {
+      if (!isOfPod) this.#refreshedInCycle = undefined;
+    });
   }
 
   /** The cluster as of the last `refresh`. */
@@ -122,7 +126,7 @@ export class Obstacles {
 
   /**
    * Returns the obstacle for a report. The workload is asked for another when the obstacle changes.
-   * All reports between two cycles share one snapshot, however many Pods change meanwhile.
+   * All reports between two cycles share one snapshot, as long as only Pods change.
    */
   read(group: TaskGroup) {
     const { allocation, clock } = this.#options;
