@@ -82,6 +82,53 @@ describe('a job that arrives during the dry runs does not start in the room', ()
   });
 });
 
+test('a later plan does not take a victim whose Pod is still being created', async () => {
+  const world = await GuestWorld.start({ nodes: [4, 4] });
+  await world.serve('old', 'batch', 1, { cpus: 4, priority: 1 });
+  let isCreating = false;
+  const isSlow = (call: string): boolean =>
+    /^create pods new.*-0-0/.test(call) ? (isCreating = true) : EVICTIONS.test(call);
+  world.network.webhook = { calls: { test: isSlow } as RegExp, delayMs: 1_900, fails: false };
+  world.service('new', 'batch', 1, { cpus: 4 });
+  await world.until(() => isCreating);
+  const jobs = ['first', 'second'];
+  for (const job of jobs) world.service(job, 'web', 1, { ...PRODUCTION, cpus: 4 });
+  await world.until(() => jobs.every((job) => world.runningTasks(job).length === 1), 90);
+  await world.pass(3);
+  const phasesOf = (job: string) => world.serviceStatus(job).preemptions?.map(({ phase }) => phase);
+  expect(jobs.map(phasesOf)).toEqual([['Completed'], ['Completed']]);
+});
+
+test('a task of another job that starts beside the hold delays no eviction', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  await world.serve('old', 'batch', 1, { cpus: 2 });
+  world.service('big', 'web', 1, { ...PRODUCTION, cpus: 3 });
+  await arriveDuring(world, EVICTIONS, 1);
+  world.network.webhook = undefined;
+  await world.pass(0.5);
+  expect([world.podsOf('late').length, victimsOf(world, 'old').length]).toEqual([1, 1]);
+});
+
+test('a preemption that needs no victims any more keeps the room that has come free', async () => {
+  const roles = { web: {}, batch: {}, rival: { preemption: { enabled: false } } };
+  const world = await GuestWorld.start({ nodes: [6], roles });
+  await world.serve('own', 'web', 1, PRODUCTION);
+  await world.serve('old', 'batch', 1, { cpus: 2 });
+  const outside = await world.deploy('plain/outside', 1, { cpus: 2 });
+  world.service('big', 'web', 1, { ...PRODUCTION, cpus: 3 });
+  const isStored = () => recordsOf(world).length > 0;
+  world.network.faultOf = (what) =>
+    isStored() && EVICTIONS.test(what) ? 'requestLost' : undefined;
+  await world.until(isStored);
+  world.service('rival', 'rival', 1, { ...PRODUCTION, cpus: 3 });
+  await world.pass(4);
+  const [ending] = outside.pods;
+  outside.scale(0);
+  world.deletePod(ending, { gracePeriodSeconds: 0 });
+  await world.until(() => world.runningTasks('big').length === 1, 60);
+  expect([recordsOf(world), world.podsOf('rival')]).toEqual([['TierAboveVictims Abandoned'], []]);
+});
+
 describe('a plan whose write fails again and again', () => {
   /** `big` needs both victims and the two free CPUs. Each write of its status hangs, and then fails. */
   async function failing(before: (world: GuestWorld) => unknown = () => undefined) {

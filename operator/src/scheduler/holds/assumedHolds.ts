@@ -1,9 +1,13 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { isOfFramework, jobOfPod } from '../../tasks/jobOfPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { unendedTaskOf } from '../records/preemptionRecords.ts';
+import { onceCreated, unendedTaskOf } from '../records/preemptionRecords.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 
 /** The room that a plan needs for one instance. */
@@ -11,8 +15,7 @@ export type PlannedRoom = Omit<HoldRequest, 'purpose'>;
 
 interface Options {
   readonly world: World;
-  /** Returns the keys of an agent's Pods, including those that are being launched. */
-  readonly podsOn: (agent: AgentId) => readonly string[];
+  readonly allocation: () => Pick<AllocationState, 'launches'>;
   /** Called when a plan is stored or given up, with the `holdKey`s that are then in doubt. */
   readonly onEnd: (doubted: readonly string[]) => void;
 }
@@ -47,27 +50,40 @@ export class AssumedHolds implements HoldSource {
   /** Holds the rooms while `store` runs. Call it in the same synchronous step as the decision. */
   async during<T>(rooms: readonly PlannedRoom[], store: () => Promise<T>): Promise<T> {
     if (rooms.length === 0) return await store();
-    const { podsOn, onEnd } = this.#options;
-    const agents = [...new Set(rooms.map(({ agent }) => agent))];
-    const known = new Set(agents.flatMap(podsOn));
+    const agents = new Set<string | undefined>(rooms.map(({ agent }) => agent));
+    const known = new Set(this.#strangersOn(agents));
     const plan: Plan = {
       requests: new Map(
         rooms.map((room) => [holdKey(room), { ...room, purpose: PURPOSES.assumed }]),
       ),
-      isOutdated: () => agents.flatMap(podsOn).some((key) => !known.has(key)),
+      isOutdated: () => this.#strangersOn(agents).some((key) => !known.has(key)),
     };
     this.#plans.add(plan);
     try {
       return await store();
     } finally {
       this.#plans.delete(plan);
-      onEnd(plan.isOutdated() ? rooms.map(holdKey) : []);
+      this.#options.onEnd(plan.isOutdated() ? rooms.map(holdKey) : []);
     }
   }
 
-  /** True if a Pod has appeared on any agent of the instance's plan. Others can bind one despite a hold. */
+  /** True if another party's Pod has appeared on any agent of the instance's plan since its decision. */
   isOutdated(key: string): boolean {
     return [...this.#plans].some((plan) => plan.requests.has(key) && plan.isOutdated());
+  }
+
+  /** Returns the keys of the Pods that may not have respected a hold: all but the tasks of Mezzo's jobs. */
+  #strangersOn(agents: ReadonlySet<string | undefined>): readonly string[] {
+    const { world, allocation } = this.#options;
+    return [...agents]
+      .flatMap((agent = '') => world.pods.byIndex('node', agent))
+      .concat(
+        allocation()
+          .launches()
+          .filter((pod) => agents.has(agentOfPod(pod))),
+      )
+      .filter((pod) => pod.guest !== undefined || isOfFramework(pod) || !jobOfPod(pod))
+      .map(({ metadata }) => cacheKey(metadata));
   }
 
   release(target: HoldTarget): void {
@@ -75,8 +91,11 @@ export class AssumedHolds implements HoldSource {
   }
 
   addTo(book: HoldBook): void {
-    const unended = ({ key, pod }: TaskView) =>
-      unendedTaskOf(this.#options.world, key, pod.metadata.uid) ?? [];
+    const { world } = this.#options;
+    const unended = (victim: TaskView) => {
+      const { uid } = onceCreated(world, victim).pod.metadata;
+      return uid === undefined ? victim : (unendedTaskOf(world, victim.key, uid) ?? []);
+    };
     for (const planned of book.table.poll(() => this.list))
       book.addBeside(
         book.table.row(planned, [], ({ topics }) => {

@@ -118,11 +118,7 @@ export class Holds {
     this.successors = new SuccessorHolds(options);
     this.gathered = new GatheredHolds(options);
     this.assumed = new AssumedHolds({
-      world: options.world,
-      podsOn: (agent) => [
-        ...options.world.pods.byIndex('node', agent).map(({ metadata }) => cacheKey(metadata)),
-        ...(this.#figuresOf({ agent })?.ledger.tasks.map(({ key }) => key) ?? []),
-      ],
+      ...options,
       onEnd: (doubted) => {
         for (const key of doubted) this.#doubted.add(key);
         options.onRelease?.();

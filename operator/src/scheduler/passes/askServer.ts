@@ -1,12 +1,11 @@
-import { keyOf } from '../../../../common/model/keys.ts';
 import { within } from '../../../../common/ports/clock.ts';
 import { servesInstance } from '../../capacity/hold.ts';
-import { isLaunchCached } from '../../capacity/ledger.ts';
 import { refusalCause } from '../../placement/preemption/budgets.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
 import { MAX_WAIT_MS } from '../../tasks/dryRunTimes.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { dryRunEvictions } from '../evictions/evictVictims.ts';
+import { onceCreated } from '../records/preemptionRecords.ts';
 import type { PlannedTask, PlanTools } from './planTools.ts';
 
 /**
@@ -42,18 +41,13 @@ export async function askServer(
  * would never be evicted. The next pass decides again.
  */
 function withCreatedVictims(
-  { world: { pods } }: PlanTools,
+  { world }: PlanTools,
   planned: readonly PlannedTask[],
 ): readonly PlannedTask[] {
   const hasUid = ({ pod }: TaskView): boolean => pod.metadata.uid !== undefined;
-  const created = (victim: TaskView): TaskView => {
-    const isNew = !hasUid(victim) && isLaunchCached(pods, victim.pod);
-    const pod = isNew ? pods.get(keyOf(victim.pod)) : undefined;
-    return pod ? taskViewOf(pod) : victim;
-  };
   const current = planned.map((entry) => ({
     ...entry,
-    plan: { ...entry.plan, victims: entry.plan.victims.map(created) },
+    plan: { ...entry.plan, victims: entry.plan.victims.map((each) => onceCreated(world, each)) },
   }));
   const count = current.findIndex(({ plan }) => !plan.victims.every(hasUid));
   return count < 0 ? current : current.slice(0, count);

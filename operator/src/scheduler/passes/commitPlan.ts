@@ -47,7 +47,7 @@ export function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Promise<Co
 }
 
 async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
-  const { holds, workloads, clock } = tools;
+  const { workloads, clock } = tools;
   const { planned, state, isWhole, mayStore } = plan;
   const jobKey = planned[0]?.task.group.jobKey ?? '';
   const { agreed, refusal } =
@@ -64,23 +64,37 @@ async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
     const size = `the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
     return { stored: [], refusal: `by its size: ${size}` };
   }
-  // The other members of a gang get their holds from `status.gathering`.
-  const coming = isWhole ? [] : agreed.filter((entry) => !needsRecord(entry));
-  holds.expect(
-    [...recorded, ...coming].map((entry) => ({
-      target: requestFor(tools, entry),
-      state: isWhole || entry.old || entry.plan.awaitsQuota ? 'waiting' : 'usable',
-    })),
-  );
+  expectHolds(tools, recorded, isWhole);
   const gathering = isWhole ? startingGang(planned, clock.nowMs()) : undefined;
   if (gathering || recorded.length > 0)
     await record(tools, workload, { planned: recorded, gathering }, state.forecast);
-  for (const entry of coming) holds.comingRoom.add(requestFor(tools, entry));
+  // The other members of a gang get their holds from `status.gathering`.
+  if (!isWhole)
+    holdComingRoom(
+      tools,
+      agreed.filter((entry) => !needsRecord(entry)),
+    );
   tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
   tools.nudge(workload.role);
   const agents = new Set(agreed.map((entry) => entry.plan.agent.id));
   if (isWhole) await dropTakenPlaces(tools, state, { jobKey, agents });
   return { stored: agreed, refusal };
+}
+
+/** Holds room that needs no victims. It is not stored. */
+export function holdComingRoom(tools: PlanTools, planned: readonly PlannedTask[]): void {
+  expectHolds(tools, planned);
+  for (const entry of planned) tools.holds.comingRoom.add(requestFor(tools, entry));
+  tools.rescind(planned.flatMap(({ plan }) => plan.rescind));
+}
+
+function expectHolds(tools: PlanTools, planned: readonly PlannedTask[], isWhole = false): void {
+  tools.holds.expect(
+    planned.map((entry) => ({
+      target: requestFor(tools, entry),
+      state: isWhole || entry.old || entry.plan.awaitsQuota ? 'waiting' : 'usable',
+    })),
+  );
 }
 
 /** A successor gets a record even without victims, because nothing else would hold its room. */

@@ -9,9 +9,10 @@ import { finished, HOLD_MS, isAged, type Step } from '../records/decideStep.ts';
 import { isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, openPreemptions, saveChanges } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload } from '../workload.ts';
-import { needsNoVictims } from './needsNoVictims.ts';
+import { holdComingRoom } from './commitPlan.ts';
 import { endOf } from './newRecord.ts';
 import type { PlanTools } from './planTools.ts';
+import { roomWithoutVictims } from './roomWithoutVictims.ts';
 
 /** While evictions go on, the stored deadline lags by at most this. A new leader counts from it. */
 const MAX_LAG_MS = HOLD_MS / 6;
@@ -77,7 +78,10 @@ export class StepRound {
     const late = this.#orders.filter(({ due, record }) => due.length > 0 && isAged(record, nowMs));
     const isAsked = (instance: number): boolean =>
       this.#isGang || late.some(({ record }) => record.instance === instance);
-    if (late.length === 0 || !needsNoVictims(this.#tools, this.#workload, isAsked)) return;
+    const found = late.length > 0 && roomWithoutVictims(this.#tools, this.#workload, isAsked);
+    if (!found) return;
+    // Other work would take that room. A gang keeps its places, and an update its old task.
+    if (!this.#isGang && !this.#workload.successors?.length) holdComingRoom(this.#tools, found);
     for (const record of this.#open.filter(({ instance }) => isAsked(instance)))
       this.note(finished(record, 'Abandoned', 'needs no victims, as room has come free', nowMs));
   }

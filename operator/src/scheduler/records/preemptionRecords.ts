@@ -1,6 +1,7 @@
 import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
+import { isLaunchCached } from '../../capacity/ledger.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
@@ -65,6 +66,13 @@ export function unendedTaskOf(
   const pod = pods.get(parseKey(key));
   const task = pod && pod.metadata.uid === uid ? taskViewOf(pod) : undefined;
   return task?.terminal === false ? task : undefined;
+}
+
+/** A victim that was chosen during its launch has no uid. Returns it with its Pod, once that exists. */
+export function onceCreated({ pods }: Pick<World, 'pods'>, victim: TaskView): TaskView {
+  const isNew = victim.pod.metadata.uid === undefined && isLaunchCached(pods, victim.pod);
+  const pod = isNew ? pods.get(parseKey(victim.key)) : undefined;
+  return pod ? taskViewOf(pod) : victim;
 }
 
 /** Returns the record's victims, or the tasks that it moves, that still hold resources. */

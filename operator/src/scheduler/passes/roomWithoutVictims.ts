@@ -3,21 +3,22 @@ import type { Workload } from '../workload.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import { planRoom } from './planRoom.ts';
-import type { PlanTools } from './planTools.ts';
+import type { PlannedTask, PlanTools } from './planTools.ts';
 import { holdsBeside } from './yieldingHolds.ts';
 
 /**
- * Whether these instances would all find room without an eviction if they gave up their holds now.
+ * Returns the room that these instances would find without an eviction if they gave up their holds
+ * now, or undefined if one of them would find none.
  *
  * Most tasks simply start in room that comes free, which ends their preemption. But a gang and a
  * successor wait for their held room, and no task adds free room to a hold that still waits.
  * This is the search of a pass, so the next pass does not choose the same victims again.
  */
-export function needsNoVictims(
+export function roomWithoutVictims(
   tools: PlanTools,
   { key, successors = [] }: Workload,
   isAsked: (instance: number) => boolean,
-): boolean {
+): readonly PlannedTask[] | undefined {
   const own = tools.holds.allRequests().filter((of) => of.jobKey === key && isAsked(of.instance));
   const state = gatherPreemption({ ...tools, holds: holdsBeside(tools, own, new Set([key])) });
   for (const { victims, movedPod } of own)
@@ -26,10 +27,13 @@ export function needsNoVictims(
     ({ group, instance }) => group.jobKey === key && isAsked(instance),
   );
   const [first, ...rest] = inPlanOrder(waiting);
-  if (first === undefined) return false;
-  return (first.group.gang ? [[first, ...rest] as const] : byGroup(waiting)).every((tasks) => {
-    const { plans, isWhole } = planRoom(tools, state, { tasks, queues: [], displaces: true });
-    const isServed = isWhole ? plans.length > 0 : plans.length === tasks.length;
-    return isServed && plans.every(({ victims }) => victims.length === 0);
-  });
+  if (first === undefined) return undefined;
+  const found: PlannedTask[] = [];
+  for (const tasks of first.group.gang ? [[first, ...rest] as const] : byGroup(waiting)) {
+    const { due, isWhole } = planRoom(tools, state, { tasks, queues: [], displaces: true });
+    const isServed = isWhole ? due.length > 0 : due.length === tasks.length;
+    if (!isServed || due.some(({ plan }) => plan.victims.length > 0)) return undefined;
+    found.push(...due);
+  }
+  return found;
 }
