@@ -24,7 +24,8 @@ test('a short job uses the room that is held for the next in line within seconds
   const trial = new Trial();
   await queueUp(trial, [SMALL, GANG, LONG, timedJob('short', 3, 10, false)]);
   await trial.until(() => trial.started('small') === 1);
-  await trial.play([], 4);
+  // It waits 3 seconds for the rest of the first gang to end, and then for a pass.
+  await trial.play([], 5);
   expect([trial.started('short'), trial.started('long')]).toEqual([3, 0]);
 });
 
