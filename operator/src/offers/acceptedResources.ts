@@ -19,22 +19,18 @@ type LaunchResources = Pick<LaunchRequest, 'resources' | 'revocable' | 'volumes'
 
 /** The remaining resources of accepted offers while their operations are applied in order. */
 export class AcceptedResources {
+  revocable: Resources;
   readonly #reservations: Reservations;
   #unreserved: Resources;
   #plain: readonly ReservedPart[] = [];
   #volumes: readonly ReservedPart[] = [];
   #shared: readonly ReservedPart[] = [];
-  #revocable: Resources;
 
   constructor(offers: readonly OutstandingOffer[], reservations: Reservations) {
     this.#reservations = reservations;
     this.#unreserved = sumOf(offers.map((offer) => subtract(offer.resources, offer.reserved)));
     this.#setParts(offers.flatMap((offer) => offer.reservedBy ?? withoutName(offer)));
-    this.#revocable = sumOf(offers.map((offer) => offer.revocable));
-  }
-
-  get revocable(): Resources {
-    return this.#revocable;
+    this.revocable = sumOf(offers.map((offer) => offer.revocable));
   }
 
   /** Reserved and unreserved resources, without shared volumes. */
@@ -62,7 +58,7 @@ export class AcceptedResources {
   holds(wanted: LaunchResources): boolean {
     const plain = subtract(wanted.resources, amountsIn(this.#ownVolumes(wanted)));
     const open = add(this.#unreserved, amountsIn(this.#plain));
-    return fits(plain, open) && fits(wanted.revocable, this.#revocable);
+    return fits(plain, open) && fits(wanted.revocable, this.revocable);
   }
 
   /**
@@ -82,7 +78,7 @@ export class AcceptedResources {
     });
     this.#volumes = this.#volumes.filter((part) => !own.includes(part));
     this.#unreserved = subtract(this.#unreserved, subtract(plain, reserved));
-    this.#revocable = subtract(this.#revocable, wanted.revocable);
+    this.revocable = subtract(this.revocable, wanted.revocable);
     return add(reserved, amountsIn(own));
   }
 

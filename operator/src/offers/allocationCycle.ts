@@ -34,27 +34,23 @@ const MAX_ROUNDS = 100;
  * harmful is rescinded by the next cycle.
  */
 export class AllocationCycle {
+  /** Number of offers made by the last cycle. */
+  offered = 0;
   readonly #parts: CycleParts;
   readonly #turns: SchedulerTurns;
   /** The cycle whose rounds ran out in vain searches. The next one continues it, behind those tasks. */
   #unfinished: number | undefined;
   #unavailable: ReadonlyMap<string, Unavailability> = new Map();
-  #offered = 0;
 
   constructor(parts: CycleParts) {
     this.#parts = parts;
     this.#turns = new SchedulerTurns(parts);
   }
 
-  /** Number of offers made by the last cycle. */
-  get offered(): number {
-    return this.#offered;
-  }
-
   *run(startedMs: number): Generator<void, void> {
     const { options, outstanding, inverse } = this.#parts;
     this.#parts.cycles += 1;
-    this.#offered = 0;
+    this.offered = 0;
     this.#expire(startedMs);
     yield* this.#update();
     yield* this.#place();
@@ -123,7 +119,7 @@ export class AllocationCycle {
   #expire(nowMs: number): void {
     const { options, outstanding, backOffs, connected } = this.#parts;
     const { offerTimeoutMs: timeoutMs, metrics, onBackOff } = options;
-    const expired = outstanding.rescind({ kind: 'expire', nowMs, timeoutMs }, 'expired');
+    const expired = outstanding.rescind({ kind: 'expire', nowMs, timeoutMs });
     for (const offer of expired)
       options.demand?.onAnswer({
         offers: [offer],
@@ -195,7 +191,7 @@ export class AllocationCycle {
     const { outstanding, agentCache, updater, options } = this.#parts;
     for (const { reason } of rescinds) options.metrics.rescind(reason);
     const ids = rescinds.map((rescind) => rescind.offer.id);
-    outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
+    outstanding.rescind({ kind: 'rescind', ids });
     const agents = new Set(rescinds.map((rescind) => rescind.offer.agent));
     for (const agent of agents) agentCache.freshRecord(agent);
     yield* updater.updateAgents(agents, { agents: new Map(), formerSpecs: undefined });
@@ -281,7 +277,7 @@ export class AllocationCycle {
 
   #send(issued: readonly OutstandingOffer[]): void {
     const { options, connected } = this.#parts;
-    this.#offered += issued.length;
+    this.offered += issued.length;
     for (const [framework, own] of Map.groupBy(issued, (offer) => offer.framework)) {
       options.metrics.offer('sent', framework, own.length);
       connected.callbacks(framework)?.onOffers(own);

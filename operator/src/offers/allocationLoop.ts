@@ -51,7 +51,7 @@ export class AllocationLoop {
 
   /** Rescinds offers and notifies their frameworks. */
   rescind(ids: readonly OfferId[]): readonly Offer[] {
-    const ended = this.#parts.outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
+    const ended = this.#parts.outstanding.rescind({ kind: 'rescind', ids });
     if (ids.length > 0) this.trigger();
     return ended;
   }

@@ -8,7 +8,6 @@ import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
 import type { ShareTree } from '../allocator/shareTree.ts';
 import type {
-  AgentFacts,
   AllocationPlan,
   AllocatorFramework,
   ClusterTotals,
@@ -33,9 +32,14 @@ import type { Offer } from './types.ts';
  * an offer.
  */
 export class AllocationState {
+  /** The use of each limit, without holds and offers. */
+  readonly limits: LimitSums;
+  readonly suspensions: Pick<CycleParts['suspensions'], 'on' | 'changes'>;
   readonly #parts: CycleParts;
 
   constructor(parts: CycleParts) {
+    this.limits = parts.limits;
+    this.suspensions = parts.suspensions;
     this.#parts = parts;
   }
 
@@ -55,15 +59,6 @@ export class AllocationState {
     return this.lastTotals();
   }
 
-  /** The use of each limit, without holds and offers. */
-  get limits(): LimitSums {
-    return this.#parts.limits;
-  }
-
-  get suspensions(): Pick<CycleParts['suspensions'], 'on' | 'changes'> {
-    return this.#parts.suspensions;
-  }
-
   /** The quota that is promised now. It also brings the Reservations in `limits` up to date. */
   quotaLedger(): QuotaLedger {
     this.#parts.agentCache.update();
@@ -76,7 +71,12 @@ export class AllocationState {
     return this.#parts.agentCache.records;
   }
 
-  /** The sums over `agents`, which may lack the newest changes. */
+  /** Like `records`, but they may lack the newest changes. */
+  lastRecords(): AgentCache['records'] {
+    return this.#parts.agentCache.records;
+  }
+
+  /** The sums over `lastRecords`. */
   lastTotals(): ClusterTotals {
     return this.#parts.agentCache.totals(this.roles());
   }
@@ -89,16 +89,6 @@ export class AllocationState {
   /** The tasks of an agent as last read. The list stays the same array until it changes. */
   tasksOn(agent: AgentId): readonly TaskView[] {
     return this.#parts.agentCache.record(agent)?.ledger.tasks ?? [];
-  }
-
-  /** The cached capacity and allocations of each agent; cheaper than `snapshot`. */
-  *agents(): Generator<AgentFacts> {
-    for (const { facts } of this.#parts.agentCache.records.values()) yield facts;
-  }
-
-  /** One entry of `agents`. */
-  lastFacts(id: AgentId): AgentFacts | undefined {
-    return this.#parts.agentCache.record(id)?.facts;
   }
 
   offers(): readonly Offer[] {

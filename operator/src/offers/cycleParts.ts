@@ -80,9 +80,7 @@ export class CycleParts {
     this.promises = new PromiseReader(options, this.agentCache);
     this.suspensions = this.#createSuspensions();
     this.admitted = new AdmittedFit({
-      world,
-      clock,
-      holds: options.holds,
+      ...options,
       agentCache: this.agentCache,
       limits: this.limits,
       ledgerFor: (role) => this.promises.ledgerFor(role),

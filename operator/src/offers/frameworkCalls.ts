@@ -92,7 +92,7 @@ export class FrameworkCalls implements Scheduling {
   }
 
   decline(framework: FrameworkId, ids: readonly OfferId[], refuseMs: number): void {
-    const ended = this.#answer({ kind: 'decline', framework, ids }, 'declined');
+    const ended = this.#answer({ kind: 'decline', framework, ids });
     for (const offer of ended) {
       this.#refuse(offer, offer.resources, offer.revocable, refuseMs);
       this.#parts.options.demand?.onAnswer({
@@ -116,10 +116,10 @@ export class FrameworkCalls implements Scheduling {
     const [fault] = this.#parts.outstanding.refusals(framework, ids);
     if (fault !== undefined || ids.length === 0) {
       // Offers that are still valid are declined without a filter. Source: Mesos `Master::accept`.
-      this.#answer({ kind: 'decline', framework, ids }, 'declined');
+      this.#answer({ kind: 'decline', framework, ids });
       return { kind: 'invalidOffers', message: refusalSentence(fault) };
     }
-    const offers = this.#answer({ kind: 'accept', framework, ids }, 'accepted');
+    const offers = this.#answer({ kind: 'accept', framework, ids });
     const first = offers[0] as OutstandingOffer;
     const { agent, role } = first;
     const { verdicts, launches, left } = this.#parts.operations.carryOut(
@@ -183,11 +183,8 @@ export class FrameworkCalls implements Scheduling {
   }
 
   /** Ends offers that a framework accepted or declined, and records the answer for its back-off. */
-  #answer(
-    event: Parameters<OutstandingOffers['answer']>[0],
-    how: 'accepted' | 'declined',
-  ): readonly OutstandingOffer[] {
-    const ended = this.#parts.outstanding.answer(event, how);
+  #answer(event: Parameters<OutstandingOffers['answer']>[0]): readonly OutstandingOffer[] {
+    const ended = this.#parts.outstanding.answer(event);
     if (ended.length > 0) this.#parts.backOffs.answered(event.framework, this.#parts.nowMs());
     else this.#parts.backOffs.answeredLate(event.framework);
     return ended;

@@ -76,13 +76,10 @@ export class InverseOffers {
     if (this.#book === undefined) return [];
     const { clock } = this.#options;
     const offsetMs = clock.nowMs() - clock.monotonicMs();
+    const isAboutNotice = ({ framework, agent }: InverseAnswerRow): boolean =>
+      this.#notices.some((notice) => notice.framework === framework && notice.agent === agent);
     return inverseAnswers(this.#book)
-      .filter(
-        (row) =>
-          !this.#notices.some(
-            (request) => request.framework === row.framework && request.agent === row.agent,
-          ),
-      )
+      .filter((row) => !isAboutNotice(row))
       .map((row) => ({ ...row, atMs: row.atMs + offsetMs }));
   }
 

@@ -3,7 +3,6 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import {
   emptyOfferBook,
   type OfferBook,
-  type OfferEnd,
   type OfferEvent,
   type OfferToIssue,
   type OutstandingOffer,
@@ -20,6 +19,10 @@ interface OutstandingOffersOptions {
   /** Called with the agent of each offer that ends. */
   readonly onEnd: (agent: AgentId) => void;
 }
+
+/** How the metrics name each event. */
+const ANSWERS = { accept: 'accepted', decline: 'declined' } as const;
+const ENDS = { rescind: 'rescinded', expire: 'expired' } as const;
 
 /** Issues and ends offers, and tracks the outstanding offers. */
 export class OutstandingOffers {
@@ -64,23 +67,17 @@ export class OutstandingOffers {
   }
 
   /** Ends offers that their framework accepted or declined. */
-  answer(
-    event: Extract<OfferEvent, { kind: 'accept' | 'decline' }>,
-    how: 'accepted' | 'declined',
-  ): readonly OutstandingOffer[] {
-    const ended = this.#step(event);
+  answer(event: Extract<OfferEvent, { kind: keyof typeof ANSWERS }>): readonly OutstandingOffer[] {
+    const [ended, how] = [this.#step(event), ANSWERS[event.kind]];
     if (ended.length > 0) this.#options.metrics.offer(how, event.framework, ended.length);
     return ended;
   }
 
   /** Rescinds offers and notifies their frameworks. */
-  rescind(
-    event: OfferEvent,
-    how: OfferEnd & ('rescinded' | 'expired'),
-  ): readonly OutstandingOffer[] {
+  rescind(event: Extract<OfferEvent, { kind: keyof typeof ENDS }>): readonly OutstandingOffer[] {
     const ended = this.#step(event);
     for (const offer of ended) {
-      this.#options.metrics.offer(how, offer.framework, 1);
+      this.#options.metrics.offer(ENDS[event.kind], offer.framework, 1);
       this.#options.notifyRescind(offer);
     }
     return ended;

@@ -17,7 +17,7 @@ export const recountLimitSums: Recount =
     if (!hasPodChange || world.quotas.size === 0) return undefined;
     const { limits } = allocation;
     const { tasks } = ledgerOf(world.pods.list(), launcher.assumed());
-    const agents = [...allocation.agents()].flatMap(({ agent }) => agent ?? []);
+    const agents = [...allocation.lastRecords().values()].flatMap(({ facts }) => facts.agent ?? []);
     const allocations = inChargeOrder(tasks).map(taskAllocation);
     const counted = consumptionOf({ agents, allocations, roles: limits.roles });
     // The allocator learns of a node's new pool only in its next cycle.

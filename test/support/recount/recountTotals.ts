@@ -14,7 +14,8 @@ export const recountTotals: Recount = ({ controllers: { allocation } }) => {
     if (!hasPodChange || checked === allocation.lastTotals()) return undefined;
     checked = allocation.lastTotals();
     const kept = amountsIn(checked);
-    const counted = amountsIn(countTotals([...allocation.agents()], allocation.roles()));
+    const agents = Array.from(allocation.lastRecords().values(), ({ facts }) => facts);
+    const counted = amountsIn(countTotals(agents, allocation.roles()));
     for (const name of new Set([...kept.keys(), ...counted.keys()])) {
       const difference = differenceOf(kept.get(name), [counted.get(name) ?? {}]);
       if (difference !== undefined) return `in the cluster's totals, ${name} ${difference}`;

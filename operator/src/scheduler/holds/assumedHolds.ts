@@ -109,12 +109,7 @@ export class AssumedHolds implements HoldSource {
 /** Returns the room of a successor on `agent`. It counts on the room and the quota of the old task. */
 export function roomOfSuccessor(old: TaskView, group: TaskGroup, agent: AgentId): PlannedRoom {
   const { jobKey, role, tier, resources, revocable } = group;
-  const holder = {
-    jobKey,
-    role,
-    tier,
-    instance: old.instance,
-    movedPod: old.pod.metadata.uid ?? '',
-  };
-  return { ...holder, agent, resources, revocable, group, victims: [old] };
+  const holder = { jobKey, role, tier, instance: old.instance };
+  const movedPod = old.pod.metadata.uid ?? '';
+  return { ...holder, agent, resources, revocable, group, movedPod, victims: [old] };
 }

@@ -53,14 +53,12 @@ export interface Decided {
   readonly deferredFor?: readonly TaskView[] | undefined;
 }
 
-/** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */
-type ReservedForOthers = (victims: readonly TaskView[], hold: HoldTarget) => Resources;
-
 interface HoldRules {
   /** Changes whenever a verdict does, or a stored hold ends. */
   readonly version: number;
   readonly verdictOn: (request: HoldRequest) => Decided;
-  readonly reservedForOthers: ReservedForOthers;
+  /** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */
+  readonly reservedForOthers: (victims: readonly TaskView[], hold: HoldTarget) => Resources;
   /** Ends the hold if it is over, and then returns true. */
   readonly maybeEnd: (request: HoldRequest) => boolean;
   /** True if the instance with this `holdKey` has a place in a gang that is starting. */
@@ -76,23 +74,15 @@ interface Entry {
 /** Collects the requests of all sources in order, and turns each request into a hold. */
 export class HoldBook {
   readonly table: HoldTable;
+  readonly requests: HoldRequest[] = [];
+  /** The holds that were added so far, except those in the state `idle`, which keep no room. */
+  readonly holds: Hold[] = [];
   readonly #entries = new Map<string, Entry>();
-  readonly #requests: HoldRequest[] = [];
-  readonly #holds: Hold[] = [];
   readonly #rules: HoldRules;
 
   constructor(table: HoldTable, rules: HoldRules) {
     this.table = table;
     this.#rules = rules;
-  }
-
-  get requests(): readonly HoldRequest[] {
-    return this.#requests;
-  }
-
-  /** The holds that were added so far, except those in the state `idle`, which keep no room. */
-  get holds(): readonly Hold[] {
-    return this.#holds;
   }
 
   has(instance: Pick<Hold, 'jobKey' | 'instance'>): boolean {
@@ -128,10 +118,8 @@ export class HoldBook {
     const { hold: own } = this.#entries.get(holdKey(request)) ?? {};
     if (own && isWhole(own)) return;
     const isHere = own?.agent === request.agent && own.state !== 'idle';
-    const entry = this.#entryOf(request, {
-      state: 'waiting',
-      deferred: isHere ? own.resources : {},
-    });
+    const deferred = isHere ? own.resources : {};
+    const entry = this.#entryOf(request, { state: 'waiting', deferred });
     if (entry) this.#put({ ...entry, key: `${entry.key} beside` });
   }
 
@@ -141,7 +129,7 @@ export class HoldBook {
     return this.table.row(request, [verdict.state, verdict.deferred], ({ topics }) => {
       const key = holdKey(request);
       topics.push(request.agent, key);
-      return { key, request, hold: holdOf(request, verdict, this.#rules.reservedForOthers) };
+      return { key, request, hold: holdOf(request, verdict, this.#rules) };
     });
   }
 
@@ -150,8 +138,8 @@ export class HoldBook {
     if (this.#entries.has(key)) return undefined;
     if (request.purpose.covers === 'part' && this.#rules.isStarting(key)) return undefined;
     this.#entries.set(key, entry);
-    this.#requests.push(request);
-    if (hold.state !== 'idle') this.#holds.push(hold);
+    this.requests.push(request);
+    if (hold.state !== 'idle') this.holds.push(hold);
     return hold;
   }
 }
@@ -163,7 +151,7 @@ export class HoldBook {
 function holdOf(
   request: HoldRequest,
   { state: verdict, deferred = {} }: Decided,
-  reservedForOthers: ReservedForOthers,
+  { reservedForOthers }: HoldRules,
 ): Hold {
   const { victims, id: _id, needs = request.resources, group: _group, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);

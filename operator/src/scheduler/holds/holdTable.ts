@@ -33,6 +33,8 @@ export const isSameList = (left: readonly unknown[], right: readonly unknown[]):
  * none has changed.
  */
 export class HoldTable {
+  /** True before the first `update`, as in a recount. */
+  isNew = true;
   readonly #clock: Clock;
   readonly #root = newRow();
   /** The row that is being derived, and those of its rows that it has not asked for again. */
@@ -41,7 +43,6 @@ export class HoldTable {
   #polls: (() => boolean)[] = [];
   /** The clocks, as read once for all rows. */
   #now = { monotonicMs: 0, wallMs: 0 };
-  #isNew = true;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -49,11 +50,6 @@ export class HoldTable {
 
   get isEmpty(): boolean {
     return this.#byTopic.size === 0;
-  }
-
-  /** True before the first `update`, as in a recount. */
-  get isNew(): boolean {
-    return this.#isNew;
   }
 
   /** True if `update` would change nothing. */
@@ -67,7 +63,7 @@ export class HoldTable {
 
   /** Runs `read`, and drops the rows that it no longer asks for. */
   update(read: () => void): void {
-    this.#isNew = false;
+    this.isNew = false;
     this.#polls = [];
     this.#readClock();
     this.#derive(this.#root, [], read);

@@ -48,12 +48,11 @@ import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './hol
 import { HoldTable, isSameList, OVER_COMMITTED, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
-import type { ReplacementOptions } from './replacements.ts';
+import type { ReplacementSources } from './replacements.ts';
 import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
-export interface HoldsOptions extends ReplacementOptions {
-  readonly world: World;
+export interface HoldsOptions extends ReplacementSources {
   readonly workloads: Workloads;
   /** Whether tasks are moved to make room. */
   readonly move?: boolean | undefined;

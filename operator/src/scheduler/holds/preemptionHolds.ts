@@ -89,14 +89,7 @@ export const successorsOf = (world: World, workload: Workload) =>
     const { key: jobKey, uid: jobUid, role, tier, priority, gang } = workload;
     const old = replacedTaskOf(world, workload, record);
     const needs = { resources: parseResources(record.resources), revocable: {}, constraints: [] };
-    const group: TaskGroup = {
-      jobKey,
-      jobUid,
-      role,
-      tier,
-      priority,
-      ...(gang && { gang }),
-      ...needs,
-    };
+    const owner = { jobKey, jobUid, role, tier, priority, ...(gang && { gang }) };
+    const group: TaskGroup = { ...owner, ...needs };
     return successorIn(workload, record) ?? (old ? { old, task: { group } } : []);
   });

@@ -28,16 +28,13 @@ import type { OldTask } from './storedReplacements.ts';
 
 export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 
-export interface ReplacementOptions {
+export interface ReplacementSources {
+  readonly world: World;
   readonly clock: Clock;
   /** True if this process has evicted the Pod with this uid. */
   readonly hasEvicted?: (uid: string) => boolean;
   /** Returns the instances of jobs that a former leader knew as drained, by job key. */
   readonly storedDrains?: () => Iterable<readonly [string, Iterable<number>]>;
-}
-
-export interface ReplacementSources extends ReplacementOptions {
-  readonly world: World;
 }
 
 type Terms = Pick<Replacement, 'cause' | 'heir' | 'hasLeftRoom' | 'hasLapsed'>;

@@ -40,11 +40,8 @@ export class ChangeLog<T> {
   *since(version: number): Generator<Change<T>> {
     const order = this.#order;
     // Versions are distinct, so the earlier entries cannot be new enough.
-    for (
-      let at = Math.max(0, order.length - (this.version - version));
-      at < order.length;
-      at += 1
-    ) {
+    const first = Math.max(0, order.length - (this.version - version));
+    for (let at = first; at < order.length; at += 1) {
       const change = order[at] as Change<T>;
       if (change.version > version && this.#latest.get(change.id) === change) yield change;
     }

@@ -1,6 +1,5 @@
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
-import type { Forecast } from '../../placement/preemption/forecast.ts';
 import { MAX_VICTIMS } from '../../placement/preemption/searchVictims.ts';
 import { type PlannedRoom, roomOfSuccessor } from '../holds/assumedHolds.ts';
 import { guardOf } from '../holds/guardOf.ts';
@@ -29,7 +28,7 @@ export interface Plan {
   readonly mayStore?: (agreed: number) => Promise<boolean>;
 }
 
-interface Committed {
+export interface Committed {
   /** The tasks that now have a hold. */
   readonly stored: readonly PlannedTask[];
   /** The reason, if an eviction is refused. */
@@ -67,13 +66,10 @@ async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
   expectHolds(tools, recorded, isWhole);
   const gathering = isWhole ? startingGang(planned, clock.nowMs()) : undefined;
   if (gathering || recorded.length > 0)
-    await record(tools, workload, { planned: recorded, gathering }, state.forecast);
+    await record(tools, workload, { planned: recorded, state }, gathering);
+  const unrecorded = agreed.filter((entry) => !needsRecord(entry));
   // The other members of a gang get their holds from `status.gathering`.
-  if (!isWhole)
-    holdComingRoom(
-      tools,
-      agreed.filter((entry) => !needsRecord(entry)),
-    );
+  if (!isWhole) holdComingRoom(tools, unrecorded);
   tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
   tools.nudge(workload.role);
   const agents = new Set(agreed.map((entry) => entry.plan.agent.id));
@@ -152,19 +148,11 @@ function requestFor({ world }: PlanTools, entry: PlannedTask): HoldRequest {
 }
 
 /** Stores the plans on the workload in one write. */
-async function record(
-  tools: PlanTools,
-  workload: Workload,
-  {
-    planned,
-    gathering,
-  }: { readonly planned: readonly PlannedTask[]; readonly gathering: Gathering | undefined },
-  forecast: Forecast,
-) {
+async function record(tools: PlanTools, workload: Workload, plan: Plan, gathering?: Gathering) {
+  const [{ planned }, { forecast }] = [plan, plan.state];
+  const role = planned[0]?.task.group.role ?? workload.role;
   const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
-  const shareBefore = taskShareOf(planned[0]?.task.group.role ?? workload.role, held, [
-    ...forecast.agents.values(),
-  ]);
+  const shareBefore = taskShareOf(role, held, [...forecast.agents.values()]);
   const nowMs = tools.clock.nowMs();
   const records = planned.map((entry) => ({
     ...newRecord(workload, entry, forecast, nowMs),

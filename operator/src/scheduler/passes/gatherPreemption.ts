@@ -86,10 +86,8 @@ export function gatherPreemption(
   );
   for (const task of [...leaving, ...victims])
     if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
-  return {
-    ...state,
-    ...enterHolds(forecast, requests, { world, workloads, gathered: holds.gathered }),
-  };
+  const entered = enterHolds(forecast, requests, { world, workloads, gathered: holds.gathered });
+  return { ...state, ...entered };
 }
 
 /** Returns the terminating tasks that are not stuck, and either end soon or were preempted. */

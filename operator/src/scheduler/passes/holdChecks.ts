@@ -90,14 +90,11 @@ export class HoldChecks {
 
   async #giveUp(jobKey: string, broken: readonly CheckedHold[]): Promise<void> {
     for (const { target } of broken) this.#tools.holds.comingRoom.release(target);
-    const causes = broken.map(({ target, whyBroken = '', reason }) =>
-      target.movesFor
-        ? ([
-            target.movesFor.instance,
-            { why: `gets no room, because a moved task of ${target.jobKey} ${whyBroken}`, reason },
-          ] as const)
-        : ([target.instance, { why: whyBroken, reason }] as const),
-    );
+    const causes = broken.map(({ target, whyBroken = '', reason }) => {
+      const prefix = target.movesFor && `gets no room, because a moved task of ${target.jobKey} `;
+      const { instance } = target.movesFor ?? target;
+      return [instance, { why: (prefix ?? '') + whyBroken, reason }] as const;
+    });
     const hasFailed = this.stillBroken.has(jobKey);
     this.stillBroken.add(jobKey);
     await abandon(this.#tools, jobKey, new Map(causes));

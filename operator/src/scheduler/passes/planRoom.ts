@@ -103,22 +103,14 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const mayRescind = awaited.mayRescind(forecast) && !terms.stopsNothing;
   // Offered room may come back, so no task is evicted in order to avoid it.
   const agents = victims.now || isWhole ? undefined : awaited.otherAgents;
-  const awaitsOffers = !(
-    needsHold ||
-    victims.now ||
-    (mayHold && forecast.hasLeaving) ||
-    mayRescind
-  );
+  const isWorthIt = needsHold || victims.now || (mayHold && forecast.hasLeaving) || mayRescind;
   const hasOwnRoom = openOwnRoom(state, tasks);
-  const {
-    plans: found,
-    noPlan,
-    changesAtMs,
-  } = awaitsOffers
-    ? decidePreemption(state, group, { tasks: 0 })
-    : gathered.beside(kept, () =>
-        decidePreemption(state, group, { ...wanted, ...(agents && { agents: agents() }) }),
-      );
+  const search = () =>
+    decidePreemption(state, group, { ...wanted, ...(agents && { agents: agents() }) });
+  const decision = isWorthIt
+    ? gathered.beside(kept, search)
+    : decidePreemption(state, group, { tasks: 0 });
+  const { plans: found, noPlan, changesAtMs } = decision;
   const plans = awaited.beside(found, isWhole);
   const isDue = ({ plan }: PlannedTask): boolean =>
     plan.victims.length > 0 ||
@@ -137,7 +129,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     plans,
     noPlan: isExplained ? noPlan : withoutVictims(tools, group, terms, victims),
     changesAtMs: Math.min(changesAtMs, victims.changesAtMs, awaited.changesAtMs, split.changesAtMs),
-    awaitsOffers,
+    awaitsOffers: !isWorthIt,
     hasChangedState: hasOwnRoom || plans.length < found.length,
   };
 }

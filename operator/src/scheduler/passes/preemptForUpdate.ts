@@ -20,15 +20,12 @@ export async function preemptForUpdate(
   const tasks = new Map(workload.successors?.map(({ old, task }) => [old, task]));
   const [first] = tasks.values();
   if (first === undefined) return;
-  const groupOf = (old: TaskView) => (tasks.get(old) ?? first).group;
+  const taskOf = (old: TaskView) => tasks.get(old) ?? first;
+  const groupOf = (old: TaskView) => taskOf(old).group;
   const question = { ...first, groupOf, candidates: [...tasks.keys()], count: tasks.size };
   const search = searchForUpdate(tools, question);
   const { plans } = proposeVictims(tools, question, search);
-  const planned = Array.from(plans, ([old, plan]) => ({
-    task: tasks.get(old) ?? first,
-    plan,
-    old,
-  }));
+  const planned = Array.from(plans, ([old, plan]) => ({ task: taskOf(old), plan, old }));
   const { stored } = await commitPlan(tools, pass, { planned, state: search.state });
   if (stored.length === 0) workload.requestReport();
   else if (search.displace)

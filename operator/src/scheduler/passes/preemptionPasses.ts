@@ -10,13 +10,13 @@ import { queuesOf } from '../queuesOf.ts';
 import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
 import { VersionWatch } from './clusterVersion.ts';
-import { commitPlan } from './commitPlan.ts';
+import { type Committed, commitPlan } from './commitPlan.ts';
 import { type Contender, membersOf } from './decideSearchOrder.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { gatherContenders, preemptingBehind } from './gatherContenders.ts';
 import { Bursts } from './gathering/bursts.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
-import { type GatheredState, gatherPreemption, leavingTasks } from './gatherPreemption.ts';
+import { gatherPreemption, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
 import { blocked, type Outcome, warningOf } from './outcome.ts';
@@ -44,10 +44,13 @@ type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
 
 /** What the searches of one pass share. */
 interface Searches {
+  readonly pass: Pass;
   /** The version of the cluster at which the pass began. */
   readonly version: number;
   readonly batch: PlanBatch;
 }
+
+type FoundRoom = ReturnType<typeof searchRoom>;
 
 /**
  * Finds room for waiting tasks. A pass runs about once a second:
@@ -222,7 +225,7 @@ export class PreemptionPasses {
       .contenders()
       .filter((contender) => this.#isDue(contender, version, hasOffers));
     const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
-    const searches = { version, batch: new PlanBatch(this.#tools, pass) };
+    const searches = { pass, version, batch: new PlanBatch(this.#tools, pass) };
     this.#searchOrder.beginPass();
     for (const limits of BUDGETS) {
       const { tier } = limits;
@@ -232,19 +235,15 @@ export class PreemptionPasses {
       // The workloads that move up in a backlog follow in the same pass. They too try moves first.
       do {
         if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
-        await this.#searchAll(pass, due, searches, budget);
-        await this.#finishBatch(pass, searches);
+        await this.#searchAll(searches, due, budget);
+        await this.#finishBatch(searches);
         due = this.#takeMovedUp(pass);
       } while (due.length > 0);
     }
   }
 
-  async #searchAll(
-    pass: Pass,
-    due: readonly Contender[],
-    searches: Searches,
-    budget: Budget,
-  ): Promise<void> {
+  async #searchAll(searches: Searches, due: readonly Contender[], budget: Budget): Promise<void> {
+    const { pass, batch } = searches;
     const before = pass.visits;
     let followsPlan = false;
     for (const next of this.#searchOrder.order(due, budget.tier)) {
@@ -265,37 +264,34 @@ export class PreemptionPasses {
       if (followsPlan || (isFirst && this.#isPromising(next))) pass.refresh();
       else if (budget.tier === 'preemptible' && pass.hasYielded)
         await this.#prepareReclaim(pass, next);
-      const [visits, plans] = [pass.visits, searches.batch.size];
-      await this.#search(pass, next, searches);
-      followsPlan = searches.batch.size > plans;
+      const [visits, plans] = [pass.visits, batch.size];
+      await this.#search(searches, next);
+      followsPlan = batch.size > plans;
       if (followsPlan) budget.fruitful += pass.visits - visits;
-      await this.#repeatSearch(pass, next, searches, before + maxVisits - budget.used);
+      await this.#repeatSearch(searches, next, before + maxVisits - budget.used);
     }
     budget.used += pass.visits - before;
   }
 
   /** A group goes on while it gets room, so that lower priorities reclaim no room that it would take. */
-  async #repeatSearch(
-    pass: Pass,
-    last: Contender,
-    searches: Searches,
-    maxVisits: number,
-  ): Promise<void> {
+  async #repeatSearch(searches: Searches, last: Contender, maxVisits: number): Promise<void> {
+    const { pass } = searches;
     if (last.lowerSinceMs === undefined || pass.visits >= maxVisits) return;
     if (!this.#outcomes.get(keyOf(last))?.isPartlyServed) return;
-    await this.#finishBatch(pass, searches);
+    await this.#finishBatch(searches);
     if (pass.isSliceOver) await pass.yield();
     const next = pass.contenders().find((each) => keyOf(each) === keyOf(last));
     if (next === undefined || next.tasks.length >= last.tasks.length) return;
-    await this.#search(pass, next, searches);
-    await this.#repeatSearch(pass, next, searches, maxVisits);
+    await this.#search(searches, next);
+    await this.#repeatSearch(searches, next, maxVisits);
   }
 
-  async #finishBatch(pass: Pass, searches: Searches): Promise<void> {
-    while (!searches.batch.isEmpty)
-      for (const contender of await searches.batch.finish()) {
+  async #finishBatch(searches: Searches): Promise<void> {
+    const { pass, batch } = searches;
+    while (!batch.isEmpty)
+      for (const contender of await batch.finish()) {
         if (pass.isSliceOver) await pass.yield();
-        await this.#search(pass, contender, searches);
+        await this.#search(searches, contender);
       }
   }
 
@@ -325,76 +321,78 @@ export class PreemptionPasses {
     this.#tools.scheduler.nextInLine.noteHolds(() => this.#tools.holds.list());
   }
 
-  async #prepareReclaim(
-    pass: Pass,
-    { tasks: [{ group, sinceMs }], stopsNothing = false }: Contender,
-  ) {
-    const times = { sinceMs, nowMs: this.#tools.clock.nowMs() };
-    await pass.run(Rights.prepare(pass.state(), group, { stopsNothing, times }));
+  async #prepareReclaim(pass: Pass, { tasks, stopsNothing = false }: Contender): Promise<void> {
+    const times = { sinceMs: tasks[0].sinceMs, nowMs: this.#tools.clock.nowMs() };
+    await pass.run(Rights.prepare(pass.state(), tasks[0].group, { stopsNothing, times }));
   }
 
-  async #search(pass: Pass, next: Contender, searches: Searches): Promise<void> {
+  /** Searches for room for one group, and acts on the result. */
+  async #search(searches: Searches, next: Contender): Promise<void> {
+    const { pass, version, batch } = searches;
     const contender = pass.latest(next);
-    if (!contender || this.#tools.scheduler.nextInLine.delays(contender.tasks[0].group)) return;
-    const pause = this.#notePause(contender);
-    // A pause protects victims. A gang needs its search to start even in free room.
-    if (pause !== undefined && contender.tasks[0].group.gang === undefined) return;
-    // Record the search before any write to the API server. Otherwise a workload with failing writes
-    // would stay first in its queues in every pass.
-    this.#searchOrder.note(contender);
-    const stopsNothing = contender.stopsNothing === true || pause !== undefined;
-    const isHopeless = this.#hopeless.get(keyOf(contender)) !== undefined;
-    const found = searchRoom(this.#tools, pass.state(), { ...contender, stopsNothing }, isHopeless);
-    const { state, roomPlan, displace } = found;
-    const { isAged } = pass;
-    if (roomPlan.due.length > 0 || roomPlan.hasChangedState) pass.dropState();
-    if (pause !== undefined && roomPlan.plans.length === 0) return;
+    const found = contender && this.#findRoom(pass, contender);
+    if (!contender || !found) return;
+    const { state, roomPlan, displace, isAged } = found;
     const useless = this.#uselessOf(contender, roomPlan);
     const writes = roomPlan.due.length > 0 || useless.length > 0;
-    const { version, batch } = searches;
     const joins = !displace && batch.takes(roomPlan);
+    // A write must rest on current data, and on no unstored plan unless it joins that plan's batch.
     if (writes && (isAged || !(joins || batch.isEmpty))) {
-      if (!joins) await this.#finishBatch(pass, searches);
+      if (!joins) await this.#finishBatch(searches);
       if (pass.isSliceOver) await pass.yield();
       pass.refresh();
-      return await this.#search(pass, contender, searches);
+      return await this.#search(searches, contender);
     }
     batch.noteSearch(contender);
-    const { group } = contender.tasks[0];
-    const victims = roomPlan.due.flatMap(({ plan }) => plan.victims);
-    this.bursts.notePlan(group, victims, state.forecast.bursts);
-    this.#noteOutcome(contender, roomPlan, { state, version });
+    this.#noteOutcome(contender, found, version);
     if (useless.length > 0) {
       const why = 'cannot start, because other members of its gang have lost their room';
       const causes = new Map(useless.map(({ instance }) => [instance, { why }]));
-      await this.#tolerate(pass.call(abandon(this.#tools, group.jobKey, causes)));
+      const { jobKey } = contender.tasks[0].group;
+      await this.#tolerate(pass.call(abandon(this.#tools, jobKey, causes)));
     }
-    if (roomPlan.due.length > 0) await this.#commit(pass, contender, found, joins && batch);
+    if (roomPlan.due.length === 0) return;
+    if (joins) void this.#noteRefusal(contender, batch.commit(contender, roomPlan, state));
+    else await this.#commit(pass, contender, found);
   }
 
-  /** Commits the plan that a search has found. It does not wait for a plan that joins the batch. */
-  async #commit(
-    pass: Pass,
-    contender: Contender,
-    { state, roomPlan, displace }: ReturnType<typeof searchRoom>,
-    batch: PlanBatch | false,
-  ): Promise<void> {
-    const { group } = contender.tasks[0];
-    const { due: planned, isWhole: isGang } = roomPlan;
-    const committed = this.#tolerate(
-      batch
-        ? batch.commit(contender, roomPlan, state)
-        : commitPlan(this.#tools, pass, { planned, state, isWhole: isGang }),
-    ).then(({ refusal } = { stored: [] }) => {
-      const outcome = refusal && blocked(group, `preemption is blocked ${refusal}`);
-      return outcome && this.#outcomes.set(keyOf(contender), outcome);
-    });
-    if (batch) return;
-    await committed;
-    releaseTakenRoom(this.#tools, group.jobKey, roomPlan);
-    if (isGang) this.#noteHolds();
+  /** Returns undefined if the group must wait: for the end of a changeover, or of a pause. */
+  #findRoom(pass: Pass, contender: Contender) {
+    const [{ scheduler, workloads, clock }, { group }] = [this.#tools, contender.tasks[0]];
+    if (scheduler.nextInLine.delays(group)) return undefined;
+    const why = decidePause(workloads.get(group.jobKey)?.records.preemptions ?? [], clock.nowMs());
+    const isPaused = why !== undefined;
+    if (isPaused) this.#outcomes.set(keyOf(contender), blocked(group, why));
+    // A pause protects victims. A gang needs its search to start even in free room.
+    if (isPaused && group.gang === undefined) return undefined;
+    // Record the search before any write to the API server. Otherwise a workload with failing writes
+    // would stay first in its queues in every pass.
+    this.#searchOrder.note(contender);
+    const stopsNothing = contender.stopsNothing === true || isPaused;
+    const isHopeless = this.#hopeless.get(keyOf(contender)) !== undefined;
+    const found = searchRoom(this.#tools, pass.state(), { ...contender, stopsNothing }, isHopeless);
+    const [{ due, plans, hasChangedState }, { isAged }] = [found.roomPlan, pass];
+    if (due.length > 0 || hasChangedState) pass.dropState();
+    return isPaused && plans.length === 0 ? undefined : { ...found, isAged };
+  }
+
+  /** Commits plans outside the batch, and then ends the holds whose room they take. */
+  async #commit(pass: Pass, contender: Contender, found: FoundRoom): Promise<void> {
+    const { state, roomPlan, displace } = found;
+    const plan = { planned: roomPlan.due, state, isWhole: roomPlan.isWhole };
+    await this.#noteRefusal(contender, commitPlan(this.#tools, pass, plan));
+    releaseTakenRoom(this.#tools, contender.tasks[0].group.jobKey, roomPlan);
+    if (roomPlan.isWhole) this.#noteHolds();
     if (displace)
       await this.#tolerate(pass.call(displace(roomPlan.plans.map(({ agent }) => agent.id))));
+  }
+
+  /** Awaits a commit. If an eviction is refused, records that as the group's outcome. */
+  async #noteRefusal(contender: Contender, commit: Promise<Committed>): Promise<void> {
+    const { refusal } = (await this.#tolerate(commit)) ?? {};
+    if (!refusal) return;
+    const { group } = contender.tasks[0];
+    this.#outcomes.set(keyOf(contender), blocked(group, `preemption is blocked ${refusal}`));
   }
 
   /**
@@ -438,23 +436,13 @@ export class PreemptionPasses {
     return noPlan?.kind === 'noAgent' || countedAtMs === this.#tools.obstacles.countedAtMs(jobKey);
   }
 
-  /** If the group's preemptions pause, records that as its outcome and returns the reason. */
-  #notePause({ queues, tasks: [{ group }] }: Contender): string | undefined {
-    const { workloads, clock } = this.#tools;
-    const why = decidePause(workloads.get(group.jobKey)?.records.preemptions ?? [], clock.nowMs());
-    if (why !== undefined) this.#outcomes.set(queues.at(-1) ?? '', blocked(group, why));
-    return why;
-  }
-
-  #noteOutcome(
-    contender: Contender,
-    roomPlan: RoomPlan,
-    { state, version }: { readonly state: GatheredState; readonly version: number },
-  ): void {
+  #noteOutcome(contender: Contender, { state, roomPlan }: FoundRoom, version: number): void {
     const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
     const { jobKey } = group;
     const { plans, due, noPlan, awaitsOffers, changesAtMs } = roomPlan;
+    const victims = due.flatMap(({ plan }) => plan.victims);
+    this.bursts.notePlan(group, victims, state.forecast.bursts);
     // A *settled* group does not search again until the cluster changes. A group is not settled if
     // an agent has recently refused a Pod of the group. Such a refusal expires with time, even if
     // the cluster stays the same.

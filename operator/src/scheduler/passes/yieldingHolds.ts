@@ -285,10 +285,8 @@ export function searchWithYielding<
   const first = [...found.plans.values()];
   const insteadOf = victimsOfFound(first);
   if (insteadOf?.length === 0) return { state, found };
-  const { without, yielding, displace } = gatherYielding(tools, state, terms.imagined.group, {
-    ...terms,
-    insteadOf,
-  });
+  const yields = gatherYielding(tools, state, terms.imagined.group, { ...terms, insteadOf });
+  const { without, yielding, displace } = yields;
   if (without === undefined) return { state, found };
   const again = search(without, true);
   if (!isBetter([...again.plans.values()], first)) return { state, found };

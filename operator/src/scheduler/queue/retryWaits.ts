@@ -150,8 +150,8 @@ function findOtherAgent(
     fits(group.revocable, agent.revocable) &&
     context.rules?.podFault(agent.id)?.code !== 'PodAffinity' &&
     !limitExcesses(consumptionIn(unused, poolOf(agent).name), group.role, group.resources).length;
-  for (const { agent } of state.agents())
-    if (agent && !failedOn.includes(agent.id) && couldHold(agent)) return agent.id;
+  for (const [id, { facts }] of state.lastRecords())
+    if (facts.agent && !failedOn.includes(id) && couldHold(facts.agent)) return id;
   return undefined;
 }
 
@@ -161,7 +161,7 @@ function lackOn(
   group: TaskGroup,
   id: AgentId,
 ): 'room' | 'quota' | undefined {
-  const { agent, allocations = [] } = state.lastFacts(id) ?? {};
+  const { agent, allocations = [] } = state.lastRecords().get(id)?.facts ?? {};
   if (!agent || !fitsWhenEmpty(agent, contextAlone(group, state.cluster()))) return 'room';
   const taken = allocations.filter(({ kind }) => kind !== 'offer');
   const { resources, reserved } = roomFor(agent, group.role, taken);
