@@ -22,13 +22,15 @@ const tasks = (role: string, count: number, minCount = 1): CountedClass => ({
 interface Scene {
   readonly size?: number;
   readonly held?: number;
+  /** The part of `held` that is an unused reservation. */
+  readonly idle?: number;
   readonly used?: Readonly<Record<string, number>>;
   readonly more?: readonly CountedClass[];
   readonly waitedMs?: number;
 }
 
 /** Of 60 GPUs, role a wants all, and b has a gang. */
-function factsOf({ size = 48, held = 0, used = { a: 60 }, more = [] }: Scene) {
+function factsOf({ size = 48, held = 0, idle = 0, used = { a: 60 }, more = [] }: Scene) {
   const sharing = { ...DEFAULT_SHARING, reclaim: 'FairShare' } as const;
   const plain = { weightMilli: 1000, guarantees: {}, limits: {} };
   const roles = [
@@ -49,6 +51,7 @@ function factsOf({ size = 48, held = 0, used = { a: 60 }, more = [] }: Scene) {
     role: 'org/b',
     size: { gpus: size },
     beside: { gpus: held },
+    idleOf: (path: string) => ({ gpus: path.startsWith('org/b') ? idle : 0 }),
     hasBurst: () => false,
     halfLifeMsOf: () => HOUR_MS,
     pastUseOf: (path: string) => ({ gpus: used[path.slice('org/'.length)] ?? 0 }),
@@ -70,6 +73,12 @@ test.each<[string, Scene, string]>([
   [
     'waits behind its own small tasks',
     { held: 30, used: { a: 30, b: 30 } },
+    'holds most of that share',
+  ],
+  ['needs more than its unused reservation', { held: 30, idle: 30 }, 'due'],
+  [
+    'finds its reservation full of its own tasks',
+    { held: 30, idle: 5 },
     'holds most of that share',
   ],
   ['has done so for a day', { held: 30, used: { a: 30, b: 30 }, waitedMs: 24 * HOUR_MS }, 'due'],

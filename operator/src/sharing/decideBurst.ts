@@ -36,6 +36,7 @@ export interface BurstFacts {
   readonly book: ShareBook;
   /** Returns the average use of a role with its sub-roles, or of an `ownPath`. */
   readonly pastUseOf: (path: string) => Resources;
+  readonly idleOf: (path: string) => Resources;
   readonly hasBurst: (path: string) => boolean;
   readonly role: string;
   /** The resources of the task, or of the minimum of the gang. */
@@ -152,8 +153,9 @@ function keptForOthers(facts: BurstFacts): string | undefined {
 /** What a branch is due of a resource, and what it has had on average. */
 type Standing = Pick<Excess, 'path' | 'resource' | 'entitled' | 'average'>;
 
-const holdsShare = ({ book }: BurstFacts, { path, resource, entitled }: Standing): boolean =>
-  amountOf(book.heldBy(path), resource) > BEHIND * entitled;
+/** Only tasks count, as in the averages. The work may be waiting to fill its role's reservation. */
+const holdsShare = ({ book, idleOf }: BurstFacts, { path, resource, entitled }: Standing) =>
+  amountOf(subtract(book.heldBy(path), idleOf(path)), resource) > BEHIND * entitled;
 
 /** The siblings count together, so that one whose work cannot start blocks no burst. */
 function isBehind(facts: BurstFacts, { path, resource, entitled, average }: Standing): boolean {

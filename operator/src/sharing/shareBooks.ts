@@ -2,12 +2,12 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { capTo, max, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { rolesIn } from '../allocator/poolRoles.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { isShutOutOf } from './canMove.ts';
-import { decideEntitlements } from './decideEntitlements.ts';
+import { decideEntitlements, ownPath } from './decideEntitlements.ts';
 import { sumOfSupplies } from './pools/allotment.ts';
 import type { PoolEntitlements, PoolShare } from './pools/decidePoolEntitlements.ts';
 import { ShareBook } from './shareBook.ts';
@@ -162,6 +162,13 @@ export class ShareBooks {
 
   heldBy(path: string): Resources {
     return this.#sum((book) => book.heldBy(path));
+  }
+
+  /** Returns the unused reservations that count in `heldBy`, in these pools. */
+  idleOf(path: string, pools: readonly string[]): Resources {
+    const own = this.#contents.idle?.filter(({ role }) => isWithin(ownPath(role), path)) ?? [];
+    const here = own.filter(({ pool }) => pool === undefined || pools.includes(pool));
+    return sumOf(here.map(({ resources }) => resources));
   }
 
   entitlementOf(path: string): Resources {

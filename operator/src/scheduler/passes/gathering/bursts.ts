@@ -322,6 +322,7 @@ export class Bursts {
       size: parseResources(resources),
       beside: subtract(book.heldBy(ownPath(role)), parseResources(running?.resources)),
       halfLifeMsOf: this.#tools.allocation.pastUse().halfLifeMsOf,
+      idleOf: (path) => books.idleOf(path, pools),
       hasBurst: (path) => bursting().has(path),
       pastUseOf: (path) =>
         sumOf(pools.map((name) => this.#tools.allocation.pastUse().averageOf(path, name))),
