@@ -157,6 +157,28 @@ describe('the wait of a retry', () => {
     expect([trial.victims.size, statusOf()?.gathering]).toEqual([0, undefined]);
   });
 
+  test('preempts nothing under a new leader, which finds the node full', async () => {
+    await start(2, 1, {});
+    await trial.play([build(PRODUCTION)], 60);
+    await trial.play([REPAIR, job('later', 1, { role: 'b', gpus: 8 })]);
+    trial.killOperator();
+    await trial.play([], 120);
+    expect([trial.running('later'), trial.victims.size]).toEqual([1, 0]);
+  });
+
+  test('keeps its right to preempt under a new leader, if it has passed over no room', async () => {
+    const { nodesOf } = await start(2, 2, {});
+    const filler = (name: string, node: string, rank = {}) =>
+      job(name, 1, { role: 'b', gpus: 8, ...rank, ...onHost(node) });
+    await trial.play([filler('first', 'node-2', PRODUCTION), build(PRODUCTION)], 1);
+    await trial.play([filler('later', BROKEN, PRODUCTION)], 3);
+    await trial.play([REPAIR], 60);
+    trial.killOperator();
+    await trial.play([], 120);
+    expect(statusOf()?.pending?.summary).toMatch(/the retry waits .* at the latest$/);
+    expect(nodesOf('build')).toEqual([BROKEN]);
+  });
+
   test('gathers no room', async () => {
     await start(2, 2);
     const timed = { maxRunSeconds: 600, parallelism: 8 };

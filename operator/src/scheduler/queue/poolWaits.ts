@@ -17,7 +17,7 @@ import { decidePoolWait, fallbackMsOf, type PoolWait } from './decidePoolWait.ts
 import { PoolCatalog } from './poolCatalog.ts';
 import { type RetryWait, RetryWaits } from './retryWaits.ts';
 
-interface Options extends Pick<SchedulerTools, 'world' | 'clock'> {
+interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'clock'> {
   readonly loop: Pick<AllocationLoop, 'state'>;
   readonly consumption: () => RoleConsumption;
   readonly mayUseReservations: (role: string) => boolean;

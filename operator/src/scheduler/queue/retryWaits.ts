@@ -18,6 +18,7 @@ import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, subtract } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { AdhocJobObject, PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
@@ -25,7 +26,7 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { contextAlone, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
-import type { Demand } from '../workload.ts';
+import type { Demand, Workload } from '../workload.ts';
 
 export interface RetryWait {
   readonly avoided: readonly AgentId[];
@@ -37,7 +38,7 @@ export interface RetryWait {
   readonly state: 'backingOff' | 'noRoom' | 'passedRoom';
 }
 
-interface Options extends Pick<SchedulerTools, 'world' | 'clock'> {
+interface Options extends Pick<SchedulerTools, 'world' | 'workloads' | 'clock'> {
   readonly allocation: AllocationState;
   readonly holdsOf: (key: string) => readonly Hold[];
 }
@@ -51,7 +52,7 @@ interface Entry {
   dueMs: number;
 }
 
-/** Assumes: a new leader knows only the failed Pods that still exist, and not who has passed over room. */
+/** A new leader knows the failed Pods that still exist, and reads in the status who has passed over room. */
 export class RetryWaits {
   readonly #options: Options;
   readonly #entries = new Map<string, Entry>();
@@ -101,8 +102,10 @@ export class RetryWaits {
   }
 
   #decide(key: string, pending: readonly Demand[]): Entry['waits'] {
-    const { world, clock, allocation, holdsOf } = this.#options;
+    const { world, workloads, clock, allocation, holdsOf } = this.#options;
     const former = this.#entries.get(key)?.waits;
+    const hadPassed = (pod: string): boolean =>
+      former?.size ? former.get(pod)?.state === 'passedRoom' : showsPassedRoom(workloads.get(key));
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
     const forgottenMs = new Map(failures.map(({ instance, untilMs }) => [instance, untilMs]));
     const retries = pending.filter(({ task }) => forgottenMs.has(task.instance) && mayWait(task));
@@ -122,7 +125,7 @@ export class RetryWaits {
       for (const { task, notBeforeMs = 0 } of alike) {
         // Room that was made for the retry is not given up.
         const heldOn = holdsOf(key).find(({ instance }) => instance === task.instance)?.agent;
-        const hasPassed = former?.get(task.podName)?.state === 'passedRoom' || (hasRoom && !heldOn);
+        const hasPassed = hadPassed(task.podName) || (hasRoom && !heldOn);
         const isDue = notBeforeMs <= clock.nowMs();
         if (!isDue) entry.dueMs = Math.min(entry.dueMs, notBeforeMs);
         entry.waits.set(task.podName, {
@@ -195,5 +198,12 @@ export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): Ta
   }));
 }
 
+const PASSED_ROOM = ', and evicts nothing meanwhile';
+
+function showsPassedRoom(workload: Workload | undefined): boolean {
+  const object = workload?.object as AdhocJobObject | PodSetObject | undefined;
+  return object?.status?.pending?.summary.includes(PASSED_ROOM) === true;
+}
+
 export const describeRetryWait = ({ untilMs, state }: RetryWait): string =>
-  `the retry waits for an agent on which the job has not failed, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? ', and evicts nothing meanwhile' : ''}`;
+  `the retry waits for an agent on which the job has not failed, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? PASSED_ROOM : ''}`;
