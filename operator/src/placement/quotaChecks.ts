@@ -119,7 +119,7 @@ const promisesByJob = memoize(
 
 /** Adds the promises that a task must leave to the consumption, once for all agents and checks. */
 function promisesFor(use: QuotaUse, request: QuotaRequest): ReturnType<typeof readPromises> {
-  if (use.kept.length === 0) return { rollbacks: [], all: use, ofRollbacks: use, ofInstances: use };
+  if (use.kept.length === 0) return { rollbacks: [], all: use, ofHolds: use, ofInstances: use };
   const { jobKey, role, tier, priority, onlyReclaims } = request;
   const key = `${jobKey} ${role} ${tier} ${priority} ${onlyReclaims} ${needsNoMore(request)}`;
   return entryOf(promisesByJob(use), key, () => readPromises(use, request));
@@ -136,9 +136,9 @@ function readPromises(use: QuotaUse, request: QuotaRequest) {
     (entry) => !isRollback(entry) && isWithin(request.role, entry.limit.role),
   );
   const ofInstances = withPromised(use, instances, own);
-  // Guarantees read this one. An instance meets a guarantee only with the room that it holds.
-  const ofRollbacks = withPromised(use, rollbacks, own);
-  return { rollbacks, all: withPromised(ofInstances, rollbacks), ofRollbacks, ofInstances };
+  // Guarantees read this one. As in the allocator, only room that is held meets a guarantee.
+  const ofHolds = withPromised(use, [], own);
+  return { rollbacks, all: withPromised(ofInstances, rollbacks), ofHolds, ofInstances };
 }
 
 /** Names the updates whose rollback quota counts in one of these limits. */
@@ -208,7 +208,7 @@ function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
   // Guarantees never block a successor that needs no more resources than the old task.
   if (needsNoMore(request)) return undefined;
   const { free = NO_RESOURCES, tainted, anywhere } = use;
-  const consumption = promisesFor(use, request).ofRollbacks;
+  const consumption = promisesFor(use, request).ofHolds;
   const pools = possiblePools(use, requestedPool(request));
   const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
   const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
@@ -269,7 +269,7 @@ const poolGuaranteesOf = memoize((use: QuotaUse) => {
 function blockingInPools(use: QuotaUse, request: QuotaRequest, backing: Backing = 'untainted') {
   if (linkedResources(use.roles).length === 0) return null;
   const [pool, isPreemptible] = [requestedPool(request), mayBorrow(request)];
-  const guarantees = poolGuaranteesOf(use)(promisesFor(use, request).ofRollbacks);
+  const guarantees = poolGuaranteesOf(use)(promisesFor(use, request).ofHolds);
   return guarantees.blocking(
     { role: request.role, pool, backing, isPreemptible },
     unreserved(request),
