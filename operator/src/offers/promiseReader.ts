@@ -51,11 +51,12 @@ export class PromiseReader {
     return this.#ledgerOf([...this.#agentCache.holds.values()].flat(), this.promises());
   }
 
-  /** Returns the current entries under the limits of a role. It reads only the agents of their holds. */
+  /** Returns the current entries under the limits of a role. It reads only agents with holds or Reservations. */
   ledgerFor(role: string): QuotaLedger {
     const [{ world, launcher, holds }, agentCache] = [this.#options, this.#agentCache];
     const top = quotasOver(world, role).at(-1)?.spec.role;
     if (top === undefined) return [];
+    agentCache.updateReservations();
     const counts = (promise: { readonly role: string }): boolean => isWithin(promise.role, top);
     const held = openHoldsNow(world, launcher.assumed(), holds().filter(counts));
     const { starts, rollbacks, launches } = this.promises();

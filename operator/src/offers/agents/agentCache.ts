@@ -158,6 +158,12 @@ export class AgentCache {
     if (this.#areHoldsOld) this.#compareHolds();
   }
 
+  /** Brings the agents with Reservations up to date, because a new Reservation uses quota at once. */
+  updateReservations(): void {
+    this.#compareReservations();
+    for (const name of this.#reservations.keys()) this.freshRecord(agentId(name));
+  }
+
   /**
    * Re-reads invalid records, one agent per step. Records invalidated in the meantime wait for the
    * next call.

@@ -1,0 +1,67 @@
+import { expect, test } from '@jest/globals';
+import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog as log } from '../../../test/support/frameworkHarness.ts';
+import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
+import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
+import type { AgentReservation } from '../allocator/types.ts';
+import type { Hold } from '../capacity/hold.ts';
+import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
+import { AllocationLoop } from './allocationLoop.ts';
+
+const [id, role] = [frameworkId('f'), rolePath('web')];
+
+/** A role with a limit of 8 CPUs, whose framework has offers of two nodes with 4 CPUs each. */
+async function withTwoOffers() {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  const [{ world, kube }, { signal }] = [all, new AbortController()];
+  const holds: Hold[] = [];
+  const reservations = new Map<string, AgentReservation[]>();
+  for (const name of ['node-1', 'node-2']) all.node(name, { cpu: '4', memory: '4Gi', pods: '10' });
+  all.make(QUOTAS, 'web', { role, limits: { cpus: '8' } });
+  const loop = new AllocationLoop({
+    world,
+    launcher: new HandLauncher(),
+    clock,
+    log,
+    metrics: NO_METRICS,
+    epoch: () => 3,
+    mayAct: () => true,
+    holds: () => holds,
+    frameworkReservations: createFrameworkReservations({ world, kube, clock, log, signal }),
+    reservations: () => reservations,
+    inMaintenance: () => new Set(),
+    unavailable: () => new Map(),
+    onBackOff: () => undefined,
+    batchMs: 10,
+    sliceMs: 8,
+    safetyNetMs: 5_000,
+    offerTimeoutMs: 60_000,
+    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
+  });
+  loop.start();
+  const [member, capabilities] = [new Member(), { revocable: false, gpu: false }];
+  loop.scheduling.register({ id, roles: [role], suppressedRoles: [], capabilities }, member);
+  await clock.advance(10);
+  const accept = (node: string) => {
+    const ids = member.offers.flatMap((offer) => (offer.agent === node ? offer.id : []));
+    return loop.scheduling.perform(id, ids, [], 0).kind;
+  };
+  return { all, holds, reservations, accept };
+}
+
+test.each([
+  { cpus: 4000, kind: 'invalidOffers' },
+  { cpus: 3000, kind: 'accepted' },
+])('beside a promise and $cpus newly reserved millicores, an accept is $kind', async (row) => {
+  const { all, holds, reservations, accept } = await withTwoOffers();
+  all.node('node-3', { cpu: '1', memory: '4Gi', pods: '10' });
+  const holder = { role, jobKey: 'ServiceJob/apps/vip', instance: 0 };
+  holds.push({ ...USABLE_HOLD, ...holder, agent: agentId('node-3'), resources: { cpus: 1000 } });
+  expect(accept('node-1')).toBe('accepted');
+  reservations.set('node-1', [{ role, resources: { cpus: row.cpus }, reservationId: 'r' }]);
+  expect(accept('node-2')).toBe(row.kind);
+});
