@@ -94,7 +94,7 @@ export class Facts {
   readonly operatorClocks = new Map<string, ProcessClock>();
   readonly windows = new Windows();
   readonly rejections = new Rejections();
-  readonly moves = new MoveClaims();
+  readonly moves = new MoveClaims((uid) => this.#pods.get(uid)?.stopped !== undefined);
   /** The versions of the list of all Roles. */
   readonly roles = new Versions<readonly RoleObject[]>();
   readonly edits: Edit[] = [];

@@ -23,6 +23,8 @@ export interface MoveClaim {
   readonly tasks: readonly MovedTask[];
   readonly openedMs: number;
   closedMs: number;
+  /** The tasks that still ran when the claim was closed. A preemption may stop them in the same millisecond. */
+  spared: readonly MovedTask[];
 }
 
 /**
@@ -31,6 +33,11 @@ export interface MoveClaim {
  */
 export class MoveClaims {
   readonly #claims = new Map<string, MoveClaim>();
+  readonly #isStopped: (uid: string) => boolean;
+
+  constructor(isStopped: (uid: string) => boolean) {
+    this.#isStopped = isStopped;
+  }
 
   note({ change: { type, object } }: Commit, nowMs: number): void {
     const { status } = object as { status?: { preemptions?: readonly StoredRecord[] } };
@@ -39,10 +46,22 @@ export class MoveClaims {
       .map(({ id, startedAt, moves }) => ({ id: `${id} ${startedAt}`, moves }));
     for (const { id, moves } of open)
       if (moves !== undefined && !this.#claims.has(id))
-        this.#claims.set(id, { waiter: object, tasks: moves, openedMs: nowMs, closedMs: Infinity });
+        this.#claims.set(id, {
+          waiter: object,
+          tasks: moves,
+          openedMs: nowMs,
+          closedMs: Infinity,
+          spared: [],
+        });
     for (const [id, claim] of this.#claims)
       if (claim.waiter.metadata.uid === object.metadata.uid && open.every((kept) => kept.id !== id))
-        claim.closedMs = Math.min(claim.closedMs, nowMs);
+        this.#close(claim, nowMs);
+  }
+
+  #close(claim: MoveClaim, nowMs: number): void {
+    if (claim.closedMs <= nowMs) return;
+    claim.closedMs = nowMs;
+    claim.spared = claim.tasks.filter(({ uid }) => !this.#isStopped(uid));
   }
 
   /** Returns the claims that have been open at some time since `sinceMs`. */
@@ -53,8 +72,8 @@ export class MoveClaims {
   /** Returns the claim that named a Pod when it was stopped. */
   of({ pod, stopped }: PodRecord): MoveClaim | undefined {
     if (stopped === undefined) return undefined;
-    return this.since(stopped.atMs).findLast(({ tasks }) =>
-      tasks.some(({ uid }) => uid === pod.metadata.uid),
+    return this.since(stopped.atMs).findLast(({ tasks, spared }) =>
+      tasks.some((task) => task.uid === pod.metadata.uid && !spared.includes(task)),
     );
   }
 }
