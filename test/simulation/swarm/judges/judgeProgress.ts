@@ -9,7 +9,7 @@ import { consumed } from '../../untidy/books.ts';
 import { isOpen, isWithin } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
-import { objectOf, readRest } from './restScene.ts';
+import { objectOf, readRest, workloads } from './restScene.ts';
 
 /** The first part of a gang starts, and the late part is created and released, within this time. */
 const START_MS = 10_000;
@@ -62,6 +62,31 @@ function hasLostQuota(
   );
 }
 
+/** Whether the late parts have free room, but only on nodes where production work waits for its victims. */
+function hasLostPlaces(
+  { stage: { facts }, observer: { cluster } }: Run,
+  gang: GangController,
+): boolean {
+  const promised = workloads(facts).flatMap(({ spec, status }) => {
+    const open = spec.tier === 'production' ? (status?.preemptions ?? []).filter(isOpen) : [];
+    const places = open.length > 0 ? (status?.gathering?.places ?? []) : [];
+    return [...open, ...places].map(({ agent }) => agent);
+  });
+  const roomy = cluster.agents.filter(({ name }) => {
+    const taken = sum(
+      facts.live.filter(({ node }) => node === name),
+      ({ amounts }) => amounts.cpus,
+    );
+    const free = (readAmounts(facts.node(name)?.status?.allocatable).cpus ?? 0) - taken;
+    return gang.missing.some(({ cpus }) => 1000 * cpus <= free);
+  });
+  return (
+    gang.missing.every(({ isLate }) => isLate) &&
+    roomy.length > 0 &&
+    roomy.every(({ name }) => promised.includes(name))
+  );
+}
+
 /** Whether the late parts would be borrowed, and the fair share that covers `taker` could reclaim them. */
 function couldReclaim(run: Run, gang: GangController, { role = '', tier }: PodRecord): boolean {
   const { scene } = readRest(run, { awaitedParents: () => [] });
@@ -111,6 +136,9 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
       (first.tier !== 'production' &&
         hasLostQuota(run, gang) &&
         'production work is promised the quota') ||
+      (first.tier !== 'production' &&
+        hasLostPlaces(run, gang) &&
+        'production work is promised the room') ||
       (yieldsTo(isGuaranteed) && 'work within a guarantee has started') ||
       (first.tier === 'preemptible' &&
         yieldsTo((taker) => couldReclaim(run, gang, taker)) &&
