@@ -44,6 +44,29 @@ test.each([
   expect(cluster.found).toEqual(expected);
 });
 
+const IN_VAIN = ['a move lets no waiting task start'];
+
+test.each([
+  { when: 'may reclaim it', expected: [] },
+  { when: 'may not reclaim', reclaim: 'Never', expected: IN_VAIN },
+  { when: 'would have the higher share', weight: 0.1, expected: IN_VAIN },
+  { when: 'finds too little freed for the waiter', isBlocked: true, expected: IN_VAIN },
+])(
+  'judges a move whose room goes to another role that $when',
+  async ({ reclaim = 'FairShare', weight = 1, isBlocked, expected }) => {
+    const cluster = new MadeUpCluster();
+    cluster.safety.books.facts.topLevelReclaim = reclaim;
+    cluster.edit(ROLES, 'ops', { weight });
+    cluster.job('blocker', { cpus: 1 });
+    if (isBlocked) cluster.launch('blocker-0');
+    cluster.job('rival', { role: 'ops', cpus: 3 });
+    await afterOneMove(cluster).lead(1);
+    cluster.launch('rival-0');
+    await cluster.lead(60);
+    expect(cluster.found).toEqual(expected);
+  },
+);
+
 test('finds a held place in another pool, and a new task that ignores it', async () => {
   const cluster = new MadeUpCluster();
   cluster.create(POOLS, 'zone', { byLabel: 'zone' });

@@ -3,10 +3,19 @@ import { isIrreplaceable } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
-import { copiesIn, perResource, readAmounts, sum } from './facts/amounts.ts';
-import { jobRank, neededMembers, outranks, ranksOf } from './facts/demand.ts';
+import {
+  type Amounts,
+  copiesIn,
+  isWithin,
+  namesIn,
+  perResource,
+  readAmounts,
+  sum,
+} from './facts/amounts.ts';
+import { jobRank, neededMembers, outranks, ranksOf, sizeOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
+import { hasReclaim } from './facts/misplaced.ts';
 import type { MoveClaim } from './facts/moveClaims.ts';
 import {
   instanceOf,
@@ -182,7 +191,7 @@ function findExcuse(books: Books, claim: MoveClaim, atMs: number): string | unde
 }
 
 /** Whether a node had no unreserved room for a task at `atMs`, even without its terminating Pods. */
-function wasFull({ facts, reservations }: Books, node: string, task: PodRecord, atMs: number) {
+function wasFull({ facts, reservations }: Books, node: string, size: Amounts, atMs: number) {
   const allocatable = readAmounts(facts.node(node)?.status?.allocatable);
   const staying = facts
     .aliveSince(atMs)
@@ -194,7 +203,7 @@ function wasFull({ facts, reservations }: Books, node: string, task: PodRecord, 
       totalOf(reservations.possibleOn(node, atMs), name) -
       sum(staying, ({ amounts, reserved }) => (amounts[name] ?? 0) - (reserved[name] ?? 0)),
   );
-  return copiesIn(free, task.amounts) === 0;
+  return copiesIn(free, size) === 0;
 }
 
 /**
@@ -221,8 +230,54 @@ function hasYielded(books: Books, claim: MoveClaim, old: PodRecord): boolean {
   const arrivals = facts.pods.filter((one) => one.node === to && placedMs(one) >= stoppedMs);
   return (
     arrivals.some((record) => isSenior(record) && !isPlanned(record)) &&
-    arrivals.some((record) => wasFull(books, to, old, placedMs(record)))
+    arrivals.some((record) => wasFull(books, to, old.amounts, placedMs(record)))
   );
+}
+
+/** Returns the role or ancestor of `role` that is a sibling of one of `other`. */
+function branchOf(role: string, other: string): string | undefined {
+  const names = role.split('/');
+  return names
+    .map((_, at) => names.slice(0, at + 1).join('/'))
+    .find((path) => !isWithin(other, path));
+}
+
+/** Returns a role's dominant share at `atMs` with one more task of size `extra`, divided by its weight. */
+function weightedShare(facts: Facts, path: string, atMs: number, extra: Amounts): number {
+  const tasks = facts
+    .aliveSince(atMs)
+    .filter(({ role, placed }) => isWithin(role, path) && (placed?.atMs ?? Infinity) < atMs);
+  const nodes = facts.nodeNames.map((name) => readAmounts(facts.node(name)?.status?.allocatable));
+  const shares = namesIn(extra).map(
+    (name) =>
+      ((extra[name] ?? 0) + sum(tasks, ({ amounts }) => amounts[name])) /
+      sum(nodes, (allocatable) => allocatable[name]),
+  );
+  const weight = facts.roles.latest?.find(({ spec }) => spec.path === path)?.spec.weight ?? 1;
+  return Math.max(...shares) / weight;
+}
+
+/**
+ * Whether the move made enough room, and that went to a task which would have reclaimed it: reclaim
+ * is on, and the task's role has a lower share with it than the waiter's role would have had.
+ * Source: docs/adr/0004-holds-follow-victims.md.
+ */
+function wasReclaimed(books: Books, claim: MoveClaim): boolean {
+  const { facts } = books;
+  const job = facts.jobs.get(claim.waiter.metadata.uid ?? '')?.latest;
+  if (job === undefined) return false;
+  const [rank, size, moved] = [jobRank(facts, job), sizeOf(job), stoppedBy(facts, claim)];
+  if (rank.tier !== 'preemptible' || !hasReclaim(facts, rank, claim.openedMs)) return false;
+  return facts.pods.some(({ node, placed: { atMs = -1 } = {}, role = '', tier, amounts }) => {
+    const [own, other] = [branchOf(role, rank.role), branchOf(rank.role, role)];
+    if (tier !== 'preemptible' || own === undefined || other === undefined) return false;
+    return (
+      moved.some((old) => old.node === node && (old.endedMs ?? Infinity) <= atMs) &&
+      !wasFull(books, node, size, atMs - 1) &&
+      wasFull(books, node, size, atMs) &&
+      weightedShare(facts, own, atMs, amounts) < weightedShare(facts, other, atMs, size)
+    );
+  });
 }
 
 /** Returns what a move has not achieved. The tasks of one owner may swap their places. */
@@ -233,7 +288,9 @@ function shortfalls(books: Books, claim: MoveClaim): readonly string[] {
   const isAstray = (next: PodRecord | undefined): boolean =>
     next !== undefined && !held.includes(next.firstNode);
   return [
-    hasWaiterStarted(facts, claim) ? [] : 'a move lets no waiting task start',
+    hasWaiterStarted(facts, claim) || wasReclaimed(books, claim)
+      ? []
+      : 'a move lets no waiting task start',
     moved.some((old) => lacksSuccessor(facts, old)) ? 'a moved task gets no place' : [],
     moved.some((old) => isAstray(successorOf(facts, old)))
       ? 'a moved task starts outside its held place'
@@ -244,7 +301,7 @@ function shortfalls(books: Books, claim: MoveClaim): readonly string[] {
 /**
  * Only a movable task moves, at most once an hour, and a service keeps its ready instances. The
  * waiting task then starts, and so does the moved one, in a held place in its pool, unless that
- * place yields to a task that may preempt it.
+ * place yields to a task that may preempt it. The waiting task's room may also yield to a fair share.
  */
 export function moves(books: Books): Check {
   const { facts } = books;
