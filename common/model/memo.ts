@@ -31,7 +31,11 @@ export function memoizeInKey<Key extends object, Value extends object | string>(
 }
 
 /** Returns the entry of a key, and creates it first if there is none. */
-export function entryOf<Key, T>(entries: Map<Key, T>, key: Key, create: () => NoInfer<T>): T {
+export function entryOf<Key, T>(
+  entries: { get(key: Key): T | undefined; set(key: Key, entry: T): unknown },
+  key: Key,
+  create: () => NoInfer<T>,
+): T {
   let entry = entries.get(key);
   if (entry === undefined) entries.set(key, (entry = create()));
   return entry;

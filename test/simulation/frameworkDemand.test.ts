@@ -1,9 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Sharing } from '../../common/model/sharing.ts';
+import { KubeApiError } from '../../common/ports/kubeApi.ts';
 import {
   EVENTS,
   PERSISTENT_VOLUME_CLAIMS,
+  PODS,
   STORAGE_CLASSES,
 } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -17,6 +19,7 @@ import {
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { FailingTransport } from '../support/fakeApi/directTransport.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
+import type { Admission } from '../support/fakeApiServer.ts';
 import { launchOf, taskInfo } from '../support/frameworkHarness.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { waitFor } from '../support/waitFor.ts';
@@ -133,6 +136,37 @@ test('a job leaves the room that the guaranteed victims of a framework need', as
   world.make(SERVICE_JOBS, 'late', { role: 'a', instances: 1, template });
   await pass(20);
   expect([victims.size, running('b'), world.podsOf('late').length]).toEqual([2, 4, 0]);
+});
+
+test.each([
+  { what: 'gets room for it', withdraws: false, evicted: 1 },
+  { what: 'costs no victim if it has sent an empty REQUEST', withdraws: true, evicted: 0 },
+])('a framework whose requested Pod is refused $what', async ({ withdraws, evicted }) => {
+  await start('FairShare');
+  await addJob(7);
+  const framework = await subscribe({ wanted: 1, delayMs: 1_000 }, { tier: 'preemptible' });
+  const { call } = framework;
+  framework.request(1);
+  framework.call = (body) => {
+    call(body);
+    if (withdraws && 'accept' in body) framework.request(0);
+  };
+  const refuse: Admission = (object, { ref }) => {
+    if (ref.plural === PODS.plural) throw new KubeApiError('forbidden', 'not now');
+    return object;
+  };
+  world.api.admissions.add(refuse);
+  await pass(2);
+  world.api.admissions.delete(refuse);
+  framework.isSilent = true;
+  world.make(SERVICE_JOBS, 'late', {
+    role: 'b',
+    tier: 'production',
+    instances: 1,
+    template: { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } },
+  });
+  await pass(30);
+  expect([framework.wanted, running('a'), victims.size]).toEqual([0, 0, evicted]);
 });
 
 describe('on a full cluster', () => {

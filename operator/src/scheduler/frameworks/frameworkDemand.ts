@@ -72,6 +72,8 @@ export class FrameworkDemand {
   /** The unanswered offers that have been counted as unused. */
   readonly #overdue = new WeakSet<Offer>();
   #lines = new Map<Need, WaitingLine>();
+  /** Since when each need has waited. It outlives the line, because a launch may be refused. */
+  readonly #sinceMs = new WeakMap<Need, number>();
   #groupInputs: readonly unknown[] = [];
   #pending: readonly Demand[] = [];
 
@@ -85,6 +87,7 @@ export class FrameworkDemand {
       id: subscriberId(object),
       tasks: this.#tasks,
       historyOf: this.historyOf,
+      publish: () => this.#publish(),
     });
     this.#tier = object.status?.reclaim?.tier;
     this.#connectedAtMs = sources.clock.nowMs();
@@ -313,7 +316,10 @@ export class FrameworkDemand {
     const [former, isSame] = [this.#lines, equalJson(inputs, this.#groupInputs)];
     [this.#lines, this.#groupInputs] = [new Map(), inputs];
     for (const [need, tasks] of Map.groupBy(this.#tasks.all, (task) => task.need)) {
-      if (member !== undefined && !this.#wantedRoles.has(need.role)) continue;
+      if (member !== undefined && !this.#wantedRoles.has(need.role)) {
+        this.#sinceMs.delete(need);
+        continue;
+      }
       const line = former.get(need);
       const group =
         line && isSame
@@ -322,14 +328,9 @@ export class FrameworkDemand {
               added,
               claims: this.#claims.rulesOf(need.template),
             });
-      const sinceMs =
-        need.source === 'requested' ? line?.sinceMs : this.#wantedRoles.get(need.role);
-      this.#lines.set(need, {
-        need,
-        group,
-        tasks,
-        sinceMs: sinceMs ?? line?.sinceMs ?? clock.nowMs(),
-      });
+      const wantedMs = need.source === 'requested' ? undefined : this.#wantedRoles.get(need.role);
+      const sinceMs = wantedMs ?? entryOf(this.#sinceMs, need, () => clock.nowMs());
+      this.#lines.set(need, { need, group, tasks, sinceMs });
     }
     const pending = [...(this.#isGone() ? [] : this.#lines.values())].flatMap((line) =>
       this.#demandsOf(line, heldOn),

@@ -150,19 +150,26 @@ export class HeldOffers {
     return found;
   }
 
-  /** Room in which no Pod could be created counts as unused. */
+  /** Held room in which no Pod could be created counts as unused. */
   async #follow(
     launch: AcceptedLaunch,
     { task, hold, agent, used, isHeld }: Launched,
   ): Promise<void> {
-    const { clock } = this.#sources;
+    const [{ clock }, { version }] = [this.#sources, this.#owner.tasks];
     const hadVictims = hold?.purpose.source === PURPOSES.preemption.source;
     if (task && isHeld) this.outcomes.set(task.instance, { kind: 'launching' });
     if (hadVictims) this.assumesFromMs = clock.nowMs() + SUPPRESS_MS;
     const { isCreated, added } = await launch.result;
     const hasGrown = !fits(added, this.added);
     if (!equal(added, this.added)) this.added = added;
-    if (task && isHeld)
+    // A task that is refused elsewhere keeps its wait and its hold, unless a REQUEST has come since.
+    // Otherwise each offer of a node that the task's rules exclude would end both.
+    const isRequested = task?.need.source === 'requested' && version === this.#owner.tasks.version;
+    if (isRequested && !isCreated && !hold) {
+      this.outcomes.delete(task.instance);
+      this.#owner.tasks.add(task.need, task.instance);
+      this.#owner.publish();
+    } else if (task && isHeld)
       this.outcomes.set(task.instance, isCreated ? { kind: 'placed', agent } : { kind: 'unused' });
     // The next room includes the addition, so the framework is not to blame for this one.
     if (hold && (isCreated || !hasGrown))
@@ -190,6 +197,7 @@ interface Owner {
   readonly id: FrameworkId;
   readonly tasks: WaitingTasks;
   readonly historyOf: (role: RolePath) => AnswerHistory;
+  readonly publish: () => void;
 }
 
 interface Launched {

@@ -24,6 +24,8 @@ const keyOf = memoize((need: Need) => stableJson(need));
  * matched by their needs, and those with held room are kept longest.
  */
 export class WaitingTasks {
+  /** Counts the calls of `replace`. */
+  version = 0;
   #all: readonly WaitingTask[];
   #lastInstance: number;
 
@@ -39,6 +41,7 @@ export class WaitingTasks {
 
   /** Replaces all tasks. Room that is held for an assumed task passes to a new one that fits. */
   replace(needs: readonly Need[], heldOn: HeldOn): void {
+    this.version += 1;
     const isHeld = ({ instance }: WaitingTask): boolean => heldOn(instance) !== undefined;
     const heldFirst = this.#all.toSorted(
       (left, right) => Number(isHeld(right)) - Number(isHeld(left)),
@@ -67,9 +70,9 @@ export class WaitingTasks {
     if (!isSameList(all, this.#all)) this.#all = all;
   }
 
-  add(need: Need): WaitingTask {
+  add(need: Need, instance = this.#nextInstance()): WaitingTask {
     const known = this.#all.find((task) => keyOf(task.need) === keyOf(need));
-    const task = { need: known?.need ?? need, instance: this.#nextInstance() };
+    const task = { need: known?.need ?? need, instance };
     this.#all = [...this.#all, task];
     return task;
   }
