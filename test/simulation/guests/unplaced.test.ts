@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { FAILS_TO_START } from '../kubelet.ts';
+import { FAILS_TO_START, NEVER_STOPS } from '../kubelet.ts';
 import { BatchJob, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { isUnplaced } from './guestFacts.ts';
 import { type GuestPlan, guestTemplate, onHost, withRequests } from './guestPlan.ts';
@@ -220,6 +220,27 @@ describe('a Pod that suits no node', () => {
     expect(others).toEqual([]);
     expect(world.events(pod)).toContain('ReleasedWithoutNode');
     expect(world.podSets('web')).toMatchObject([{ pending: { instances: 3 } }]);
+  });
+
+  test.each([
+    { cpus: 2, released: 0 },
+    { cpus: 3, released: 1 },
+  ])('counts a replaced Pod of a DaemonSet once: $released of $cpus CPUs leave', async (row) => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-1'] }];
+    const required = { nodeSelectorTerms: [{ matchFields }] };
+    const logs = await world.launch(DaemonSet, 'plain/logs', 1, {
+      cpus: 2,
+      annotations: { [NEVER_STOPS]: 'true' },
+      podSpec: {
+        affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } },
+      },
+    });
+    await world.deploy('batch/other', 1);
+    world.deletePod(logs.running[0]);
+    world.run(Deployment, 'web/shop', 1, { cpus: row.cpus });
+    await world.pass(20);
+    expect(world.live.filter(isUnplaced)).toHaveLength(row.released);
   });
 
   test('keeps its quota, also under a new leader, and starts on a new node', async () => {

@@ -198,11 +198,10 @@ function mayUse(pod: GuestPod, node: SeenNode): boolean {
 
 /** Whether the Pod could run on the node if that were healthy, and had only its DaemonSets. */
 function suits({ node, capacity, pods }: Site, pod: GuestPod, size: Resources): boolean {
-  return (
-    mayUse(pod, node) &&
-    fits(size, capacity) &&
-    fits(size, subtract(capacity, requestsOf(pods().filter(isInfrastructure))))
-  );
+  // A Pod that is being deleted would count a second time beside its replacement.
+  const stays = (other: Pod) => isInfrastructure(other) && !other.metadata.deletionTimestamp;
+  const fitsBeside = (others: readonly Pod[]) => fits(size, subtract(capacity, requestsOf(others)));
+  return mayUse(pod, node) && fits(size, capacity) && fitsBeside(pods().filter(stays));
 }
 
 function passesWithout(rules: PlacementRules, { node }: Site, gone: readonly Pod[]): boolean {
