@@ -192,8 +192,8 @@
 - name: retryWaitsForNoNode
   bug: a retry waits although no other node could hold it
   file: scheduler/queue/retryWaits.ts
-  text: agent && !failedOn.includes(agent.id) && couldHold(agent)
-  replacement: agent
+  text: facts.agent && !failedOn.includes(id) && couldHold(facts.agent)
+  replacement: facts.agent
   scenario: training
   caughtBy: 'due: a task does not get free room'
 
