@@ -29,6 +29,8 @@ export interface TicketFacts {
   readonly parts: ReadonlyMap<number, string>;
   /** The room of old Pods, which is held for their successors by these numbers. */
   readonly vacancies: readonly OfferedVacancy[];
+  /** The numbers of failed Pods. Whichever Pod takes one counts as that Pod's retry. */
+  readonly failed?: readonly number[] | undefined;
   /** The uids of the Pods that are being released. They keep their numbers. */
   readonly releasing: ReadonlySet<string | undefined>;
   /** The `sinceMs` of Pods that were deleted while they waited, oldest first. */
@@ -40,7 +42,7 @@ export interface Tickets {
   /** By Pod uid, in the order of the queue. */
   readonly tickets: ReadonlyMap<string, Ticket>;
   readonly vacated: readonly number[];
-  /** Takes a number that no Pod has: one with room for the part, a promised one, or the lowest. */
+  /** Takes a free number: one with room for the part, a promised one, a failed Pod's, or the lowest. */
   readonly unused: (part: string | undefined) => number;
 }
 
@@ -128,7 +130,7 @@ const byAge = (left: Ticket, right: Ticket): number =>
   left.sinceMs - right.sinceMs || comparePaths(left.pod.metadata.name, right.pod.metadata.name);
 
 function unusedNumbers(
-  { promised, parts, vacancies, members }: TicketFacts,
+  { promised, parts, vacancies, members, failed = [] }: TicketFacts,
   used: ReadonlySet<number>,
   waiting: readonly Ticket[],
 ): Tickets['unused'] {
@@ -141,12 +143,16 @@ function unusedNumbers(
     .filter((instance) => !taken.has(instance))
     .sort((left, right) => left - right);
   const areDeclared = [...members.gated, ...members.staying].some(({ guest }) => guest.gang?.parts);
+  const isFree = (instance: number) =>
+    ![used, taken, promised, parts].some((of) => of.has(instance));
   let next = 0;
   return (part) => {
     const own = open.findIndex((instance) => parts.get(instance) === part);
     const at = own >= 0 ? own : open.findIndex((instance) => !areDeclared || !parts.has(instance));
     if (at >= 0) return open.splice(at, 1)[0] as number;
-    while (used.has(next) || taken.has(next) || promised.has(next) || parts.has(next)) next += 1;
-    return next++;
+    while (!isFree(next)) next += 1;
+    const instance = failed.find(isFree) ?? next;
+    taken.add(instance);
+    return instance;
   };
 }

@@ -125,6 +125,7 @@ export class PodSetQueues {
       partial: [...promised.keys()].filter((instance) => !whole.has(instance)),
       parts: partsIn(status, succession),
       vacancies: succession.own,
+      failed: world.retriedOf?.(key).map(({ instance }) => instance),
       releasing: new Set(
         succession.own.length === 0 ? [] : coming().map(({ metadata }) => metadata.uid),
       ),

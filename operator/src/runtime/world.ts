@@ -72,7 +72,7 @@ export interface World {
 }
 
 export interface RetriedFailure {
-  /** The replacement of a guest takes the lowest free number, which is usually this one. */
+  /** The replacement of a guest takes this number too, unless room is held for it by another. */
   readonly instance: number;
   readonly agent: AgentId;
   /** When the failure is forgotten. */
