@@ -220,12 +220,15 @@ function rollbackEntriesOf(
   );
 }
 
+export const entriesUnder = (ledger: QuotaLedger, { key }: Pick<Limit, 'key'>): QuotaLedger =>
+  ledger.filter(({ limit }) => limit.key === key);
+
 /** Adds up the entries under one limit. */
 export const promisedIn = (
   ledger: QuotaLedger,
-  { key }: Pick<Limit, 'key'>,
+  limit: Pick<Limit, 'key'>,
   partOf = ({ promised }: LedgerEntry) => promised,
-): Resources => sumOf(ledger.filter(({ limit }) => limit.key === key).map(partOf));
+): Resources => sumOf(entriesUnder(ledger, limit).map(partOf));
 
 /** A task that starts uses the entries of its instance, and then its job's rollback quota. */
 export function afterStart(
@@ -236,9 +239,10 @@ export function afterStart(
   const own = ledger.filter(({ jobKey }) => jobKey === task.jobKey);
   if (own.length === 0) return ledger;
   const spent = own.filter((entry) => entry.kind !== 'rollback' && entry.instance === instance);
-  return ledger.flatMap((entry) => {
+  const rest = ledger.filter((entry) => entry.jobKey !== task.jobKey || !spent.includes(entry));
+  return rest.map((entry) => {
     const { kind, jobKey, limit, promised } = entry;
-    if (kind !== 'rollback' || jobKey !== task.jobKey) return spent.includes(entry) ? [] : entry;
+    if (kind !== 'rollback' || jobKey !== task.jobKey) return entry;
     const taken = subtract(chargeOf(task, limit), promisedIn(spent, limit));
     return { ...entry, promised: subtract(promised, taken) };
   });

@@ -3,8 +3,13 @@ import { lazy } from '../../../common/model/memo.ts';
 import { add, fits, type Resources } from '../../../common/model/resources.ts';
 import type { Charge } from '../allocator/types.ts';
 import { type Hold, holdKey } from '../capacity/hold.ts';
-import { findOverrun, type LimitUse, totalChargeOf } from '../capacity/limits.ts';
-import { type LedgerEntry, promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
+import { findOverrun, type Limit, type LimitUse, totalChargeOf } from '../capacity/limits.ts';
+import {
+  entriesUnder,
+  type LedgerEntry,
+  promisedIn,
+  type QuotaLedger,
+} from '../capacity/quotaLedger.ts';
 import { keptFrom } from './heldQuota.ts';
 
 /** Applies the launcher's check to the tasks of one round, beside the quota that each must leave. */
@@ -46,7 +51,7 @@ export class RoundLimits {
     charge: Charge,
     { hold, isOnHeldAgent }: { readonly hold: Hold | undefined; readonly isOnHeldAgent: boolean },
   ): boolean {
-    const kept = lazy(() => keptFrom(this.#ledger(), group, instance));
+    const kept = (limit: Limit) => keptFrom(entriesUnder(this.#ledger(), limit), group, instance);
     const isServed = ({ jobKey, instance: other = -1 }: LedgerEntry | Hold): boolean =>
       jobKey === group.jobKey && this.#served().has(holdKey({ jobKey, instance: other }));
     const isInHold =
@@ -54,6 +59,6 @@ export class RoundLimits {
     const partOf = (entry: LedgerEntry): Resources =>
       !isInHold || (group.gang && isServed(entry)) ? entry.promised : entry.inherited;
     const task = { ...charge, inherits: hold?.inherits };
-    return !findOverrun(this.#use, task, (limit) => promisedIn(kept(), limit, partOf));
+    return !findOverrun(this.#use, task, (limit) => promisedIn(kept(limit), limit, partOf));
   }
 }

@@ -1,4 +1,5 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import {
   amountOf,
   NO_RESOURCES,
@@ -21,38 +22,45 @@ interface Ledger extends Scope {
   readonly pools: PoolTable;
 }
 
+/** By role path, with one sum for each limit. */
+const sumsByRole = memoize((entries: readonly PromisedQuota[]) => {
+  const sums = Array.from(
+    Map.groupBy(entries, ({ limit }) => limit),
+    ([limit, own]) => ({
+      limit,
+      promised: sumOf(own.map(({ promised }) => promised)),
+      held: sumOf(own.map(({ held }) => held)),
+    }),
+  );
+  return Map.groupBy(sums, ({ limit }) => limit.role);
+});
+
 /**
  * Keeps promised quota out of offers. It does not bind Mezzo's own scheduler, which knows to which
  * of its tasks each promise was made.
  */
 export class PromiseTable {
   readonly #ledger: Ledger;
-  /** By role path, with one sum for each limit. */
-  #byRole = new Map<string, PromisedQuota[]>();
+  #entries: readonly PromisedQuota[] = [];
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
   }
 
   get isEmpty(): boolean {
-    return this.#byRole.size === 0;
+    return this.#entries.length === 0;
   }
 
+  /** Each placed task changes the entries, so they are added up only when an offer needs them. */
   set(entries: readonly PromisedQuota[]): void {
-    const sums = Array.from(
-      Map.groupBy(entries, ({ limit }) => limit),
-      ([limit, own]) => ({
-        limit,
-        promised: sumOf(own.map(({ promised }) => promised)),
-        held: sumOf(own.map(({ held }) => held)),
-      }),
-    );
-    this.#byRole = Map.groupBy(sums, ({ limit }) => limit.role);
+    this.#entries = entries;
   }
 
   /** Returns what a role's limit, in the cluster or in a pool, must leave beyond the held room. */
   beyondHolds(role: string, pool: string | undefined): Resources {
-    const sum = this.#byRole.get(role)?.find(({ limit }) => !limit.tier && limit.pool === pool);
+    const sum = sumsByRole(this.#entries)
+      .get(role)
+      ?.find(({ limit }) => !limit.tier && limit.pool === pool);
     return sum === undefined ? NO_RESOURCES : subtract(sum.promised, sum.held);
   }
 
@@ -69,7 +77,9 @@ export class PromiseTable {
       (limit.tier === undefined ||
         (maskOf([limit.tier]) & (clients.tiers[client] as number)) !== 0);
     for (let row = clients.role[client] as number; row !== ROOT; row = roles.parent[row] as number)
-      for (const sum of this.#byRole.get(roles.paths[row] as string)?.filter(applies) ?? []) {
+      for (const sum of sumsByRole(this.#entries)
+        .get(roles.paths[row] as string)
+        ?.filter(applies) ?? []) {
         const room = sum.limit.tier === 'revocable' ? into.revocable : into.unreserved;
         for (const k of space.names.keys())
           room[k] = Math.min(room[k] as number, Math.max(0, this.#left(sum, row, k)));

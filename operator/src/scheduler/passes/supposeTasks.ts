@@ -58,6 +58,7 @@ function withRunning(real: Allocation, running: readonly TaskView[]): Allocation
   };
   return {
     snapshot: () => gathered,
+    roles: () => snapshot.roles,
     tasksOn: (agent) => tasksOn.get(agent) ?? [],
     followAgents(onChange) {
       for (const { id } of agents) onChange(id);

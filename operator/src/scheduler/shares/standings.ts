@@ -21,6 +21,7 @@ export interface IndexSources extends Pick<SchedulerTools, 'world' | 'clock' | '
     | 'shareTree'
     | 'lastFigures'
     | 'pastUse'
+    | 'roles'
   >;
   readonly index: TaskIndex;
 }

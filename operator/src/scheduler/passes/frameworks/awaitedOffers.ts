@@ -126,9 +126,7 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
     own === undefined
       ? []
       : all.filter((offer) => offer.framework === own && fits(group.resources, offer.resources));
-  const books =
-    isExposed(tools.workloads, tools.allocation.snapshot().snapshot.roles, group) &&
-    forecast.shares;
+  const books = isExposed(tools.workloads, tools.allocation.roles(), group) && forecast.shares;
   for (const { name, offered, expected } of pools.filter((pool) => pool.expected.length > 0)) {
     const tree = tools.allocation.shareTree(name);
     const order = new RoleOrder(withClients(tools, tree, group), group.resources);

@@ -85,7 +85,7 @@ function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   if (world.frameworks.list().length === 0) return [];
   const waiting = front().filter(({ group }) => !group.offer?.isAssumed);
   if (waiting.length === 0) return [];
-  const { roles } = allocation.snapshot().snapshot;
+  const roles = allocation.roles();
   if (!hasReclaim(roles) || !hasGuarantees(roles)) return [];
   const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
   const isGuaranteed = (group: TaskGroup): boolean => {
