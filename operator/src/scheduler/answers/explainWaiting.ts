@@ -18,6 +18,7 @@ import { describePoolWait } from '../queue/decidePoolWait.ts';
 import { withPoolWait } from '../queue/poolWaits.ts';
 import { describeRetryWait, withRetryWait } from '../queue/retryWaits.ts';
 import { describeGathering } from '../records/gatheringRecords.ts';
+import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
 import { roomBeingMade } from '../records/roomBeingMade.ts';
 import type { Gathering, Preemption } from '../workload.ts';
 import { explainShare } from './explainShare.ts';
@@ -56,8 +57,9 @@ function withNotes(report: PendingReport, ...notes: readonly (string | undefined
 }
 
 function explainOnOpenAgents(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
-  const { group, preemptions, gathering, preemption } = waiting;
-  const notes = { roomBeingMade: roomBeingMade(preemptions) };
+  const [{ world }, { group, preemptions, gathering, preemption }] = [sources, waiting];
+  const victims = preemptions.filter(isOpen).flatMap((record) => record.victims);
+  const notes = { roomBeingMade: roomBeingMade(preemptions, liveVictims(world, { victims })) };
   if (preemption === undefined)
     return decidePendingReport(simulateAll(sources, group), group, notes);
   const lasting = preemption.backlogReasons.of(group);
@@ -66,7 +68,7 @@ function explainOnOpenAgents(sources: ClusterSources, waiting: WaitingGroup): Pe
   if ((found.obstacle ?? group.gang ?? gathering) === undefined)
     return wordReport(UNCOUNTED, undefined, notes);
   const figures = found.figures();
-  const report = explainFrom(figures, waiting, preemption);
+  const report = explainFrom(figures, { ...waiting, ...notes }, preemption);
   if (sources.nowMs - figures.atMs < DATED_FROM_MS || preemption.obstacles.areCurrent(figures))
     return report;
   return withNotes(report, `the agents were counted at ${isoTime(figures.atMs)}`);
@@ -75,12 +77,11 @@ function explainOnOpenAgents(sources: ClusterSources, waiting: WaitingGroup): Pe
 /** Adds the present state of limits, preemption, gathering and shares to the figures. */
 function explainFrom(
   figures: Figures,
-  waiting: WaitingGroup,
+  waiting: WaitingGroup & { readonly roomBeingMade: string | undefined },
   preemption: PreemptionAnswers,
 ): PendingReport {
-  const { group, preemptions, gathering } = waiting;
+  const { group, gathering, roomBeingMade: beingMade } = waiting;
   const { sources } = preemption.obstacles;
-  const beingMade = roomBeingMade(preemptions);
   const simulation = simulateQuota(sources, group);
   const why = whyForbidden(sources, waiting);
   const noPlan = noPlanFor(group, preemption);

@@ -11,18 +11,21 @@ const USUAL_GRACE_MS = 60_000;
 
 /**
  * Describes the tasks that are being stopped to make room for pending instances. Returns undefined
- * if no tasks are being stopped.
+ * if there are none. `live` has the victims that have not ended, of which some may wait for the others.
  */
 export function roomBeingMade(
   preemptions: readonly Pick<
     Preemption,
     'phase' | 'agent' | 'victims' | 'moves' | 'startedAt' | 'graceDeadline' | 'message'
   >[],
+  live: readonly { readonly deleting: boolean }[] = [],
 ): string | undefined {
   const leaving = preemptions.filter(({ phase }) => LEAVING.has(phase));
   const open = leaving.filter(({ moves, victims }) => moves === undefined && victims.length > 0);
   if (open.length === 0) return tasksBeingMoved(leaving.flatMap(({ moves = [] }) => moves));
-  const count = open.flatMap(({ victims }) => victims).length;
+  const stopping = live.filter(({ deleting }) => deleting).length;
+  const count = stopping || open.flatMap(({ victims }) => victims).length;
+  const later = live.length > count ? `, and ${live.length - count} more later` : '';
   const agents = [...new Set(open.map(({ agent }) => agent))].join(', ');
   const deadline = open
     .filter(
@@ -35,7 +38,7 @@ export function roomBeingMade(
   const until = deadline === undefined ? '' : `, with a grace period until ${deadline}`;
   const rules = [...new Set(open.flatMap(rulesOf))];
   const ground = rules.length === 0 ? '' : ` (${nameRules(rules)})`;
-  return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped to make room on ${agents}${until}${ground}`;
+  return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped to make room on ${agents}${until}${later}${ground}`;
 }
 
 function tasksBeingMoved(moves: readonly TaskMove[]): string | undefined {
