@@ -86,7 +86,7 @@ export interface TaskGroup {
   readonly takesOnlyFreeRoom?: true;
   /** True for a replica of an old template. The room that a rollout needs is not meant for it. */
   readonly isOutdated?: boolean;
-  /** Set if the task replaces a smaller one: the most live tasks that its rollout needs. */
+  /** Set if the task replaces a smaller one: the most live tasks that its rollout needs, or infinity. */
   readonly growsTo?: number;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
   readonly service?: string;

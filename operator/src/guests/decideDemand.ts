@@ -1,12 +1,13 @@
 import { largestFirst } from '../../../common/model/gang.ts';
 import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
-import { entryOf } from '../../../common/model/memo.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import { fits, sumOf } from '../../../common/model/resources.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
 import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
+import { type OldTask, revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { isReplica, ownerKindOf } from '../tasks/ownerKinds.ts';
@@ -140,24 +141,31 @@ function withElastic(
   );
 }
 
-/** Tells the groups of a rollout whether they have an old template, and how far they may grow. */
+/**
+ * Tells the groups of a rollout whether they have an old template, and how far they may grow. A Pod
+ * that holds the room of a smaller one needs no bound, because that room is used only once.
+ */
 function withRolloutTerms(
   pending: readonly GuestDemand[],
-  { succession: { rollout } }: DemandFacts,
+  { succession: { rollout, own } }: DemandFacts,
 ): readonly GuestDemand[] {
-  if (rollout?.deployment.current === undefined) return pending;
-  const { growsTo, deployment } = rollout;
-  const groups = new Map<TaskGroup, TaskGroup>();
+  const [growsTo, current] = [rollout?.growsTo, rollout?.deployment.current];
+  if (current === undefined && own.length === 0) return pending;
+  const vacancies = new Map(own.map((vacancy) => [vacancy.instance, vacancy]));
+  const asOutdated = memoize((group: TaskGroup) => ({ ...group, isOutdated: true }));
+  const asGrowing = memoize((group: TaskGroup) => ({ ...group, growsTo: growsTo ?? Infinity }));
   return pending.map((demand) => {
-    // No old Pod waits while a rollout grows.
-    const isOutdated = replicaSetOf(demand.pod) !== deployment.current;
-    if (!isReplica(demand.pod) || (growsTo === undefined && !isOutdated)) return demand;
-    const { group } = demand.task;
-    const terms = growsTo === undefined ? { isOutdated } : { growsTo };
-    const marked = entryOf(groups, group, () => ({ ...group, ...terms }));
-    return { ...demand, task: { ...demand.task, group: marked } };
+    const { pod, task } = demand;
+    const isOutdated = current !== undefined && replicaSetOf(pod) !== current;
+    const grows = growsTo !== undefined || outgrows(pod, vacancies.get(task.instance)?.old);
+    if (!isReplica(pod) || !(isOutdated || grows)) return demand;
+    const group = isOutdated ? asOutdated(task.group) : asGrowing(task.group);
+    return { ...demand, task: { ...task, group } };
   });
 }
+
+const outgrows = (pod: GuestPod, old: OldTask | undefined) =>
+  old && revisionOf(pod) !== revisionOf(old.pod) && !fits(taskViewOf(pod).resources, old.resources);
 
 function withNewFirst(
   pending: readonly GuestDemand[],

@@ -220,10 +220,11 @@ function sizeForScaleDown({ staying }: Members, { spec }: Owner): number {
   return surplus === 0 ? 0 : replicas + surplus;
 }
 
-/** True while a Deployment has Pods of several ReplicaSets, and some of them wait. */
-export function isRollingOut({ gated, staying, leaving }: Members): boolean {
+/** True while a Pod of a Deployment waits, and another revision has a Pod or has left room. */
+export function isRollingOut({ gated, staying, leaving }: Members, left: readonly Vacancy[]) {
   if (gated[0]?.guest.owner.kind !== 'Deployment') return false;
-  return new Set([...gated, ...staying, ...leaving].map(replicaSetOf)).size > 1;
+  const pods = [...gated, ...staying, ...leaving, ...left.map(({ old }) => old.pod)];
+  return new Set(pods.map(revisionOf)).size > 1;
 }
 
 export const replicaSetOf = (pod: GuestPod): string => controllerOf(pod)?.name ?? '';
@@ -264,7 +265,7 @@ function rolloutOf(
   { owner, ofOwner }: SuccessionFacts,
   vacancies: readonly Vacancy[],
 ): Rollout | undefined {
-  if (typeof owner !== 'object' || !isRollingOut(ofOwner)) return undefined;
+  if (typeof owner !== 'object' || !isRollingOut(ofOwner, vacancies)) return undefined;
   if (!canShrink(owner) && !owner.fallsBack) return undefined;
   const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;

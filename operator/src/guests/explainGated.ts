@@ -125,9 +125,9 @@ function explainShape(
     preemption,
   });
   const ofRollout = () => {
+    // The notes suggest downtime or more room, which is bad advice while waiting may bring room.
+    if (roomBeingMade(preemptions) || (queue.turn?.why && !queue.rollout)) return [];
     if (queue.rollout) return sources.whyRolloutWaits(queue.rollout) ?? [];
-    // `rolloutNote` suggests downtime, which is bad advice while waiting may bring room.
-    if (queue.turn?.why || roomBeingMade(preemptions)) return [];
     const mayPreempt = queue.turn?.needsTurn && !preemption.forgoesVictims(group.jobKey);
     return mayPreempt && preemption.propose(group, []).plans.length > 0
       ? 'the rollout needs no action, because preemption makes room for its extra Pod after the delays of reclaim (afterSeconds, minRunSeconds)'

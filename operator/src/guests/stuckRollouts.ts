@@ -130,7 +130,8 @@ export class StuckRollouts {
       this.#findPredecessor(step.candidates, { group: wanted, sinceMs }, rollout);
     // The pools that `fallbackSeconds` leaves open come first.
     const found = (wait && findFor(withPoolWait(group, wait))) ?? findFor(group);
-    return found && (await this.#evict(rollout, demand, found));
+    if (found || !rollout.growsTo) return found && (await this.#evict(rollout, demand, found));
+    return 'the rollout evicts no old Pod, because the larger new Pod would not fit in its place; free the rest on the node of an old Pod, add room, or request less';
   }
 
   /** Joins the vacancies of one agent if the new Pod is too large for each, but fits in them together. */

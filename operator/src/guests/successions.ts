@@ -43,8 +43,8 @@ export async function gatherOwner(
   const { ref } = ownerKindOf(owner).succession;
   if (!owner || !ref) return undefined;
   const { ofOwner, vacancies } = readOwnerPods(options, key);
-  if (!(vacancies[0] || isRollingOut(ofOwner) || hasRevisions(ofOwner) || hasGap(ofOwner)))
-    return undefined;
+  const rollsOut = isRollingOut(ofOwner, vacancies);
+  if (!(vacancies[0] || rollsOut || hasRevisions(ofOwner) || hasGap(ofOwner))) return undefined;
   // Other API groups have kinds of the same name. A stored vacancy does not record the group.
   const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;
   const group =
@@ -56,7 +56,7 @@ export async function gatherOwner(
     return error.code === 'notFound' && group !== undefined ? ('gone' as const) : undefined;
   });
   if (typeof object !== 'object' || owner.kind !== 'Deployment') return object;
-  const current = isRollingOut(ofOwner) ? await readCurrent(options, object, ofOwner) : undefined;
+  const current = rollsOut ? await readCurrent(options, object, ofOwner) : undefined;
   return withFallback(options, { ...object, current }, ofOwner);
 }
 

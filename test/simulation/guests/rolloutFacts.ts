@@ -36,6 +36,14 @@ function readDeployment(api: FakeApiServer, key: { namespace: string; name: stri
   return { replicas: spec?.replicas ?? 1, deadlineMs: 1000 * seconds };
 }
 
+/** Returns the uids of the Pods whose room a PodSet holds for their successors. */
+export const heldRoomIn = (api: FakeApiServer): ReadonlySet<string | undefined> =>
+  new Set(
+    ([...api.all(POD_SETS)] as PodSetObject[]).flatMap(
+      ({ status }) => status?.successors?.map(({ uid }) => uid) ?? [],
+    ),
+  );
+
 /** Input: the active Pods of one owner. Its records say for which Pods others were evicted. */
 export function readRollout(api: FakeApiServer, pods: readonly Pod[]): RolloutFacts | undefined {
   const size = rolloutSizeOf(api, pods);

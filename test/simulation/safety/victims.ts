@@ -16,6 +16,7 @@ import {
   isRunning,
   rolloutSizeOf,
 } from '../guests/guestFacts.ts';
+import { heldRoomIn } from '../guests/rolloutFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { matches, readPod } from '../untidy/cluster.ts';
 import { type BudgetObject } from '../untidy/disruptionController.ts';
@@ -272,16 +273,23 @@ function mayBeEssential(
   );
 }
 
-/** Whether the work has been replacing a Pod of its own with a larger one at some time since `sinceMs`. */
-const mayGrow = (facts: Facts, { owner, shapes, isUpdating }: Need, sinceMs: number): boolean =>
-  facts
-    .aliveSince(sinceMs)
-    .some(
-      (old) =>
-        old.owner === owner &&
-        (isUpdating || deploymentOf(old) !== undefined) &&
-        shapes.some(({ amounts }) => copiesIn(old.amounts, amounts) < 1),
-    );
+/**
+ * Whether the work has been replacing a Pod of its own with a larger one at some time since `sinceMs`.
+ * A replica that has ended counts for as long as its room is held.
+ */
+function mayGrow(facts: Facts, { owner, shapes, isUpdating }: Need, sinceMs: number): boolean {
+  const [held, recent] = [heldRoomIn(facts.api), new Set(facts.aliveSince(sinceMs))];
+  const isPredecessor = (old: PodRecord): boolean =>
+    old.kind === 'guest' && isOfService(old.pod) && !isActive(old)
+      ? recent.has(old) || held.has(old.pod.metadata.uid)
+      : recent.has(old) && (isUpdating || deploymentOf(old) !== undefined);
+  return facts.pods.some(
+    (old) =>
+      old.owner === owner &&
+      isPredecessor(old) &&
+      shapes.some(({ amounts }) => copiesIn(old.amounts, amounts) < 1),
+  );
+}
 
 /** In its own role, a task needs no higher priority if it is essential or grows, or if the victim is misplaced. */
 const arePeers = (taker: Rank, rank: Rank): boolean =>

@@ -98,6 +98,8 @@ export interface Job extends Shape {
   readonly update?: { readonly held: Amounts };
   /** The nodes on which the rollout of a guest keeps the room of an old Pod for its successor. */
   readonly rolloutNodes?: readonly string[];
+  /** The sizes of the replicas that are leaving, or whose room is held for their successors. */
+  readonly vacated?: readonly Amounts[];
   /** The sizes of a guest's Pods, which differ in a rollout. */
   readonly sizes?: readonly Amounts[];
   readonly status: Pick<JobStatus, 'conditions' | 'pending' | 'preemptions' | 'gathering'>;

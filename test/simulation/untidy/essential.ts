@@ -112,10 +112,12 @@ export const growsInto = (
   victims: readonly LivePod[],
 ): boolean =>
   job.mayPreempt &&
-  (job.update !== undefined || job.rollout !== undefined) &&
   [
     ...(job.update ? [job.update.held] : []),
-    ...cluster.pods.flatMap(({ task, amounts }) => (task?.job === job.name ? [amounts] : [])),
+    ...(job.vacated ?? []),
+    ...cluster.pods.flatMap(({ task, amounts }) =>
+      (job.update || job.rollout) && task?.job === job.name ? [amounts] : [],
+    ),
   ].some((old) => copiesIn(old, job.amounts) < 1) &&
   isLive(pod) &&
   arePeers(job, jobOf(cluster, pod)) &&

@@ -11,8 +11,10 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { asJobCommit } from '../frameworkJobs.ts';
-import { isEvicted } from '../guests/guestFacts.ts';
+import { isActive, isEvicted, isOfService, isReleased } from '../guests/guestFacts.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
+import { heldRoomIn } from '../guests/rolloutFacts.ts';
+import { readRequests } from '../safety/facts/amounts.ts';
 import { type Amounts, type Cluster, type Job, perResource, readCluster, sum } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { Pauses } from './pauses.ts';
@@ -24,13 +26,16 @@ interface Update {
   readonly old: ReadonlySet<string | undefined>;
 }
 
+/** A PodSet may store the hold on the room of a Pod this long after that Pod has gone. */
+const STORE_MS = 2_000;
+
 export const templateOf = ({ spec }: ServiceJobObject): string =>
   JSON.stringify([spec.template, spec.podTemplate, spec.update?.restart]);
 
 /**
  * Follows the API server's writes, and adds to the cluster the facts that depend on their order:
- * which Quotas are in effect, which services are being updated, which may use gathered room, and
- * which jobs pause their preemptions.
+ * which Quotas are in effect, which services are being updated, which may use gathered room, which
+ * replicas have left, and which jobs pause their preemptions.
  */
 export class Observer {
   readonly api: FakeApiServer;
@@ -39,6 +44,8 @@ export class Observer {
   onQuota: () => void = () => undefined;
   readonly #ledger = new QuotaLedger();
   readonly #updates = new Map<string, Update>();
+  /** The replicas that have left or are leaving, by uid. */
+  readonly #left = new Map<string | undefined, { readonly pod: Pod; readonly goneMs: number }>();
   #established = new Set<string | undefined>();
 
   constructor(api: FakeApiServer) {
@@ -57,12 +64,14 @@ export class Observer {
 
   get cluster(): Cluster {
     const cluster = readCluster(this.api);
+    const vacated = Map.groupBy(this.#predecessors(), jobNameOf);
     const withHistory = (job: Job): Job => {
       const update = this.#updates.get(job.name);
       const isEstablished = this.#established.has(job.name);
       return {
         ...job,
         ...(update && { update, needed: Math.max(2, job.needed ?? 0) }),
+        vacated: vacated.get(job.name)?.map(({ spec }) => readRequests(spec)) ?? [],
         isEstablished,
         isPaused: this.pauses.has(job.name),
       };
@@ -89,6 +98,15 @@ export class Observer {
 
   get #quotas(): readonly QuotaObject[] {
     return [...this.api.all(QUOTAS)] as QuotaObject[];
+  }
+
+  /** Returns the replicas that are leaving, or whose room is held. */
+  #predecessors(): readonly Pod[] {
+    const sinceMs = this.api.clock.monotonicMs() - STORE_MS;
+    const held = heldRoomIn(this.api);
+    return [...this.#left].flatMap(([uid, { pod, goneMs }]) =>
+      goneMs >= sinceMs || held.has(uid) ? [pod] : [],
+    );
   }
 
   #reviewQuotas(): void {
@@ -120,6 +138,9 @@ export class Observer {
 
   #podChanged({ change }: Commit): void {
     const pod = change.object as Pod;
+    const goneMs = change.type === 'deleted' ? this.api.clock.monotonicMs() : Infinity;
+    if (isReleased(pod) && isOfService(pod) && (change.type === 'deleted' || !isActive(pod)))
+      this.#left.set(pod.metadata.uid, { pod, goneMs });
     if (isEvicted(pod) || pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined)
       this.#established.delete(jobNameOf(pod));
   }
