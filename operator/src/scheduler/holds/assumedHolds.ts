@@ -31,8 +31,8 @@ interface Plan {
  * *assumes* a Pod before it binds it. Work that arrives during the dry runs and writes would
  * otherwise start in that room, and be evicted too.
  *
- * The plan may yet be refused, so such a hold does nothing but keep room and quota: it rescinds no
- * offer, gets no stand-in, and leaves the instance's other hold as it is.
+ * The plan may yet be refused, so such a hold does nothing but keep room and quota: it takes no
+ * offered room, gets no stand-in, and leaves the instance's other hold as it is.
  */
 export class AssumedHolds implements HoldSource {
   readonly #plans = new Set<Plan>();
