@@ -25,7 +25,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
-import { fits } from '../../../../common/model/resources.ts';
+import { fits, isEmpty } from '../../../../common/model/resources.ts';
 import type { Allocation } from '../../allocator/types.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
@@ -57,10 +57,9 @@ export function roomForUpdate(
   request: UpdateRequest,
   decide: Decide,
 ): Replaceable<TaskView> {
-  const { group } = request;
   const propose = lazy(() => askPreemption(sources, request));
   const found = findRoom(sources, request, { decide, propose });
-  const takesFreeRoom = (task: TaskView) => takesMore(task, group, found.agents?.get(task));
+  const takesFreeRoom = (task: TaskView) => takesMore(task, request.group, found.agents?.get(task));
   if (!found.preempting && !request.served && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   return findRoom(current, request, { decide, propose });
@@ -76,12 +75,16 @@ function findRoom(
   request: UpdateRequest,
   { decide, propose }: { readonly decide: Decide; readonly propose: () => ProposedVictims },
 ): Replaceable<TaskView> {
-  const { group, served } = request;
+  const { group, served, candidates } = request;
   const inPlace = roomInPlace(sources, request, decide);
   if (inPlace !== undefined) return inPlace;
-  const isOwn = ({ heldFor, holder, isAssumed }: Allocation) =>
-    heldFor === group.jobKey && holder && (isAssumed || served?.has(holder.instance));
-  const holds = new Set(holdsIn(sources.snapshot().snapshot).filter(isOwn));
+  // Another job may await the reserved room of an old task, and is charged outside the reservation
+  // until that task ends. Both would wait for ever, although each pass finds quota for both.
+  const isLeftOut = ({ heldFor, holder, isAssumed, agent }: Allocation) =>
+    heldFor === group.jobKey
+      ? holder && (isAssumed || served?.has(holder.instance))
+      : served && candidates.some((old) => old.agent === agent && !isEmpty(old.reserved));
+  const holds = new Set(holdsIn(sources.snapshot().snapshot).filter(isLeftOut));
   const now = decide(simulateWithout(sources, group, { victims: [], holds }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
   if (now.held === undefined || now.tasks.length > 0 || served) return now;
@@ -191,10 +194,9 @@ const isCountedHold = (allocation: Allocation, { holds }: LeftOut): boolean =>
   allocation.kind === 'hold' && !allocation.yieldsToHolds && holds?.has(allocation) !== true;
 
 function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: LeftOut): Simulation {
-  const gathered = sources.snapshot();
-  const { snapshot, ledger } = gathered;
+  const { snapshot, ledger } = sources.snapshot();
   const podSlots = slotsWithout(sources, leftOut);
-  const allHolds = holdsIn(gathered.snapshot);
+  const allHolds = holdsIn(snapshot);
   const holds = allHolds.filter((hold) => isCountedHold(hold, leftOut));
   if (leftOut.victims.length === 0 && holds.length === allHolds.length)
     return simulate(sources, group, snapshot, { podSlots });
