@@ -47,6 +47,8 @@ interface Contents {
   readonly routeOf?: RouteOf;
   /** Leaves out the tasks that are only assumed for a framework. */
   readonly waitingIn: (pool?: string) => readonly WaitingClass[];
+  /** The roles whose waiting tasks count in the entitlements, also if they are only assumed. */
+  readonly waitingRoles?: readonly string[];
 }
 
 export type WaitingClass = CountedClass & Pick<TaskGroup, 'onlyReclaims'>;
@@ -60,6 +62,7 @@ export class ShareBooks {
   readonly pools: ReadonlyMap<string, ShareBook>;
   /** Returns the tasks that wait and could run in a pool, entitled or not. Default: in any pool. */
   readonly waitingIn: Contents['waitingIn'];
+  readonly waitingRoles: Contents['waitingRoles'];
   readonly #contents: Contents;
   readonly #routeOf: RouteOf | undefined;
   readonly #withoutAgents = new Map<string, ShareBook>();
@@ -72,6 +75,7 @@ export class ShareBooks {
     this.roles = roles;
     this.entitlements = entitlements;
     this.waitingIn = waitingIn;
+    this.waitingRoles = contents.waitingRoles;
     this.#routeOf = routeOf;
     const byPool = routeOf && Map.groupBy(running, ({ pool }) => pool);
     const open = (

@@ -71,7 +71,7 @@ export class Precedence {
   readonly #unbooked: (readonly [TaskGroup, AgentId])[] = [];
   readonly #books = lazy(() => this.#sources.books());
   /** The entitlements may be a few seconds old, and say nothing about a role that did not wait then. */
-  readonly #known = lazy(() => Map.groupBy(this.#books().waitingIn(), ({ role }) => role));
+  readonly #known = lazy(() => new Set(this.#books().waitingRoles));
   readonly #ofFrameworks = lazy(() => waitingIn(this.#sources));
   readonly exposedFrameworks = lazy(() => exposedFrameworks(this.#sources));
   readonly #fitting = new Map<TaskGroup, boolean>();

@@ -151,7 +151,8 @@ export class Shares {
       ...waiting,
     ];
     const staying = stayingAmong(running);
-    const contents = { roles, running: staying, idle };
+    const waitingRoles = waiting.filter(({ count }) => count > 0).map(({ role }) => role);
+    const contents = { roles, running: staying, idle, waitingRoles };
     if (routes === undefined) {
       const entitlements = this.#divideCluster(
         { agents: snapshot.agents, roles },
