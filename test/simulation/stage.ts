@@ -1,3 +1,4 @@
+import { PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Webhook } from '../../common/ports/webhook.ts';
@@ -58,6 +59,12 @@ const CONFIG: ConfigChanges = {
   noticeWebhooks: [NOTICE_URL],
 };
 
+/**
+ * The placeholders of a waiting gang ask the next pool every five minutes, by a clock that may run
+ * fast. So after this much quiet, they end no rest. Source: docs/guide/node-autoscaling.md.
+ */
+const NEXT_ASK_MS = 280_000;
+
 /** A cluster with the real operator. By default it has one replica, whose watches never lag. */
 export class Stage {
   readonly clock = new FakeClock();
@@ -96,7 +103,10 @@ export class Stage {
     this.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
     api.onCommit((commit) => {
       const lines = describeCommit(asJobCommit(commit));
-      if (lines.length > 0 || commit.ref.plural === PODS.plural)
+      const isNextAsk =
+        PLACEHOLDER_LABEL in (commit.change.object.metadata.labels ?? {}) &&
+        clock.monotonicMs() - this.changedMs >= NEXT_ASK_MS;
+      if ((lines.length > 0 || commit.ref.plural === PODS.plural) && !isNextAsk)
         this.changedMs = clock.monotonicMs();
       for (const line of lines) this.history.record('   ', line);
     });
