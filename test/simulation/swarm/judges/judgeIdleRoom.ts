@@ -1,9 +1,9 @@
 import { jobNameOf } from '../../guests/guestJobs.ts';
-import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { branch, ownerOf, policyBetween } from '../../sharing/scene.ts';
 import { copies } from '../../sharing/taskClasses.ts';
 import { isOpen, type LivePod } from '../../untidy/cluster.ts';
-import { outranks } from '../../untidy/reference.ts';
+import { fits, outranks } from '../../untidy/reference.ts';
 import type { Run } from '../run.ts';
 import { canStart, type Demand, demandsOf, isFor } from './demands.ts';
 import { pronounce } from './judge.ts';
@@ -72,6 +72,23 @@ function hasStalled({ run, facts, scene }: Rest, { sinceMs, heldMs, nodes }: Spe
   );
 }
 
+/**
+ * Whether an update of more important work has stopped the Pod, and the successor fits on a held node.
+ * That room is then held for the successor until the Pod has ended, wherever it runs, and is not gathered.
+ * Source: docs/adr/0004-holds-follow-victims.md.
+ */
+function awaitsSuccessor(rest: Rest, holder: Demand, pod: LivePod): boolean {
+  const { facts, scene } = rest;
+  const [job, nodes] = [ownerOf(scene, pod), heldNodes(rest, holder)];
+  return (
+    pod.state === 'terminating' &&
+    stopIntent(recordOf(facts, pod)) === 'restart' &&
+    job !== undefined &&
+    outranks(job, holder.job) &&
+    scene.agents.some((agent) => nodes.includes(agent.name) && fits(scene, job, agent))
+  );
+}
+
 function excuseFor(rest: Rest, holder: Demand, spell: Spell): string | undefined {
   const [{ scene, facts }, { job }, { sinceMs }] = [rest, holder, spell];
   const names = new Set(startsSince(rest, sinceMs).map(({ pod }) => jobNameOf(pod)));
@@ -100,6 +117,9 @@ function excuseFor(rest: Rest, holder: Demand, spell: Spell): string | undefined
       (pod) => ownerOf(scene, pod)?.framework && victims.some(({ uid }) => uid === pod.uid),
     ),
     'a task without a time limit has not ended for 30 minutes': hasStalled(rest, spell),
+    'the room is held for a more important successor': scene.pods.some((pod) =>
+      awaitsSuccessor(rest, holder, pod),
+    ),
     'a Pod is slow to stop': scene.pods.some(
       ({ state, node }) => state === 'terminating' && heldNodes(rest, holder).includes(node),
     ),
