@@ -342,7 +342,7 @@ export function essentialCount({ spec }: JobObject, isUpdating: boolean): number
   return Math.max(Math.max(1, available ?? 0) + margin, spec.gang?.minCount ?? 0);
 }
 
-const neededBy = (job: ServiceJobObject): number =>
+export const neededBy = (job: ServiceJobObject): number =>
   job.kind === ADHOC_JOBS.kind || habitsOf(job) ? 0 : essentialCount(job, false);
 
 export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {

@@ -1,7 +1,9 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { asJobCommit } from '../../frameworkJobs.ts';
-import { isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { guestJobs, isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { readRollout } from '../../guests/rolloutFacts.ts';
 import { copiesIn, namesIn } from '../../safety/facts/amounts.ts';
 import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import type { Quota } from '../../safety/facts/quotaRules.ts';
@@ -21,6 +23,7 @@ import {
   isWithin,
   type Job,
   type LivePod,
+  neededBy,
   poolOf,
   readPod,
   waitingCount,
@@ -218,12 +221,24 @@ interface VictimTimes {
   chosenMs?: number;
 }
 
+/** Old Pods that fill a rollout alone have no margin. The eviction of one creates it, so it cannot protect that one. */
+function jobsBefore({ facts: { api }, scene }: Rest, victim: Pod): Scene['jobs'] {
+  const own = guestJobs(api).find(({ metadata }) => metadata.name === jobNameOf(victim));
+  const rollout = own && readRollout(api, [...own.pods, victim]);
+  return scene.jobs.map((job) =>
+    job.name === own?.metadata.name && rollout?.needed === 0
+      ? { ...job, rollout, needed: neededBy(own) }
+      : job,
+  );
+}
+
 function judgeEviction(rest: Rest, { pod, owner = '' }: PodRecord, times: VictimTimes): void {
   const { run, facts, scene } = rest;
+  const jobs = jobsBefore(rest, pod);
   const faultIf = (state: LivePod['state']) => {
     const victim: LivePod = { ...readPod(pod, facts.api), state };
     const pods = scene.pods.map((other) => (other.uid === victim.uid ? victim : other));
-    return faultOfEviction({ ...rest, scene: { ...scene, pods } }, victim);
+    return faultOfEviction({ ...rest, scene: { ...scene, pods, jobs } }, victim);
   };
   const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS);
   const { runningMs = -Infinity, chosenMs = Infinity } = times;
