@@ -24,6 +24,8 @@ interface Update {
   readonly held: Amounts;
   /** The uids of the Pods that the update replaces. */
   readonly old: ReadonlySet<string | undefined>;
+  /** An update that has failed without a rollback replaces no more tasks, and so needs no margin. */
+  hasFailed?: boolean;
 }
 
 /** A PodSet may store the hold on the room of a Pod this long after that Pod has gone. */
@@ -31,6 +33,8 @@ const STORE_MS = 2_000;
 
 export const templateOf = ({ spec }: ServiceJobObject): string =>
   JSON.stringify([spec.template, spec.podTemplate, spec.update?.restart]);
+
+const isFailed = ({ status }: ServiceJobObject): boolean => status?.update?.state === 'FAILED';
 
 /**
  * Follows the API server's writes, and adds to the cluster the facts that depend on their order:
@@ -70,7 +74,8 @@ export class Observer {
       const isEstablished = this.#established.has(job.name);
       return {
         ...job,
-        ...(update && { update, needed: Math.max(2, job.needed ?? 0) }),
+        ...(update && { update }),
+        ...(update && !update.hasFailed && { needed: Math.max(2, job.needed ?? 0) }),
         vacated: vacated.get(job.name)?.map(({ spec }) => readRequests(spec)) ?? [],
         isEstablished,
         isPaused: this.pauses.has(job.name),
@@ -153,10 +158,12 @@ export class Observer {
     const previous = change.previous as ServiceJobObject;
     if (job.status?.update?.finishedAt && !previous.status?.update?.finishedAt)
       this.#endUpdates(name);
+    const update = this.#updates.get(name);
+    if (update && isFailed(job) !== isFailed(previous)) update.hasFailed = isFailed(job);
     if (templateOf(job) === templateOf(previous)) return;
     const pods = this.cluster.pods.filter(({ task }) => task?.job === name);
     if (pods.length === 0 && this.#awaitsParent(job)) return;
-    const former = this.#updates.get(name)?.held;
+    const former = update?.held;
     const held = perResource((resource) =>
       Math.max(
         former?.[resource] ?? 0,
