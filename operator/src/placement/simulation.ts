@@ -1,6 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { entryOf, lazy } from '../../../common/model/memo.ts';
+import { addCount, entryOf, lazy } from '../../../common/model/memo.ts';
 import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
@@ -245,7 +245,7 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   #count({ agent, jobUid, pod }: Step, by: 1 | -1): void {
-    increment(this.#addedPods, agent, by);
+    addCount(this.#addedPods, agent, by);
     if (jobUid !== undefined) this.spreadOf(jobUid).change(agent, by);
     if (pod !== undefined) for (const { rules } of this.#contexts.values()) rules?.change(pod, by);
   }
@@ -277,9 +277,9 @@ class JobSpread {
   }
 
   change(agent: AgentId, by: 1 | -1): void {
-    increment(this.#byAgent, agent, by);
+    addCount(this.#byAgent, agent, by);
     for (const [attribute, counts] of this.#byValue)
-      increment(counts, this.#attributesOf(agent)[attribute], by);
+      addCount(counts, this.#attributesOf(agent)[attribute], by);
   }
 
   on(agent: AgentId): number {
@@ -288,7 +288,7 @@ class JobSpread {
 
   onlyAgent(ignored: readonly AgentId[]): AgentId | undefined {
     const counts = new Map(this.#byAgent);
-    for (const agent of ignored) increment(counts, agent, -1);
+    for (const agent of ignored) addCount(counts, agent, -1);
     const [first, second] = [...counts].filter(([, tasks]) => tasks > 0);
     return second === undefined ? first?.[0] : undefined;
   }
@@ -300,12 +300,8 @@ class JobSpread {
   #count(attribute: string): Map<string | undefined, number> {
     const counts = new Map<string | undefined, number>();
     for (const [agent, tasks] of this.#byAgent)
-      increment(counts, this.#attributesOf(agent)[attribute], tasks);
+      addCount(counts, this.#attributesOf(agent)[attribute], tasks);
     this.#byValue.set(attribute, counts);
     return counts;
   }
-}
-
-function increment<Key>(counts: Map<Key, number>, key: Key, by: number): void {
-  counts.set(key, (counts.get(key) ?? 0) + by);
 }
