@@ -7,6 +7,7 @@ import {
   amountOf,
   isEmpty,
   isHugePages,
+  max,
   min,
   NO_RESOURCES,
   type Resources,
@@ -128,18 +129,21 @@ function splitReservations(
         (!volume.shared && lost.some((task) => task.volumes.includes(reservationId))),
   );
   if (suspended.length === 0) return { total, reservations };
+  const here = ledger.tasks.filter((task) => task.agent === node.metadata.name);
+  const tasks = inChargeOrder(here).map(taskAllocation);
+  const bound = reservations.filter((each) => !each.volume || !suspended.includes(each));
+  const idle = idleIn(bound, tasks);
   const inEffect = reservations.flatMap((each) => {
     if (!suspended.includes(each)) return each;
-    const part = min(each.resources, returned?.get(each.reservationId) ?? NO_RESOURCES);
+    // The used part returns as the node opens. A pass may come before the cycle that decides the rest.
+    const used = isClosed || each.volume ? NO_RESOURCES : subtract(each.resources, idle(each));
+    const part = min(each.resources, max(used, returned?.get(each.reservationId) ?? NO_RESOURCES));
     return isEmpty(part) ? [] : { ...each, resources: part };
   });
   const split = { total, reservations: inEffect, suspendedReservations: suspended };
   if (isClosed && !isTolerable(nodeFault(node, agent))) return split;
   // No other task may take the reserved room that is not in effect.
-  const here = ledger.tasks.filter((task) => task.agent === node.metadata.name);
-  const tasks = inChargeOrder(here).map(taskAllocation);
-  const bound = reservations.filter((each) => !each.volume || !suspended.includes(each));
-  const [idle, idleInEffect] = [idleIn(bound, tasks), idleIn(inEffect, tasks)];
+  const idleInEffect = idleIn(inEffect, tasks);
   const withheld = suspended
     .filter(({ volume }) => volume === undefined)
     .map((each) => ({ ...each, resources: subtract(idle(each), idleInEffect(each)) }));
