@@ -156,13 +156,15 @@ export function judgeIdleRoom(run: Run, stepMs: number): Sampler {
     if (spells.size === 0 && !workloads(facts).some(({ status }) => status?.gathering)) return;
     const rest = read();
     const demands = demandsOf(rest);
-    for (const [subject, { sinceMs }] of spells) {
+    for (const [subject, { sinceMs, idleMs, heldMs }] of spells) {
       const holder = demands.find(({ name }) => name === subject);
       const hasStarted = startsSince(rest, sinceMs).some(({ pod }) =>
         jobNameOf(pod)?.startsWith(subject),
       );
       if (hasStarted) pronounce(run, 'idle room', 'holds', { subject });
-      if (hasStarted || !holder || calmSinceMs >= sinceMs) spells.delete(subject);
+      // A brief hold that ended long ago does not date the next one, which awaits other tasks.
+      const isForgotten = idleMs <= DECIDED_MS && facts.nowMs - heldMs > LONG_MS;
+      if (hasStarted || isForgotten || !holder || calmSinceMs >= sinceMs) spells.delete(subject);
     }
     for (const holder of demands) {
       const nodes = heldNodes(rest, holder);
