@@ -7,11 +7,17 @@ import {
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit, habitsOf } from '../../frameworkJobs.ts';
-import { jobNameOf } from '../../guests/guestJobs.ts';
+import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
-import { isOperator, isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import {
+  deploymentOf,
+  isOperator,
+  isServing,
+  type PodRecord,
+  stopIntent,
+} from '../../safety/facts/podRecord.ts';
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
@@ -131,11 +137,26 @@ function hasWithdrawn({ frameworks }: Run, job: KubeObject, sinceMs: number): bo
   );
 }
 
+/** When each owner last went from no serving Pod to one. */
+type Recoveries = ReadonlyMap<string | undefined, number>;
+
+/**
+ * A Deployment that is down in a rollout asks for a Pod of its old template too, and nobody can know
+ * whether the new one will become ready. If it does, the Deployment deletes the Pod that still waits.
+ */
+const hasRecovered = (facts: Facts, set: KubeObject, recoveries: Recoveries, sinceMs: number) =>
+  facts.pods.some((record) => {
+    const upMs = recoveries.get(record.owner) ?? -Infinity;
+    const isWithdrawn = !record.placed && (record.endedMs ?? -Infinity) >= upMs;
+    return upMs >= sinceMs && isWithdrawn && (deploymentOf(record) ?? '') === recordedJobOf(set);
+  });
+
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
   { preemptor, agent, phase, rule, victims, moves = [], message, startedAt }: PreemptionRecord,
   owner: KubeObject,
+  recoveries: Recoveries,
 ): void {
   const { facts } = run.stage;
   const named = [...victims, ...moves].flatMap(
@@ -152,6 +173,8 @@ function judgeOutcome(
     'a framework without REQUEST leaves room unused': isAffordableGuess(run, owner),
     'a framework withdraws its request for a task that has returned':
       message?.includes('no longer needed') && hasWithdrawn(run, owner, sinceMs),
+    'a Deployment that was down serves again, and withdraws its waiting Pod':
+      message?.includes('no longer needed') && hasRecovered(facts, owner, recoveries, sinceMs),
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
       (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
@@ -222,15 +245,19 @@ export function judgeStops(run: Run): Judge {
   const { api, facts } = run.stage;
   const latest = new Map<string | undefined, PodRecord>();
   const losses = new Map<string | undefined, readonly number[]>();
+  const recoveries = new Map<string | undefined, number>();
   api.onCommit((commit) => {
     const { object, previous } = asJobCommit(commit).change;
     for (const record of recordsOf(object))
       if (!isOpen(record) && recordsOf(previous).some((old) => old.id === record.id && isOpen(old)))
-        judgeOutcome(run, record, object);
+        judgeOutcome(run, record, object, recoveries);
     const [before, after] = [latest.get(object.metadata.uid), facts.recordOf(object)];
     if (after === undefined) return;
     latest.set(object.metadata.uid, after);
     if (stopIntent(after) && !before?.stopped) judgeLoop(run, after);
+    const beginsToServe = isServing(after) && !isServing(before);
+    if (beginsToServe && facts.podsOf(after.owner ?? '').filter(isServing).length === 1)
+      recoveries.set(after.owner, facts.nowMs);
     if (!isServing(before) || isServing(after)) return;
     const lostMs = losses.get(after.owner) ?? [];
     judgeMinimum(run, after, lostMs);
