@@ -61,7 +61,9 @@ function checkObstacles(
   const obstacleOf = obstacles.obstacleOf.bind(obstacles);
   obstacles.obstacleOf = (group) => {
     const [stored, fresh] = [obstacleOf(group), freshObstacle(obstacles.sources, group)];
-    if (stored !== fresh && !(stored === 'rule' && seesLaterPorts(group)))
+    // A taken port also leaves a task with only those agents that the quota checks forbid.
+    const mayBePort = stored === 'rule' || (stored === 'guarantee' && fresh === undefined);
+    if (stored !== fresh && !(mayBePort && seesLaterPorts(group)))
       fail(
         `the obstacle of ${group.jobKey} is ${fresh ?? 'gone'}, but the operator has ${stored ?? 'none'}`,
       );
