@@ -86,6 +86,18 @@ export function readySince(pod: Pod): number | undefined {
   return ready === undefined ? undefined : (timeOf(ready.lastTransitionTime) ?? 0);
 }
 
+/**
+ * Like `readySince`, but corrects a time in the future by the lead of the node's clock. It trusts
+ * any other time, because a late kubelet would seem to have been ready for longer than it has.
+ */
+export function readyAtMs(
+  task: { pod: Pod; createdAtMs: number } | undefined,
+  nowMs: number,
+): number {
+  const readyMs = (task && readySince(task.pod)) ?? 0;
+  return task && readyMs > nowMs ? readyMs - Math.max(0, clockOffsetMs(task)) : readyMs;
+}
+
 /** When the deletion was requested; the deletion timestamp is one grace period later. */
 export function killRequestedMs(pod: Pick<Pod, 'metadata'>): number | undefined {
   const deadlineMs = timeOf(pod.metadata.deletionTimestamp);

@@ -4,7 +4,7 @@ import { isNodeReady } from '../../../capacity/agents.ts';
 import { holdKey } from '../../../capacity/hold.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { type EndCause, endOf, endOfPod } from '../../../tasks/endCause.ts';
-import { timeOf } from '../../../tasks/podTimes.ts';
+import { readyAtMs, timeOf } from '../../../tasks/podTimes.ts';
 import { chargedTaskOf, isLeaving, type TaskView } from '../../../tasks/taskView.ts';
 import { dryRunEvictions } from '../../evictions/evictVictims.ts';
 import { moveKey } from '../../holds/moveHolds.ts';
@@ -182,9 +182,9 @@ function isPrepared(tools: PlanTools, { startedAt }: Preemption, move: TaskMove)
   if (old === undefined || isLeaving(old)) return true;
   if (!maySafelyStop(tools, move)) return false;
   if (move.order !== 'StartFirst') return true;
+  const readyMs = readyAtMs(newTaskOf(tools.world, move), tools.clock.nowMs());
   // The clock of the new task's node may be behind.
-  const sinceMs = Math.max(newTaskOf(tools.world, move)?.readySinceMs ?? 0, parseTime(startedAt));
-  return tools.clock.nowMs() - sinceMs >= STEADY_MS;
+  return tools.clock.nowMs() - Math.max(readyMs, parseTime(startedAt)) >= STEADY_MS;
 }
 
 /** True if the task's workload stays as available as the order of the move promises. */
