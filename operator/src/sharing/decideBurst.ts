@@ -207,13 +207,12 @@ export const coversRunTime = (declaredMs: number): boolean =>
 
 /** Returns the usual length of a burst: at least twice its gathering, during which room was idle. */
 export function burstLengthMs(facts: BurstFacts, gatheredMs: number): number {
-  const excesses = excessesOf(facts);
-  const untilAhead = excesses.map(({ path, wanted, entitled, average, isShrinking }) => {
+  const untilAhead = excessesOf(facts).map(({ path, wanted, entitled, average, isShrinking }) => {
     if (average >= Math.min(wanted, AHEAD * entitled)) return 0;
     const halfLives = Math.log2((wanted - average) / Math.max(0, wanted - AHEAD * entitled));
     return facts.halfLifeMsOf(path) * (isShrinking ? Math.min(2, halfLives) : halfLives);
   });
-  return asPhaseMs(Math.max(2 * gatheredMs, excesses.length === 0 ? 0 : Math.min(...untilAhead)));
+  return asPhaseMs(Math.max(2 * gatheredMs, untilAhead.length > 0 ? Math.min(...untilAhead) : 0));
 }
 
 /** Returns the branches at the level of a path, with its own. */
