@@ -3,7 +3,6 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
-import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
@@ -16,7 +15,7 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+import { isLeaving } from '../../tasks/taskView.ts';
 import { decideFirstVictims } from '../evictions/decideFirstVictims.ts';
 import { ReclaimPace } from '../evictions/reclaimPace.ts';
 import { RefusedEvictions } from '../evictions/refusedEvictions.ts';
@@ -27,9 +26,9 @@ import type { ClusterSources } from '../obstacles/simulate.ts';
 import { decideStep } from '../records/decideStep.ts';
 import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import {
+  agentOf,
   isOpen,
   liveVictims,
-  ranOn,
   replacedTaskOf,
   saveChanges,
 } from '../records/preemptionRecords.ts';
@@ -248,13 +247,6 @@ async function drive(
   if (round.steps.some(({ phase }) => phase === 'Held')) tools.nudge(workload.role);
   return { kind: 'requeueAfter', delayMs: CHECK_MS };
 }
-
-/** Returns where the instance of a record has a live task, or where its preempting task ran. */
-const agentOf = (world: PlanTools['world'], { key, uid }: Workload, record: Preemption) =>
-  heldPodsOf(world.pods)
-    .of({ jobKey: key, instance: record.instance })
-    .map(taskViewOf)
-    .findLast((task) => task.jobUid === uid && !task.terminal)?.agent ?? ranOn(world, record);
 
 /** While the old task of an update runs, a preemption lasts only as long as the update asks for it. */
 function instanceFacts(

@@ -41,6 +41,13 @@ export function ranOn(world: World, record: Preemption): string | undefined {
   return task?.terminal === true && task.agent ? task.agent : undefined;
 }
 
+/** Returns where the instance of a record has a live task, or where its preempting task ran. */
+export const agentOf = (world: World, { key, uid }: Workload, record: Preemption) =>
+  heldPodsOf(world.pods)
+    .of({ jobKey: key, instance: record.instance })
+    .map(taskViewOf)
+    .findLast((task) => task.jobUid === uid && !task.terminal)?.agent ?? ranOn(world, record);
+
 /**
  * True if an update preempts for the successor of this live task. A record's id has the generation of
  * that successor. The task must be older than the record, because generations may be reused.
@@ -153,13 +160,15 @@ export async function abandon(
   key: string,
   causes: ReadonlyMap<number, { readonly why: string; readonly reason?: string | undefined }>,
 ): Promise<void> {
+  const [workload, nowMs] = [tools.workloads.get(key), tools.clock.nowMs()];
   const records = openPreemptions(tools.workloads, key).flatMap((record) => {
     const { why, reason } = causes.get(record.instance) ?? {};
-    if (why === undefined) return [];
-    return {
-      ...finished(record, 'Abandoned', why, tools.clock.nowMs()),
-      ...(reason && { reason }),
-    };
+    if (why === undefined || workload === undefined) return [];
+    // A move stays open for the new places of its tasks, even after it has served its instance.
+    const on =
+      record.moves && record.phase !== 'Intended' && agentOf(tools.world, workload, record);
+    if (on) return finished(record, 'Completed', `was placed on ${on}`, nowMs);
+    return { ...finished(record, 'Abandoned', why, nowMs), ...(reason && { reason }) };
   });
   await saveChanges(tools, key, records);
 }
