@@ -82,12 +82,8 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
     ...expectedMembers(facts, gang, pending[0]),
   ];
   if (!gang.isForming) return { pending: members, blocked };
-  const excess = guestGangExcess(
-    gang.head,
-    members.map(({ task }) => task),
-    { policy, bounds },
-  );
-  const fault = excess ?? missingMembers(gang);
+  const tasks = members.map(({ task }) => task);
+  const fault = guestGangExcess(gang.head, tasks, { policy, bounds }) ?? missingMembers(gang);
   return fault === undefined ? { pending: members, blocked } : blockAll(fault);
 }
 

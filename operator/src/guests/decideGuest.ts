@@ -58,22 +58,12 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const isManaged = isGated || admitted !== undefined || (facts.admits && !isSystemPod(pod));
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
   const reading = decideReading(pod, facts);
-  const settings = withPriorityClass(pod, readSettings(pod, reading), {
-    priorityClasses: facts.priorityClasses,
-    reading,
-  });
-  const {
-    role,
-    tier,
-    priority: own,
-    fault,
-  } = admitted
-    ? {
-        ...admitted,
-        role: decidePayer(rolePath(admitted.role), payerFacts(pod, facts)),
-        fault: undefined,
-      }
+  const settings = withPriorityClass(pod, readSettings(pod, reading), { ...facts, reading });
+  const payerFor = (recorded: string) => decidePayer(rolePath(recorded), payerFacts(pod, facts));
+  const decided = admitted
+    ? { ...admitted, role: payerFor(admitted.role), fault: undefined }
     : decideTerms(pod, settings, { ...facts, reading, isManaged, isGated });
+  const { role, tier, priority: own, fault } = decided;
   const priority =
     own === 0 && isManaged && !fault ? defaultPriority(pod, settings, tier, facts) : own;
   // A rollout may change the PriorityClass, and its Pods must still take each other's place.
@@ -160,7 +150,7 @@ function decideTerms(
   const { roles } = payers;
   const inherited = facts.parent && chargedTaskOf(facts.parent)?.role;
   const named = (name: string | undefined, by: 'Pod' | 'namespace') =>
-    name === undefined ? undefined : decideRole(roles, { name, by }, payers);
+    name === undefined ? undefined : decideRole({ name, by }, payers);
   const verdicts = [
     named(settings.role, 'Pod'),
     decideQueueRole(pod, facts, payers),

@@ -77,20 +77,13 @@ export function decideDebts(
   growth: Growth,
 ): (repaid: readonly TaskView[], leaving: readonly TaskView[]) => readonly Debt[] {
   const parts = addedParts(use, growth);
+  const chargesOf = (tasks: readonly TaskView[]) => tasks.map((task) => use.chargeOf(task));
   return (repaid, leaving) =>
     parts.flatMap(({ limit, resource, amount, used, added }) => {
       const totalOf = (tasks: readonly TaskView[]): number =>
-        amountOf(
-          totalChargeOf(
-            tasks.map((task) => use.chargeOf(task)),
-            limit,
-          ),
-          resource,
-        );
-      const promised = amountOf(
-        promisedIn(ledger, limit, ({ inherited }) => inherited),
-        resource,
-      );
+        amountOf(totalChargeOf(chargesOf(tasks), limit), resource);
+      const inherited = promisedIn(ledger, limit, (entry) => entry.inherited);
+      const promised = amountOf(inherited, resource);
       const total = used + promised;
       if (totalOf(repaid) >= added || total - totalOf(leaving) <= amount) return [];
       return {

@@ -106,11 +106,8 @@ export function blockedVacancy({
   if (owner.spec?.podManagementPolicy === 'Parallel') return undefined;
   const instance = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
   if (vacancies.some((vacancy) => vacancy.instance === instance)) return undefined;
-  const existing = new Set(
-    Object.values(ofOwner)
-      .flat()
-      .map(({ guest }) => guest.instance),
-  );
+  const pods = Object.values(ofOwner).flat();
+  const existing = new Set(pods.map(({ guest }) => guest.instance));
   const vacancy = vacancies.find(
     (each) => each.instance > instance && !existing.has(each.instance),
   );

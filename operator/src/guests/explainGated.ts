@@ -94,10 +94,8 @@ export function withNearestRoles(
 ): JobFault {
   if (fault.unknownRole === undefined) return fault;
   const usable = roles.list().filter((role) => namespaceFault(role, namespace) === undefined);
-  const names = nearestNames(
-    fault.unknownRole,
-    usable.map(({ spec }) => spec.path),
-  );
+  const paths = usable.map(({ spec }) => spec.path);
+  const names = nearestNames(fault.unknownRole, paths);
   if (names.length === 0) return fault;
   const hint = names.some((name) => name.includes('/')) ? ' (in a label, write . for /)' : '';
   const message = `${fault.message}; the nearest roles that the namespace may use: ${names.join(', ')}${hint}`;

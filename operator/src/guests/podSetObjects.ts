@@ -8,8 +8,7 @@ import { type ConditionValue, withCondition } from '../runtime/rules/conditions.
 import { writeStatus } from '../runtime/statusWriter.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import { keepsRoom } from '../scheduler/workload.ts';
-import { timeOf } from '../tasks/podTimes.ts';
-import type { GuestPod } from './rules/members.ts';
+import { createdMsOf, type GuestPod } from './rules/members.ts';
 
 export type PodSetStatus = NonNullable<PodSetObject['status']>;
 
@@ -88,9 +87,8 @@ export function waitingStatus(
 }
 
 /** True between the creation of an object and the write of its first status. */
-export const isBeingCreated = ({ metadata, status }: PodSetObject, nowMs: number): boolean =>
-  status?.conditions === undefined &&
-  nowMs - (timeOf(metadata.creationTimestamp) ?? 0) < CREATION_MS;
+export const isBeingCreated = (object: PodSetObject, nowMs: number): boolean =>
+  object.status?.conditions === undefined && nowMs - createdMsOf(object) < CREATION_MS;
 
 /** Deletes the object, unless a record was added since it was read. */
 export async function deletePodSet(kube: KubeApi, object: PodSetObject): Promise<void> {

@@ -3,6 +3,7 @@ import { podSetKeyOf, UNOWNED } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -150,11 +151,8 @@ export class PodSetWorkloads implements WorkloadSource {
     return keepingRoomAmong(this.#options.world.podSets.list()).map(this.#workloadOf);
   }
 
-  readonly #workloadOf = (object: PodSetObject): Workload => {
-    const workload = this.#workloads.get(object) ?? this.#newWorkload(object);
-    this.#workloads.set(object, workload);
-    return workload;
-  };
+  readonly #workloadOf = (object: PodSetObject): Workload =>
+    entryOf(this.#workloads, object, () => this.#newWorkload(object));
 
   #newWorkload(object: PodSetObject): Workload<GuestDemand> {
     const { kube, clock } = this.#options;

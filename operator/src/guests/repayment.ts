@@ -54,10 +54,7 @@ export class Repayment {
    * Returns true once nothing is owed. `stopped` holds the Pods that this reconcile has evicted, which
    * the cache may not show yet. The new victims are added to it.
    */
-  async advance(
-    growth: Growth & { readonly after: TaskView },
-    stopped: Set<string>,
-  ): Promise<boolean> {
+  async advance(growth: Growth, stopped: Set<string>): Promise<boolean> {
     const { world, recorder } = this.#options;
     const { after } = growth;
     const consumption = this.#options.consumption();
@@ -72,13 +69,9 @@ export class Repayment {
     // A launch may still fail, so no Pod is evicted for it yet.
     const launches = this.#options.coming().flatMap((pod) => liveTaskOf(pod) ?? []);
     const leaving = [...tasks.filter(isLeaving), ...launches];
-    const candidates = tasks.filter(
-      (task) => task.role === after.role && canRepay(task) && !isLeaving(task),
-    );
-    const essentials = Essentials.among(
-      tasks.filter((task) => task.role === after.role && !isLeaving(task)),
-    );
-    for (const task of spareFirst(candidates, essentials)) {
+    const staying = tasks.filter((task) => task.role === after.role && !isLeaving(task));
+    const essentials = Essentials.among(staying);
+    for (const task of spareFirst(staying.filter(canRepay), essentials)) {
       const debt = debtsWithout(leaving).find(({ isReducedBy }) => isReducedBy(task));
       if (debt === undefined) continue;
       const why = `the protected Pod ${after.key} ${this.#cause} and ${debt.overrun}`;

@@ -69,11 +69,9 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
 
 async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Promise<void> {
   const { jobKey: by = '', agent, instance, resources } = preemptor;
-  const [pod, uid, task] = [
-    cacheKey(victim.metadata),
-    victim.metadata.uid ?? '',
-    chargedTaskOf(victim),
-  ];
+  const { uid = '' } = victim.metadata;
+  const pod = cacheKey(victim.metadata);
+  const task = chargedTaskOf(victim);
   const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
   const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no room after its release; a PriorityClass with preemptionPolicy Never prevents this`;
   const event = {

@@ -83,22 +83,18 @@ export class StuckRollouts {
   readonly noteOn = ({ deployment }: Rollout): string | undefined =>
     this.#notes.get(attemptOf(deployment));
 
-  readonly makeRoom = async (queue: PodSetQueue): Promise<void> => {
-    const { key, rollout } = queue;
-    const due = rollout === undefined ? [] : this.#dueDemands(queue);
-    if (rollout === undefined || due.length === 0 || this.#justTried.get(key)) return;
+  readonly makeRoom = async ({ key, rollout, pending, tickets }: PodSetQueue): Promise<void> => {
+    if (rollout === undefined) return;
+    const nowMs = this.#options.clock.nowMs();
+    const due = pending.filter(
+      ({ task }) => nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
+    );
+    if (due.length === 0 || this.#justTried.get(key)) return;
     this.#justTried.set(key, true, PATIENCE_MS);
     const demand = due.find(({ pod }) => replicaSetOf(pod) === rollout.deployment.current);
     if (demand === undefined) return;
     this.#notes.set(attemptOf(rollout.deployment), await this.#advance(rollout, demand), NOTE_MS);
   };
-
-  #dueDemands({ pending, tickets }: PodSetQueue): readonly GuestDemand[] {
-    const nowMs = this.#options.clock.nowMs();
-    return pending.filter(
-      ({ task }) => nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
-    );
-  }
 
   #gather({ deployment, vacancies }: Rollout, pod: GuestPod): RolloutFacts {
     return {

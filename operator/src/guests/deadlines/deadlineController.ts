@@ -1,12 +1,7 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { NAMESPACE_ADMIT, OWN_DEADLINE } from '../../../../common/model/guest.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import {
-  ignoring,
-  isKubeError,
-  type KubeObject,
-  type ListPage,
-} from '../../../../common/ports/kubeApi.ts';
+import { ignoring, isKubeError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -100,17 +95,14 @@ export class DeadlineController implements Controller {
   async #search(namespace: string): Promise<WorkResult> {
     const { kube, world } = this.#options;
     try {
-      let next: { readonly continueToken?: string } | undefined = {};
-      while (next !== undefined) {
-        const { items, continueToken }: ListPage<OwnerObject> = await kube.list(BATCH_JOBS, {
-          namespace,
-          limit: PAGE_SIZE,
-          ...next,
-        });
-        for (const job of items.filter(hasCredit))
+      let continueToken: string | undefined;
+      do {
+        const options = { namespace, limit: PAGE_SIZE, ...(continueToken && { continueToken }) };
+        const page = await kube.list<OwnerObject>(BATCH_JOBS, options);
+        for (const job of page.items.filter(hasCredit))
           this.#follow(`${namespace}/${job.metadata.name}`);
-        next = continueToken ? { continueToken } : undefined;
-      }
+        continueToken = page.continueToken;
+      } while (continueToken);
     } catch (error) {
       if (!isKubeError(error, 'forbidden', 'notFound')) throw error;
       const pods = world.pods.byIndex('dependsOn', `Namespace/${namespace}`);

@@ -8,20 +8,18 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { closesDefaultRole } from '../../capacity/namespaceRoles.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
-import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import type { PayerFacts } from './payer.ts';
 import type { Settings } from './settings.ts';
 
 type Fault = NonNullable<Guest['fault']>;
-type Roles = RoleTable['roleOf'];
 
 /** Finds the role that a Pod or its namespace names, by its path or by its form in a label. */
 export function decideRole(
-  roles: Roles,
   named: { readonly name: string; readonly by: 'Pod' | 'namespace'; readonly key?: string },
-  { namespace, namespaceRole }: Omit<PayerFacts, 'roles'>,
+  { roles, namespace, namespaceRole }: PayerFacts,
 ): Result<RolePath, Fault> {
   const name = rolePath(named.name);
   // A Pod cannot name the default role, or it could leave the limit of its namespace's role.

@@ -71,7 +71,7 @@ export function decideQueueRole(
   const roles = parseQueues(facts.queues);
   const name = roles.get(queue);
   if (name !== undefined)
-    return decideRole(payers.roles, { name, by: 'namespace', key: NAMESPACE_QUEUES }, payers);
+    return decideRole({ name, by: 'namespace', key: NAMESPACE_QUEUES }, payers);
   return refuse({
     reason: 'QueueNotFound',
     message: `queue \`${queue}\` in ${label} has no role; correct the label, or add ${queue}=ROLE to the namespace's annotation ${NAMESPACE_QUEUES}, which has ${shortList([...roles.keys()]) || 'no queue'}`,

@@ -1,5 +1,5 @@
 import { isInfrastructure } from '../../../../common/model/guest.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { World } from '../../runtime/world.ts';
@@ -70,9 +70,7 @@ export class PodPriorities {
       const role = isPreemptible ? task.role : NO_ROLE;
       const roles = entryOf(this.#tasks, priority, () => new Map<string, Map<string, number>>());
       const nodes = entryOf(roles, role, () => new Map<string, number>());
-      const { nodeName = '' } = pod.spec;
-      nodes.set(nodeName, (nodes.get(nodeName) ?? 0) + by);
-      if (nodes.get(nodeName) === 0) nodes.delete(nodeName);
+      addCount(nodes, pod.spec.nodeName ?? '', by);
       if (nodes.size === 0) roles.delete(role);
     } else if (namespace !== this.#ownNamespace) {
       const pods = entryOf(this.#expendable, priority, () => new Map<string, Pod>());

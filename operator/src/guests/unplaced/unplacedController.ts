@@ -2,7 +2,7 @@ import { agentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
-import { type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { type Resources, resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
@@ -81,14 +81,11 @@ export class UnplacedController implements Controller {
     const waiting = lazy(() => [...new Set(scheduler.front().map(({ group }) => group))]);
     const grounds = new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy, waiting });
     // The Pods behind the front of a backlog have a ground only if the front has.
+    const heads = lines.flatMap(([head]) =>
+      head && scheduler.backlogs.of(head.task.group.jobKey) && grounds.of(head) ? head.task : [],
+    );
     const behind = scheduler.backlogs
-      .among(
-        lines.flatMap(([head]) =>
-          head && scheduler.backlogs.of(head.task.group.jobKey) && grounds.of(head)
-            ? head.task
-            : [],
-        ),
-      )
+      .among(heads)
       .flatMap((backlog) => tasksBehind(backlog, RELEASES_PER_ROUND).filter(isDue));
     return decideReleases({
       lines: [...lines, ...this.#lines(behind)],
@@ -175,7 +172,7 @@ function gatherSites({ world, allocation, inMaintenance }: Options): readonly Si
         ({ kind }) => kind,
       );
       const others = holds.filter(({ heldFor }) => heldFor !== group.jobKey);
-      const free = subtract(agent.total, sumOf(tasks.map(({ resources }) => resources)));
+      const free = subtract(agent.total, resourcesOf(tasks));
       return subtract(free, roomFor(agent, group.role, [...tasks, ...others]).resources);
     };
     return {

@@ -66,8 +66,9 @@ export async function whatIfOwner(
   const claims = await gatherSupposedClaims(options, mayReadClaims ? pods : []);
   const demands = sets.map((set) => supposeDemand(options, set, claims));
   const [fault] = demands.flatMap(({ blocked }) => [...blocked.values()]);
+  const tasks = demands.map(({ pending }) => pending.map(({ task }) => task));
   const placed = await placeImagined(options, {
-    sets: demands.map(({ pending }) => pending.map(({ task }) => task)),
+    sets: tasks,
     namespace: object.metadata.namespace ?? '',
     running,
     hidesOtherNamespaces,
@@ -78,9 +79,7 @@ export async function whatIfOwner(
       : fault?.message;
   const pauses = placed.why === undefined ? [] : pauseNote(world, head);
   const unjudged = [placed.unjudged ?? [], pauses, omissionsOf(question, parts)].flat().join('; ');
-  const expected = demands
-    .flatMap(({ pending }) => pending)
-    .filter(({ task }) => task.isExpected).length;
+  const expected = tasks.flat().filter(({ isExpected }) => isExpected).length;
   return {
     running: running.length,
     wanted: Math.max(wanted, pods.length + expected),

@@ -60,6 +60,10 @@ export interface AgentRecord {
  * Does not: ever unsubscribe; it lives as long as the caches.
  */
 export class AgentCache {
+  /** Increases whenever a record changes. */
+  version = 0;
+  /** The open holds by agent, as of the last `detectChanges` or `updateHolds`. */
+  holds: ReadonlyMap<string, readonly Hold[]> = new Map();
   readonly #sources: AgentCacheSources;
   readonly #records = new Map<AgentId, AgentRecord>();
   readonly #invalid = new Set<AgentId>();
@@ -67,7 +71,6 @@ export class AgentCache {
   #changed = new Set<AgentId>();
   #assumed = new Set<Pod>();
   readonly #assumedOn = new Map<string, Pod[]>();
-  #holds = new Map<string, readonly Hold[]>();
   /** True if a Pod has changed since the holds were computed. */
   #areHoldsOld = false;
   #reservations = new Map<string, readonly AgentReservation[]>();
@@ -78,7 +81,6 @@ export class AgentCache {
   /** Time at which the next estimate expires or becomes valid. */
   #nextChangeMs = Number.POSITIVE_INFINITY;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
-  #version = 0;
   #totals = countTotals([], []);
   /** The agents that changed since `#totals`, with the facts that it counts. */
   readonly #counted = new Map<AgentId, AgentFacts>();
@@ -101,16 +103,6 @@ export class AgentCache {
       if (this.#isRenewal(event)) this.#noteEstimate(agentId(name), event.object);
       else this.#invalidateName(name);
     });
-  }
-
-  /** Increases whenever a record changes. */
-  get version(): number {
-    return this.#version;
-  }
-
-  /** The open holds by agent, as of the last `detectChanges` or `updateHolds`. */
-  get holds(): ReadonlyMap<string, readonly Hold[]> {
-    return this.#holds;
   }
 
   /**
@@ -235,7 +227,7 @@ export class AgentCache {
     const hadOffers = record.facts.allocations.some(({ kind }) => kind === 'offer');
     const withoutOffers = hadOffers ? record.withoutOffers : record;
     this.#records.set(agent, { facts, ledger: record.ledger, withoutOffers });
-    this.#version += 1;
+    this.version += 1;
     this.#notify(agent);
     return facts;
   }
@@ -275,7 +267,7 @@ export class AgentCache {
     const allocations = allocationsOn({
       tasks: ledger.tasks,
       offers: offersOn(id),
-      holds: this.#holds.get(id) ?? [],
+      holds: this.holds.get(id) ?? [],
       reservations: this.#reservations,
     });
     const agent = node && this.#agentOf(id, node, ledger, this.#suspects);
@@ -283,7 +275,8 @@ export class AgentCache {
   }
 
   #ledgerOn(agent: AgentId): Ledger {
-    return ledgerOf(this.#sources.world.pods.byIndex('node', agent), this.#assumedHere(agent));
+    const assumed = this.#assumedOn.get(agent)?.filter((pod) => !this.#isCached(pod)) ?? [];
+    return ledgerOf(this.#sources.world.pods.byIndex('node', agent), assumed);
   }
 
   #suspectsNow(): ReadonlySet<string> {
@@ -309,7 +302,7 @@ export class AgentCache {
     const record = this.#records.get(agent)?.withoutOffers;
     if (record === undefined || Array.from(this.#sources.offersOn(agent)).length > 0) return false;
     this.#notify(agent);
-    this.#version += 1;
+    this.version += 1;
     this.#records.set(agent, record);
     this.#changed.add(agent);
     return true;
@@ -328,14 +321,14 @@ export class AgentCache {
       if (this.#records.delete(agent)) this.#changed.add(agent);
       if (counted === NO_FACTS) this.#counted.delete(agent);
       else this.#counted.set(agent, counted);
-      this.#version += 1;
+      this.version += 1;
       return;
     }
     const facts = before === undefined ? now.facts : withFormer(before.facts, now.facts);
     // A heartbeat changes nothing, and must not invalidate what was computed from the snapshot.
     const ledger = before && isSameLedger(before.ledger, now.ledger) ? before.ledger : now.ledger;
     if (facts === before?.facts && ledger === before.ledger) return;
-    this.#version += 1;
+    this.version += 1;
     this.#records.set(agent, { facts, ledger });
     if (facts === before?.facts) return;
     this.#changed.add(agent);
@@ -371,16 +364,12 @@ export class AgentCache {
     this.#invalidateName(agent);
   }
 
-  #assumedHere(agent: AgentId): readonly Pod[] {
-    return this.#assumedOn.get(agent)?.filter((pod) => !this.#isCached(pod)) ?? [];
-  }
-
   #compareHolds(): void {
     const { world, holds } = this.#sources;
     const open = openHoldsNow(world, this.#assumed.values(), holds());
-    const now = new Map(Map.groupBy(open, (hold): string => hold.agent));
-    for (const name of changedAgents(now, this.#holds)) this.#invalidateName(name);
-    this.#holds = now;
+    const now = Map.groupBy(open, (hold): string => hold.agent);
+    for (const name of changedAgents(now, this.holds)) this.#invalidateName(name);
+    this.holds = now;
     this.#areHoldsOld = false;
   }
 

@@ -26,24 +26,20 @@ const keyOf = memoize((need: Need) => stableJson(need));
 export class WaitingTasks {
   /** Counts the calls of `replace`. */
   version = 0;
-  #all: readonly WaitingTask[];
+  /** The list stays the same array until it changes. */
+  all: readonly WaitingTask[];
   #lastInstance: number;
 
   constructor(restored: readonly WaitingTask[], lastInstance: number) {
-    this.#all = restored;
+    this.all = restored;
     this.#lastInstance = lastInstance;
-  }
-
-  /** The list stays the same array until it changes. */
-  get all(): readonly WaitingTask[] {
-    return this.#all;
   }
 
   /** Replaces all tasks. Room that is held for an assumed task passes to a new one that fits. */
   replace(needs: readonly Need[], heldOn: HeldOn): void {
     this.version += 1;
     const isHeld = ({ instance }: WaitingTask): boolean => heldOn(instance) !== undefined;
-    const heldFirst = this.#all.toSorted(
+    const heldFirst = this.all.toSorted(
       (left, right) => Number(isHeld(right)) - Number(isHeld(left)),
     );
     const former = Map.groupBy(heldFirst, ({ need }) => keyOf(need));
@@ -67,13 +63,13 @@ export class WaitingTasks {
           kept[at] ?? { need: kept[0]?.need ?? equals[0] ?? need, instance: numberFor(need) },
       );
     });
-    if (!isSameList(all, this.#all)) this.#all = all;
+    if (!isSameList(all, this.all)) this.all = all;
   }
 
   add(need: Need, instance = this.#nextInstance()): WaitingTask {
-    const known = this.#all.find((task) => keyOf(task.need) === keyOf(need));
+    const known = this.all.find((task) => keyOf(task.need) === keyOf(need));
     const task = { need: known?.need ?? need, instance };
-    this.#all = [...this.#all, task];
+    this.all = [...this.all, task];
     return task;
   }
 
@@ -88,7 +84,7 @@ export class WaitingTasks {
       equal(need.resources, launch.resources) &&
       equal(need.revocable, launch.revocable) &&
       (need.agent ?? agent) === agent;
-    const inRole = this.#all.filter(
+    const inRole = this.all.filter(
       ({ need }) => need.role === role && isEmpty(need.revocable) === isEmpty(launch.revocable),
     );
     const same = inRole.filter(({ need }) => isSame(need));
@@ -100,14 +96,14 @@ export class WaitingTasks {
       candidates.find(({ instance }) => heldOn(instance) === undefined) ??
       // A launch elsewhere does not show that an assumed task was the last one.
       candidates.find(({ need }) => need.source === 'requested');
-    if (task !== undefined) this.#all = this.#all.filter((other) => other !== task);
+    if (task !== undefined) this.all = this.all.filter((other) => other !== task);
     return task;
   }
 
   /** Gives tasks new numbers, so that they lose their holds and go on waiting. */
   renumber(matches: (task: WaitingTask) => boolean): void {
-    if (!this.#all.some(matches)) return;
-    this.#all = this.#all.map((task) =>
+    if (!this.all.some(matches)) return;
+    this.all = this.all.map((task) =>
       matches(task) ? { ...task, instance: this.#nextInstance() } : task,
     );
   }
