@@ -1,6 +1,8 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { fits } from '../../../../../common/model/resources.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import { mayUseGathered } from '../../../placement/gathering/rules.ts';
+import type { RescindableOffer } from '../../../placement/preemption/forecast.ts';
 import { Rights } from '../../../placement/preemption/rights.ts';
 import type { Terms } from '../../../placement/preemption/terms.ts';
 import { MAX_WAIT_MS } from '../../../placement/preemption/victimOrder.ts';
@@ -32,6 +34,11 @@ export function splitGatherers(
     !isRunningGang &&
     state.forecast.bursts.keepsRoomFor(gatherer) &&
     !(rights ??= new Rights(state, group, terms)).hasWaitedFor(gatherer.role);
+  // A gang that runs fails without its late members. So a framework first answers an offer that fits.
+  const fitsOwn = ({ framework, resources }: RescindableOffer): boolean =>
+    framework === group.offer?.framework && fits(group.resources, resources);
+  const awaitsAnswer = ({ open }: JudgedGatherer): boolean =>
+    open.some(({ isIdle }) => isIdle) && state.forecast.offers().some(fitsOwn);
   let goneMs: number | undefined;
   const mayUse = ({ workload, record, pool, open, group: gatherer }: JudgedGatherer): boolean =>
     workload.key === group.jobKey ||
@@ -51,7 +58,7 @@ export function splitGatherers(
     });
   state.forecast.visits += gatherers.length;
   const { usable = [], kept = [] } = Object.groupBy(gatherers, (gatherer) =>
-    mayUse(gatherer) ? 'usable' : 'kept',
+    mayUse(gatherer) && !awaitsAnswer(gatherer) ? 'usable' : 'kept',
   );
   return { usable, kept, changesAtMs: rights?.changesAtMs ?? Number.POSITIVE_INFINITY };
 }
