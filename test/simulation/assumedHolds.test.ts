@@ -14,8 +14,8 @@ const EVICTIONS = /evict/;
 /** Delays the matching calls, and creates the job `late` while the first of them waits. */
 async function arriveDuring(world: GuestWorld, calls: RegExp, instances = 2): Promise<void> {
   let isWaiting = false;
-  const test = (what: string): boolean => (calls.test(what) ? (isWaiting = true) : false);
-  world.network.webhook = { calls: { test } as RegExp, delayMs: 1_000, fails: false };
+  const isSlow = (what: string): boolean => (calls.test(what) ? (isWaiting = true) : false);
+  world.network.webhook = { calls: { test: isSlow } as RegExp, delayMs: 1_000, fails: false };
   await world.until(() => isWaiting, 30);
   world.service('late', 'batch', instances);
   await world.pass(0.8);

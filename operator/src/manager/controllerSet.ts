@@ -43,7 +43,7 @@ import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import { FrameworkWorkloads } from '../scheduler/frameworks/frameworkWorkloads.ts';
-import { Holds } from '../scheduler/holds/holds.ts';
+import { Holds, type HoldsOptions } from '../scheduler/holds/holds.ts';
 import { type OwnPodOptions, OwnPods } from '../scheduler/ownPods/ownPods.ts';
 import { EvictionWarnings } from '../scheduler/passes/frameworks/evictionWarnings.ts';
 import {
@@ -227,12 +227,12 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings({ world, clock, workloads: takers });
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
-  const storedDrains = () => gatherStoredDrains(world);
-  const onRelease = () => loop.trigger();
-  const holds = new Holds({ ...options, ...sources, storedDrains, onRelease }, [
-    new VolumeHolds(sources),
-  ]);
-  reviewSuccessorsOnStatus(world, holds);
+  const holds: Holds = createHolds({
+    ...options,
+    ...sources,
+    launcher,
+    onRelease: () => loop.trigger(),
+  });
   const unplaced = new UnplacedGuests(world, config.namespace);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
@@ -300,12 +300,15 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   return { frameworks, loop, launcher, suspects, scheduler, preemption, ...ofRoom };
 }
 
-/** A job's own status write can end an instance, and no reconcile follows it. */
-function reviewSuccessorsOnStatus({ serviceJobs }: World, { successors }: Holds): void {
-  serviceJobs.track((before) => {
+function createHolds(options: HoldsOptions): Holds {
+  const storedDrains = () => gatherStoredDrains(options.world);
+  const holds = new Holds({ ...options, storedDrains }, [new VolumeHolds(options)]);
+  // A job's own status write can end an instance, and no reconcile follows it.
+  options.world.serviceJobs.track((before) => {
     const { namespace = '', name = '' } = before?.metadata ?? {};
-    successors.noteWorkload(jobKeyOf('ServiceJob', namespace, name));
+    holds.successors.noteWorkload(jobKeyOf('ServiceJob', namespace, name));
   });
+  return holds;
 }
 
 const wirePlaceholders = (

@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { DryRunCache } from './dryRunCache.ts';
-import { DRY_RUN_USES, type DryRunUse } from './dryRunTimes.ts';
+import { DRY_RUN_USES } from './dryRunTimes.ts';
 
 const KEY = { shape: 'apps/web' };
 const IN_APPS = { namespace: 'apps', log: {} as Logger };
 
 function cacheFor(use: keyof typeof DRY_RUN_USES) {
   const clock = new FakeClock();
-  const cache = new DryRunCache<{ kind: string }>(clock, DRY_RUN_USES[use] as DryRunUse<string>);
+  const cache = new DryRunCache<{ kind: string }>(clock, DRY_RUN_USES[use]);
   return { clock, cache };
 }
 

@@ -3,7 +3,6 @@ import { fits } from '../../../common/model/resources.ts';
 import type { ControllerSet } from '../../../operator/src/manager/controllerSet.ts';
 import { limitOnAllAgents } from '../../../operator/src/placement/describeLimit.ts';
 import { failedCheck } from '../../../operator/src/placement/fitChecks.ts';
-import { groupPlacement } from '../../../operator/src/placement/groupPlacement.ts';
 import { quotaVeto, requestOn } from '../../../operator/src/placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../../operator/src/placement/roomWhenEmpty.ts';
 import type { Obstacle } from '../../../operator/src/scheduler/obstacles/obstacleTable.ts';
@@ -49,21 +48,11 @@ function freshObstacle(sources: ClusterSources, group: TaskGroup): Obstacle | un
   return isKept ? 'guarantee' : undefined;
 }
 
-function checkObstacles(
-  { preemption: { obstacles }, allocation }: ControllerSet,
-  fail: Fail,
-): void {
-  // An obstacle is exact for the snapshot of the last refresh, but the recount reads host ports from
-  // the present Pods. A port that is free only since then shows at the next refresh, and is checked then.
-  const seesLaterPorts = (group: TaskGroup): boolean =>
-    groupPlacement(group).hostPorts.length > 0 &&
-    obstacles.sources.snapshot() !== allocation.snapshot();
+function checkObstacles({ preemption: { obstacles } }: ControllerSet, fail: Fail): void {
   const obstacleOf = obstacles.obstacleOf.bind(obstacles);
   obstacles.obstacleOf = (group) => {
     const [stored, fresh] = [obstacleOf(group), freshObstacle(obstacles.sources, group)];
-    // A taken port also leaves a task with only those agents that the quota checks forbid.
-    const mayBePort = stored === 'rule' || (stored === 'guarantee' && fresh === undefined);
-    if (stored !== fresh && !(mayBePort && seesLaterPorts(group)))
+    if (stored !== fresh)
       fail(
         `the obstacle of ${group.jobKey} is ${fresh ?? 'gone'}, but the operator has ${stored ?? 'none'}`,
       );

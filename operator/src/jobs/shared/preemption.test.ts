@@ -54,7 +54,8 @@ const records = (name = 'vip') => job(name).status?.preemptions ?? [];
 const holds = () => {
   const { world, kube } = all;
   const workloads = combineWorkloads([new JobWorkloads({ world, kube, enqueue: () => undefined })]);
-  return new Holds({ world, clock, workloads, allocation: () => operator.set.loop.state }).list();
+  const { loop, launcher } = operator.set;
+  return new Holds({ world, clock, workloads, launcher, allocation: () => loop.state }).list();
 };
 const podsOf = (name: string): Pod[] =>
   ([...all.api.all(PODS)] as Pod[])

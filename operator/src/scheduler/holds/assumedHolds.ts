@@ -1,11 +1,10 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
-import type { AllocationState } from '../../offers/allocationState.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
-import { agentOfPod } from '../../tasks/agentOfPod.ts';
-import { isOfFramework, jobOfPod } from '../../tasks/jobOfPod.ts';
+import { isOfFramework } from '../../tasks/jobOfPod.ts';
+import type { Launcher } from '../../tasks/launcher.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { onceCreated, unendedTaskOf } from '../records/preemptionRecords.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
@@ -15,7 +14,7 @@ export type PlannedRoom = Omit<HoldRequest, 'purpose'>;
 
 interface Options {
   readonly world: World;
-  readonly allocation: () => Pick<AllocationState, 'launches'>;
+  readonly launcher: Pick<Launcher, 'assumed' | 'follow'>;
   /** Called when a plan is stored or given up, with the `holdKey`s that are then in doubt. */
   readonly onEnd: (doubted: readonly string[]) => void;
 }
@@ -23,7 +22,9 @@ interface Options {
 interface Plan {
   /** By `holdKey`. */
   readonly requests: Map<string, HoldRequest>;
-  readonly isOutdated: () => boolean;
+  readonly agents: readonly AgentId[];
+  /** The keys of the Pods that the plan has counted, or that have respected its holds. */
+  readonly known: Set<string>;
 }
 
 /**
@@ -40,6 +41,12 @@ export class AssumedHolds implements HoldSource {
 
   constructor(options: Options) {
     this.#options = options;
+    // A framework may launch on an offer that is older than the hold.
+    options.launcher.follow((agent) => {
+      for (const { known } of this.#plans)
+        for (const pod of options.launcher.assumed(agent))
+          if (!isOfFramework(pod)) known.add(cacheKey(pod.metadata));
+    });
   }
 
   /** The requests of all plans, in the order of their decisions. */
@@ -50,39 +57,36 @@ export class AssumedHolds implements HoldSource {
   /** Holds the rooms while `store` runs. Call it in the same synchronous step as the decision. */
   async during<T>(rooms: readonly PlannedRoom[], store: () => Promise<T>): Promise<T> {
     if (rooms.length === 0) return await store();
-    const agents = new Set<string | undefined>(rooms.map(({ agent }) => agent));
-    const known = new Set(this.#strangersOn(agents));
+    const agents = [...new Set(rooms.map(({ agent }) => agent))];
     const plan: Plan = {
       requests: new Map(
         rooms.map((room) => [holdKey(room), { ...room, purpose: PURPOSES.assumed }]),
       ),
-      isOutdated: () => this.#strangersOn(agents).some((key) => !known.has(key)),
+      agents,
+      known: new Set(this.#podsOn(agents)),
     };
     this.#plans.add(plan);
     try {
       return await store();
     } finally {
       this.#plans.delete(plan);
-      this.#options.onEnd(plan.isOutdated() ? rooms.map(holdKey) : []);
+      this.#options.onEnd(this.#hasStranger(plan) ? rooms.map(holdKey) : []);
     }
   }
 
   /** True if another party's Pod has appeared on any agent of the instance's plan since its decision. */
   isOutdated(key: string): boolean {
-    return [...this.#plans].some((plan) => plan.requests.has(key) && plan.isOutdated());
+    return [...this.#plans].some((plan) => plan.requests.has(key) && this.#hasStranger(plan));
   }
 
-  /** Returns the keys of the Pods that may not have respected a hold: all but the tasks of Mezzo's jobs. */
-  #strangersOn(agents: ReadonlySet<string | undefined>): readonly string[] {
-    const { world, allocation } = this.#options;
-    return [...agents]
-      .flatMap((agent = '') => world.pods.byIndex('node', agent))
-      .concat(
-        allocation()
-          .launches()
-          .filter((pod) => agents.has(agentOfPod(pod))),
-      )
-      .filter((pod) => pod.guest !== undefined || isOfFramework(pod) || !jobOfPod(pod))
+  #hasStranger({ agents, known }: Plan): boolean {
+    return this.#podsOn(agents).some((key) => !known.has(key));
+  }
+
+  #podsOn(agents: readonly AgentId[]): readonly string[] {
+    const { world, launcher } = this.#options;
+    return agents
+      .flatMap((agent) => [...world.pods.byIndex('node', agent), ...launcher.assumed(agent)])
       .map(({ metadata }) => cacheKey(metadata));
   }
 

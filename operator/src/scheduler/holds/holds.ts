@@ -35,6 +35,7 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
+import type { Launcher } from '../../tasks/launcher.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { unendedTaskOf } from '../records/preemptionRecords.ts';
@@ -54,6 +55,7 @@ import { SuccessorHolds } from './successorHolds.ts';
 
 export interface HoldsOptions extends ReplacementSources {
   readonly workloads: Workloads;
+  readonly launcher: Pick<Launcher, 'assumed' | 'follow'>;
   /** Whether tasks are moved to make room. */
   readonly move?: boolean | undefined;
   /** Called when room may have become free without an event. */

@@ -12,6 +12,7 @@ import {
   reportIntervalMs,
 } from '../../placement/decidePendingReport.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
@@ -130,7 +131,9 @@ export class Obstacles {
    */
   read(group: TaskGroup) {
     const { allocation, clock } = this.#options;
-    if (this.#refreshedInCycle !== allocation.cycles()) this.refresh();
+    // Ports are read from the present Pods, which an older snapshot would contradict.
+    const hasPorts = groupPlacement(group).hostPorts.length > 0;
+    if (hasPorts || this.#refreshedInCycle !== allocation.cycles()) this.refresh();
     else this.#sources = { ...this.sources, nowMs: clock.nowMs() };
     const obstacle = this.obstacleOf(group);
     const reader: Reader = { group, shown: obstacle, found: obstacle };
