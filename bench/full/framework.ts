@@ -13,6 +13,7 @@ export class Framework {
   readonly #target: Target;
   readonly #onFault: (fault: string) => void;
   readonly #calls: CallPool;
+  readonly #ended = new Set<string>();
   #streamId = '';
   #missing = 0;
 
@@ -50,7 +51,9 @@ export class Framework {
     if (event.type === 'OFFERS') this.#answer(event.offers.offers ?? []);
     if (event.type !== 'UPDATE') return;
     const { uuid, agent_id, task_id, state } = event.update.status;
-    if (ENDED.test(state)) this.#missing += 1;
+    // An update is repeated until it is acknowledged.
+    if (ENDED.test(state) && !this.#ended.has(task_id.value)) this.#missing += 1;
+    if (ENDED.test(state)) this.#ended.add(task_id.value);
     if (uuid !== undefined) void this.#call('ACKNOWLEDGE', { agent_id, task_id, uuid });
   }
 

@@ -2,16 +2,16 @@ import { round } from '../statistics.ts';
 import { costsOf, ratesOf, ratio, type Window } from './figures.ts';
 import { ROUND_MS } from './load.ts';
 import { endRun, type Size, sampleRounds, startUnderLoad, stopOperator, until } from './run.ts';
-import type { Owner, Wait } from './successors.ts';
+import { JOB_SORTS, type Owner, type Wait } from './successors.ts';
 
 const OVERLOAD_MS = 120_000;
-const CATCH_UP_PATIENCE_MS = 600_000;
+const CATCH_UP_PATIENCE_MS = 300_000;
 /** The operator has caught up once no end has waited this long. */
 const OVERDUE_MS = 5000;
 
 /**
  * Measures the operator under its load, doubles the ends for two minutes, and lets it catch up while
- * half of them go on. It has the default lease, so the run fails if it loses that.
+ * a tenth of them go on. It has the default lease, so the run fails if it loses that.
  */
 export async function measureOverload(size: Size): Promise<object> {
   const run = await startUnderLoad(size);
@@ -31,11 +31,19 @@ export async function measureOverload(size: Size): Promise<object> {
   const behind = { ...figuresIn(window), open: waits.filter(isOpen).length };
   const jobs = replacedPart(window, waits, ['plain', 'spread', 'large']);
   const guests = replacedPart(window, waits, ['guests']);
-  run.step('catching up');
-  load.endFactor = 0.5;
-  const hasCaughtUp = () =>
-    (waits.find(isOpen)?.fromMs ?? Infinity) > performance.now() - OVERDUE_MS;
-  const catchUpSeconds = await until('the backlog', load, hasCaughtUp, CATCH_UP_PATIENCE_MS);
+  run.step(`catching up with ${behind.open} ends`);
+  load.endFactor = 0.1;
+  const catchUp = (owners: readonly Owner[]) => {
+    const oldest = () => waits.find((wait) => isOpen(wait) && owners.includes(wait.owner));
+    const isDone = () => (oldest()?.fromMs ?? Infinity) > performance.now() - OVERDUE_MS;
+    return until(`the backlog of ${owners.join(', ')}`, load, isDone, CATCH_UP_PATIENCE_MS);
+  };
+  const [ofJobs, ofGuests, frameworks] = await Promise.all([
+    catchUp(JOB_SORTS),
+    catchUp(['guests']),
+    catchUp(['frameworks']),
+  ]);
+  const catchUpSeconds = { jobs: ofJobs, guests: ofGuests, frameworks };
   const last = await stopOperator(run);
   endRun(run);
   return {

@@ -155,7 +155,6 @@ function startLeader(sliceMs?: number) {
     epoch: () => 1,
   };
   const allocation = (): AllocationState => loop.state;
-  const holds = new Holds({ ...shared, allocation }, [bookings]);
   const launcher = createLauncher({
     ...shared,
     whyOverLimit: () => undefined,
@@ -163,6 +162,7 @@ function startLeader(sliceMs?: number) {
     cached: ({ metadata: { name, namespace = '' } }) => world.pods.get({ name, namespace }),
     retentionMs: 60_000,
   });
+  const holds = new Holds({ ...shared, launcher, allocation }, [bookings]);
   const loop = new AllocationLoop({
     ...shared,
     launcher,

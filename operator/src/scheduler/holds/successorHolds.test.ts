@@ -27,6 +27,7 @@ function afterLostZone() {
   const holds = new Holds({
     world: all.world,
     clock,
+    launcher: { follow: () => undefined },
     workloads: { get, preempting: () => [], gathering: () => [] },
     allocation: () => ({ watchAgents: () => undefined, launches: () => [], unspent }),
   } as unknown as HoldsOptions);
