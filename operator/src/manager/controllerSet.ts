@@ -227,12 +227,8 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings({ world, clock, workloads: takers });
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
-  const holds: Holds = createHolds({
-    ...options,
-    ...sources,
-    launcher,
-    onRelease: () => loop.trigger(),
-  });
+  const onRelease = (): void => loop.trigger();
+  const holds: Holds = createHolds({ ...options, ...sources, launcher, onRelease });
   const unplaced = new UnplacedGuests(world, config.namespace);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({

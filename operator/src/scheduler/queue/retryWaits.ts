@@ -18,7 +18,6 @@ import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, subtract } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type { AdhocJobObject, PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
@@ -201,7 +200,7 @@ export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): Ta
 const PASSED_ROOM = ', and evicts nothing meanwhile';
 
 function showsPassedRoom(workload: Workload | undefined): boolean {
-  const object = workload?.object as AdhocJobObject | PodSetObject | undefined;
+  const object = workload?.object as { status?: { pending?: { summary: string } } } | undefined;
   return object?.status?.pending?.summary.includes(PASSED_ROOM) === true;
 }
 
