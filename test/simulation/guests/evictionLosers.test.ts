@@ -79,7 +79,8 @@ const CASES: readonly Case[] = [
   {
     rule: 'larger replacement',
     nodes: [12],
-    lost: 3,
+    // Each of four replicas grows by one CPU.
+    lost: 4,
     prepare: (world) => world.deploy('batch/shop', 4),
     win(_world, plan, service) {
       service.strategy = { maxSurge: 0, maxUnavailable: 1 };
