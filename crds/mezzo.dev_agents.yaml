@@ -135,13 +135,13 @@ spec:
                   default: {}
                   properties:
                     enabled:
-                      description: If true, CPU that is allocated to tasks but idle is lent to revocable tasks.
+                      description: If true, CPU that no Pod uses is lent to revocable tasks.
                       type: boolean
                       default: true
                     maxRevocableCpuPercent:
                       description: Maximum CPU to lend, as a percentage of the agent's capacity.
                       type: integer
-                      default: 50
+                      default: 60
                       minimum: 0
                       maximum: 100
                     revocableMemory:
@@ -569,7 +569,7 @@ spec:
                     type: string
                     maxLength: 32
                 revocable:
-                  description: Allocated but unused capacity, as the node agent estimates it.
+                  description: Unused capacity, as the node agent estimates it.
                   type: object
                   required:
                     - cpuMillis
@@ -594,6 +594,11 @@ spec:
                       description: The factor that limits or prevents CPU lending. The Lending condition has the details.
                       type: string
                       maxLength: 32
+                    limitsBorrowers:
+                      description: >-
+                        True while the actuator of the node can limit the CPU of any borrower. Otherwise the
+                        node takes only BestEffort borrowers.
+                      type: boolean
                 revocablePublished:
                   description: >-
                     Revocable capacity published on the node: the larger of the estimate and the amount that

@@ -5,13 +5,15 @@ import { count, text, time } from './fields.ts';
 import { HardwareInventory } from './hardwareInventory.ts';
 import { kube } from './kubeMeta.ts';
 
+export const DEFAULT_REVOCABLE_CPU_PERCENT = 60;
+
 const Overcommit = z.object({
   enabled: z
     .boolean()
     .optional()
     .meta(
       kube({
-        description: 'If true, CPU that is allocated to tasks but idle is lent to revocable tasks.',
+        description: 'If true, CPU that no Pod uses is lent to revocable tasks.',
         default: true,
       }),
     ),
@@ -23,7 +25,7 @@ const Overcommit = z.object({
     .meta(
       kube({
         description: "Maximum CPU to lend, as a percentage of the agent's capacity.",
-        default: 50,
+        default: DEFAULT_REVOCABLE_CPU_PERCENT,
       }),
     ),
   revocableMemory: z
@@ -94,9 +96,15 @@ export const AgentStatus = StatusBase.extend({
         32,
         'The factor that limits or prevents CPU lending. The Lending condition has the details.',
       ).optional(),
+      limitsBorrowers: z
+        .boolean()
+        .optional()
+        .describe(
+          'True while the actuator of the node can limit the CPU of any borrower. Otherwise the node takes only BestEffort borrowers.',
+        ),
     })
     .optional()
-    .describe('Allocated but unused capacity, as the node agent estimates it.'),
+    .describe('Unused capacity, as the node agent estimates it.'),
   revocablePublished: ResourceAmounts.optional().describe(
     'Revocable capacity published on the node: the larger of the estimate and the amount that tasks have already borrowed.',
   ),

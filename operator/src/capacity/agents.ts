@@ -17,6 +17,7 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { type Taint, type Toleration, tolerates } from '../../../common/model/taints.ts';
+import { DEFAULT_REVOCABLE_CPU_PERCENT } from '../../../common/schema/crd/agent.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
@@ -298,7 +299,7 @@ export function revocableTarget(
   if (estimate === undefined || policy?.enabled === false || isStale) {
     return { cpuMillis: 0, memoryBytes: 0 };
   }
-  const percent = policy?.maxRevocableCpuPercent ?? 50;
+  const percent = policy?.maxRevocableCpuPercent ?? DEFAULT_REVOCABLE_CPU_PERCENT;
   const cap = Math.floor((amountOf(nodeCapacity(node), 'cpus') * percent) / 100);
   return {
     cpuMillis: Math.min(estimate.cpuMillis, cap),

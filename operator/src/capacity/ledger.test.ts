@@ -187,9 +187,9 @@ describe('revocable capacity', () => {
       nothing,
     ],
     [
-      'is at most half of the CPU by default',
+      'is at most 60 % of the CPU by default',
       agentWith({}, fresh),
-      { cpuMillis: 2000, memoryBytes: 0 },
+      { cpuMillis: 2400, memoryBytes: 0 },
     ],
     [
       'follows the policy, including memory',

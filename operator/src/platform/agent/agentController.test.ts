@@ -152,8 +152,12 @@ test("a node's published revocable capacity is never less than the amount alread
     return [cpu, memory, after?.revocablePublished];
   };
   all.make(AGENTS, 'node-1', { overcommit: { revocableMemory: true } });
-  // The node lends at most half of its four CPUs.
-  expect(await publishedAt(3000, 4)).toEqual(['2000', String(4 * GIB), { cpus: '2', mem: '4Gi' }]);
+  // The node lends at most 60 % of its four CPUs.
+  expect(await publishedAt(3000, 4)).toEqual([
+    '2400',
+    String(4 * GIB),
+    { cpus: '2400m', mem: '4Gi' },
+  ]);
   const amounts = { [REVOCABLE_CPU]: '1500', [REVOCABLE_MEMORY]: String(2 * GIB) };
   const containers = [
     { name: 'task', image: 'app:1', resources: { requests: amounts, limits: amounts } },
