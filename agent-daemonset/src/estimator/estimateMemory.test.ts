@@ -207,6 +207,13 @@ describe('lent memory', () => {
     expect(run.sees({ pods, available: 1 })).toMatchObject({ bytes: 0, wasTooMuch: true });
     expect(run.sees({ pods, available: 1 })).toMatchObject({ bytes: 0, wasTooMuch: false });
   });
+
+  test('is no overestimate while no Pod borrows memory', () => {
+    const run = new Run();
+    run.sees();
+    const pods = [{ ...OWNER, holds: 8, peak: 8 }];
+    expect(run.sees({ pods, available: 1 })).toMatchObject({ bytes: 0, wasTooMuch: false });
+  });
 });
 
 test('lent memory grows by one step after `calmSamples` samples with spare memory', () => {

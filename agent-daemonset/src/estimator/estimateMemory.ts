@@ -3,7 +3,7 @@ import type { MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { MemoryReading } from '../usage/memoryReading.ts';
 import { followTarget, type Loan } from './followTarget.ts';
 
-/** Percentages are integers, and relative to the machine's memory unless noted otherwise. */
+/** Percentages are integers, and relative to the memory for Pods unless noted otherwise. */
 export interface MemoryConfig {
   /**
    * Safety margin, in percent. It is added to each owner's peak usage, and to the headroom for new
@@ -78,7 +78,7 @@ export type MemoryLimit =
 export interface MemoryEstimate {
   readonly bytes: number;
   readonly limitedBy: MemoryLimit;
-  /** True if the owners needed memory that had been lent. */
+  /** True if the owners needed memory that had been lent, while a Pod borrows memory. */
   readonly wasTooMuch: boolean;
 }
 
@@ -111,7 +111,7 @@ const RISE_MS = 60_000;
 
 /**
  * Estimates the node's revocable memory: the Pods' requests, minus each Pod's peak usage, minus
- * headroom for new peaks. The result is capped by the memory that the machine has left if all
+ * headroom for new peaks. The result is capped by the memory that is left for Pods if all
  * owners use their allowance.
  *
  * Guarantees: the estimate is at most the lending Pods' requests minus their peak usage. It drops
@@ -131,7 +131,7 @@ export function estimateMemory(
     0,
   );
   const leftBytes = reading.availableBytes + borrowed;
-  const wasTooMuch = state.amount > leftBytes;
+  const wasTooMuch = shares.borrowers.length > 0 && state.amount > leftBytes;
   const known = recordRise(state, { reading, shares }, input, config.halfLifeMs);
   if (refusal !== undefined) return lendNothing(known, refusal, wasTooMuch);
   const target = decideTarget(known, { reading, shares, leftBytes }, config);
