@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
@@ -37,6 +38,19 @@ const withRequests = (pod: Pod, requests: { readonly [name: string]: string }): 
   spec: { ...pod.spec, containers: [{ name: 'task', image: 'app:1', resources: { requests } }] },
 });
 
+const cpuBorrower = (hours: number): Pod =>
+  withRequests(task(hours, { tier: 'revocable' }), {
+    cpu: '0',
+    memory: '4Gi',
+    [REVOCABLE_CPU]: '500',
+  });
+
+function bestEffortBorrower(hours: number): Pod {
+  const pod = withRequests(task(hours, { tier: 'revocable' }), { [REVOCABLE_CPU]: '500' });
+  const annotations = { ...pod.metadata.annotations, [ANNOTATION.resources]: '{"mem":"4Gi"}' };
+  return { ...pod, metadata: { ...pod.metadata, annotations } };
+}
+
 const sharesOf = (pods: readonly Pod[], peak?: number) =>
   decideMemoryShares({
     node: nodeOf('node-1', { cpu: '8', memory: '16Gi' }),
@@ -54,7 +68,8 @@ test.each<[string, Pod, number | undefined, number]>([
   ['then what its node sees is enough', task(25), undefined, 0],
   ['a Pod of others keeps all for a day', foreign(23), GIB, 4 * GIB],
   ['and lends after it', foreign(25), GIB, 0],
-  ['who borrows CPU alone is held to no limit', task(99, { tier: 'revocable' }), GIB, 4 * GIB],
+  ['a borrower of CPU lends from its memory request too', cpuBorrower(25), undefined, 0],
+  ['a BestEffort borrower of CPU keeps all', bestEffortBorrower(99), undefined, 4 * GIB],
 ])('%s', (_sentence, pod, peak, keepsBytes) => {
   expect(sharesOf([pod], peak)).toEqual({
     freeBytes: 12 * GIB,

@@ -28,7 +28,7 @@ const HOURS = 24;
  * will not need.
  *
  * Guarantees: a Pod keeps its full request during its first hour, and until it or its job has been
- * measured for a whole day.
+ * measured for a whole day. The tier does not matter: a Pod that borrows only CPU owns its memory.
  */
 export function decideMemoryShares(input: MemorySharesInput): MemoryShares {
   const owners: MemoryShares['owners'] = [];
@@ -58,8 +58,9 @@ function keptBy(
   { peakOf, dayMs, nowMs }: MemorySharesInput,
 ): number {
   const ageMs = nowMs - (timeOf(pod.status?.startTime) ?? nowMs);
-  // Jobs that borrow their CPU are not measured.
-  if (ageMs < dayMs / HOURS || task?.tier === 'revocable') return ownsBytes;
+  // A BestEffort borrower is charged for memory that its Pod neither requests nor is limited to.
+  const isOnlyCharged = amountOf(podRequests(pod), 'mem') === 0;
+  if (ageMs < dayMs / HOURS || isOnlyCharged) return ownsBytes;
   const peak = task?.jobKey === undefined ? undefined : peakOf(task.jobKey);
   if (peak !== undefined) return Math.min(ownsBytes, peak);
   return ageMs < dayMs ? ownsBytes : 0;
