@@ -6,14 +6,14 @@ const MIB = 2 ** 20;
 
 /**
  * Whether memory counts as low at any of the readings. The readings are taken four times a second,
- * on a node with 8 GiB.
+ * on a node with 8 GiB by default.
  */
-function isEverShort(availableMib: readonly number[]): boolean {
+function isEverShort(availableMib: readonly number[], totalMib = 8192): boolean {
   let mark: MemoryMark | undefined;
   return availableMib.some((mib, index) => {
     const reading = {
       monotonicMs: index * 250,
-      memoryBytes: 8192 * MIB,
+      memoryBytes: totalMib * MIB,
       availableBytes: mib * MIB,
     };
     const isShort = isMemoryShort(mark, reading, DEFAULT_ACTUATOR_CONFIG);
@@ -33,4 +33,9 @@ test.each([
   ['little is left, and a program starts', [1100, ...falling(1060, 0, 20)], false],
 ])('%s', (_what, availableMib, isShort) => {
   expect(isEverShort(availableMib)).toBe(isShort);
+});
+
+test("on a small node, memory is short before the kubelet's threshold of 100 MiB", () => {
+  expect(isEverShort([140], 1024)).toBe(true);
+  expect(isEverShort([160], 1024)).toBe(false);
 });

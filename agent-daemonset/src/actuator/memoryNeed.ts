@@ -6,6 +6,13 @@ import type { ActuatorConfig, MemoryMark, NodeReading } from './types.ts';
  */
 const MIN_TREND_SPAN_MS = 2000;
 
+/**
+ * With less memory left than this, the kubelet reports MemoryPressure and evicts Pods itself. On a
+ * small node it is more than any percentage.
+ * Source: the kubelet's default for `evictionHard`, `memory.available`.
+ */
+const KUBELET_THRESHOLD_BYTES = 100 * 2 ** 20;
+
 type MemoryReading = Pick<NodeReading, 'monotonicMs' | 'memoryBytes' | 'availableBytes'>;
 
 /** Returns the baseline reading. The next decrease in available memory is measured from it. */
@@ -19,7 +26,8 @@ export function nextMemoryMark(
 }
 
 /**
- * Whether available memory is almost exhausted, or is low and falling fast enough to run out soon.
+ * Whether the memory that Pods can still have is almost down to the kubelet's threshold, or is low
+ * and falling fast enough to reach it soon.
  */
 export function isMemoryShort(
   mark: MemoryMark | undefined,
@@ -27,10 +35,10 @@ export function isMemoryShort(
   { leastMemoryPercent, lowMemoryPercent, aheadMs }: ActuatorConfig,
 ): boolean {
   if (memoryBytes === undefined || availableBytes === undefined) return false;
-  const isBelow = (percent: number): boolean => availableBytes * 100 < memoryBytes * percent;
-  if (isBelow(leastMemoryPercent)) return true;
+  const spareBytes = availableBytes - KUBELET_THRESHOLD_BYTES;
+  if (spareBytes * 100 < memoryBytes * leastMemoryPercent) return true;
   if (mark === undefined || monotonicMs - mark.atMs < MIN_TREND_SPAN_MS) return false;
   const fallBytes = mark.availableBytes - availableBytes;
   const aheadBytes = (fallBytes * aheadMs) / (monotonicMs - mark.atMs);
-  return isBelow(lowMemoryPercent) && aheadBytes >= availableBytes;
+  return availableBytes * 100 < memoryBytes * lowMemoryPercent && aheadBytes >= spareBytes;
 }

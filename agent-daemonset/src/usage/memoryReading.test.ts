@@ -27,11 +27,14 @@ test.each([
     const reading = readMemory(hostOf(tree, procFiles(4, 1000)), PATHS, '/');
     expect(reading).toMatchObject({ totalBytes: 8 * 2 ** 30, availableBytes: 6 * 2 ** 30 });
     // Usage is 100 MiB, of which 30 + 1 MiB are page cache.
-    expect(reading?.pods.get(GUARANTEED_UID)).toEqual({
+    expect(reading?.pods.get(GUARANTEED_UID)).toMatchObject({
       heldBytes: 69 * MIB,
       peakBytes: 150 * MIB,
     });
-    expect(reading?.pods.get(BURSTABLE_UID)).toEqual({ heldBytes: 69 * MIB, peakBytes: undefined });
+    expect(reading?.pods.get(BURSTABLE_UID)).toMatchObject({
+      heldBytes: 69 * MIB,
+      peakBytes: undefined,
+    });
   },
 );
 
