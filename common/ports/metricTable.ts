@@ -205,6 +205,14 @@ export const OPERATOR_METRICS = {
     'Memory, revocable or not, of the tasks of a role whose usage is unknown.',
     ROLE,
   ),
+  mezzo_role_idle_reserved_cpu_cores: gauge(
+    'CPU in the Reservations of a role (not of its sub-roles) that no task occupies.',
+    ROLE,
+  ),
+  mezzo_role_idle_reserved_memory_bytes: gauge(
+    'Memory in the Reservations of a role (not of its sub-roles) that no task occupies.',
+    ROLE,
+  ),
   mezzo_role_revocable_cpu_cores: gauge('Revocable CPU granted to tasks of a role.', ROLE),
   mezzo_role_revocable_memory_bytes: gauge('Revocable memory granted to tasks of a role.', ROLE),
   mezzo_role_guaranteed_cpu_cores: gauge('CPU guaranteed to a role by its quota.', ROLE),

@@ -156,6 +156,11 @@ const MERGED_SINCE_12068233 = because(
   ),
 );
 
+const COUNTED_SINCE_12068233: Reasons = {
+  [lost('PrometheusRule spec.groups[].rules[].for', '6h')]:
+    'the alerts on unused CPU and memory count six hours of history in their queries',
+};
+
 /** Effects of released values that today's chart has in another way, each with that way. */
 export const MOVED: Reasons = {
   ...MOVED_UNTIL_8C42A8D9,
@@ -163,4 +168,5 @@ export const MOVED: Reasons = {
   ...MOVED_SINCE_12068233,
   ...WIDER_SINCE_12068233,
   ...MERGED_SINCE_12068233,
+  ...COUNTED_SINCE_12068233,
 };

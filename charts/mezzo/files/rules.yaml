@@ -17,6 +17,8 @@ groups:
       # Consumed counts sub-roles too, as the limit does; allocated does not.
       - record: role:mezzo_consumed_cpu_cores:max
         expr: max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_consumed_cpu_cores and on (instance) (mezzo_leader == 1))
+      - record: role:mezzo_consumed_memory_bytes:max
+        expr: max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_consumed_memory_bytes and on (instance) (mezzo_leader == 1))
       - record: role:mezzo_limit_cpu_cores:max
         expr: max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_limit_cpu_cores and on (instance) (mezzo_leader == 1))
       # The same for every resource, by the label `resource`.
@@ -53,42 +55,110 @@ groups:
               - max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_unmeasured_memory_bytes and on (instance) (mezzo_leader == 1)),
             0
           ) or role:mezzo_allocated_memory_bytes:max
-      # What the role really needs: the 95th percentile of the day for CPU, the peak of the day for memory.
+      # The use of a day, whatever was held meanwhile: the 95th percentile for CPU, the peak for memory.
       - record: role:mezzo_used_cpu_cores:p95_1d
         expr: quantile_over_time(0.95, role:mezzo_used_cpu_cores:max[1d])
       - record: role:mezzo_used_memory_bytes:max_1d
         expr: max_over_time(role:mezzo_used_memory_bytes:max[1d])
+      # The room in a role's Reservations that no task occupies. Operators of earlier versions do not export it. For them
+      # it is what the role consumes beyond its tasks, unless there are sub-roles, whose tasks are consumed too.
+      - record: role:mezzo_idle_reserved_cpu_cores:max
+        expr: >-
+          max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_idle_reserved_cpu_cores and on (instance) (mezzo_leader == 1))
+          or (
+            clamp_min(role:mezzo_consumed_cpu_cores:max - role:mezzo_allocated_cpu_cores:max, 0)
+            unless on () role:mezzo_allocated_cpu_cores:max{role=~".+/.+"}
+          )
+      - record: role:mezzo_idle_reserved_memory_bytes:max
+        expr: >-
+          max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_idle_reserved_memory_bytes and on (instance) (mezzo_leader == 1))
+          or (
+            clamp_min(role:mezzo_consumed_memory_bytes:max - role:mezzo_allocated_memory_bytes:max, 0)
+            unless on () role:mezzo_allocated_memory_bytes:max{role=~".+/.+"}
+          )
+      # What a role holds: its measured tasks, and that idle room. A moment in which it holds nothing, or in which none of
+      # its tasks is measured, says nothing about waste and has no sample.
+      - record: role:mezzo_held_cpu_cores:max
+        expr: >-
+          (role:mezzo_measured_cpu_cores:max + role:mezzo_idle_reserved_cpu_cores:max or role:mezzo_measured_cpu_cores:max) > 0
+          and role:mezzo_used_cpu_cores:max
+      - record: role:mezzo_held_memory_bytes:max
+        expr: >-
+          (role:mezzo_measured_memory_bytes:max + role:mezzo_idle_reserved_memory_bytes:max or role:mezzo_measured_memory_bytes:max) > 0
+          and role:mezzo_used_memory_bytes:max
+      # What it usually holds: the median of a day.
+      - record: role:mezzo_held_cpu_cores:p50_1d
+        expr: quantile_over_time(0.5, role:mezzo_held_cpu_cores:max[1d:5m])
+      - record: role:mezzo_held_memory_bytes:p50_1d
+        expr: quantile_over_time(0.5, role:mezzo_held_memory_bytes:max[1d:5m])
+      # How much of that usual amount it needs: the 95th percentile of a day for CPU, the peak for memory. The use of each
+      # moment is reduced by what the role held in that moment beyond the usual amount. For example, a service holds 40
+      # CPUs and uses 4, and a nightly job holds and uses 40 more. The role then needs 4 of its 40 at night too, although
+      # it uses 44. `@ end()` compares the whole day with the median of now, since the median moves when a role grows.
+      - record: role:mezzo_needed_cpu_cores:p95_1d
+        expr: >-
+          quantile_over_time(0.95,
+            clamp_min(
+              role:mezzo_used_cpu_cores:max
+                - clamp_min(role:mezzo_held_cpu_cores:max - role:mezzo_held_cpu_cores:p50_1d @ end(), 0),
+              0
+            )[1d:5m]
+          )
+      # Each step takes the peak of its five minutes, so that no peak falls between two steps.
+      - record: role:mezzo_needed_memory_bytes:max_1d
+        expr: >-
+          max_over_time(
+            clamp_min(
+              max_over_time(role:mezzo_used_memory_bytes:max[5m])
+                - clamp_min(max_over_time(role:mezzo_held_memory_bytes:max[5m]) - role:mezzo_held_memory_bytes:p50_1d @ end(), 0),
+              0
+            )[1d:5m]
+          )
+      # How much of the usual amount it still holds, so that an alert ends soon after the role has given the rest back.
+      # The ten minutes bridge a change of leader or a restart of node agents, after which tasks are briefly not measured.
+      - record: role:mezzo_still_held_cpu_cores:max_10m
+        expr: >-
+          role:mezzo_held_cpu_cores:p50_1d < max_over_time(role:mezzo_held_cpu_cores:max[10m])
+          or max_over_time(role:mezzo_held_cpu_cores:max[10m])
+      - record: role:mezzo_still_held_memory_bytes:max_10m
+        expr: >-
+          role:mezzo_held_memory_bytes:p50_1d < max_over_time(role:mezzo_held_memory_bytes:max[10m])
+          or max_over_time(role:mezzo_held_memory_bytes:max[10m])
       - record: role:mezzo_cpu_used_per_allocated:ratio
-        expr: role:mezzo_used_cpu_cores:p95_1d / (role:mezzo_measured_cpu_cores:max > 0)
+        expr: role:mezzo_needed_cpu_cores:p95_1d / role:mezzo_still_held_cpu_cores:max_10m
       - record: role:mezzo_memory_used_per_allocated:ratio
-        expr: role:mezzo_used_memory_bytes:max_1d / (role:mezzo_measured_memory_bytes:max > 0)
+        expr: role:mezzo_needed_memory_bytes:max_1d / role:mezzo_still_held_memory_bytes:max_10m
   - name: mezzo.alerts
     rules:
+      # This alert and the next need six hours of history within the day: 72 samples, five minutes apart. A `for` of six
+      # hours would begin again after each gap.
       - alert: AllocatedCpuUnused
         expr: >-
           role:mezzo_cpu_used_per_allocated:ratio < 0.5
-          and (role:mezzo_measured_cpu_cores:max - role:mezzo_used_cpu_cores:p95_1d) > 1
-        for: 6h
+          and (role:mezzo_still_held_cpu_cores:max_10m - role:mezzo_needed_cpu_cores:p95_1d) > 1
+          and count_over_time(role:mezzo_held_cpu_cores:max[1d:5m]) >= 72
+        for: 15m
         labels:
           severity: info
         annotations:
-          summary: Role {{ $labels.role }} uses {{ $value | humanizePercentage }} of the CPU allocated to it.
+          summary: Role {{ $labels.role }} uses {{ $value | humanizePercentage }} of the CPU that it holds.
           description: >-
-            Of the CPU allocated to role {{ $labels.role }} only {{ $value | humanizePercentage }} was used (95th percentile of a
-            day), and more than one core is idle. Others can use it only as revocable capacity.
+            Of the CPU that role {{ $labels.role }} usually holds in tasks and Reservations, only {{ $value | humanizePercentage }} was
+            used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
           runbook: docs/runbooks/AllocatedCpuUnused.md
       - alert: AllocatedMemoryUnused
         expr: >-
           role:mezzo_memory_used_per_allocated:ratio < 0.5
-          and (role:mezzo_measured_memory_bytes:max - role:mezzo_used_memory_bytes:max_1d) > 4294967296
-        for: 6h
+          and (role:mezzo_still_held_memory_bytes:max_10m - role:mezzo_needed_memory_bytes:max_1d) > 4294967296
+          and count_over_time(role:mezzo_held_memory_bytes:max[1d:5m]) >= 72
+        for: 15m
         labels:
           severity: info
         annotations:
-          summary: Role {{ $labels.role }} uses {{ $value | humanizePercentage }} of the memory allocated to it.
+          summary: Role {{ $labels.role }} uses {{ $value | humanizePercentage }} of the memory that it holds.
           description: >-
-            Of the memory allocated to role {{ $labels.role }} only {{ $value | humanizePercentage }} was used at the peak of
-            a day, and more than 4 GiB are idle.
+            Of the memory that role {{ $labels.role }} usually holds in tasks and Reservations, only {{ $value | humanizePercentage }} was
+            used at the peak of a day, and more than 4 GiB are idle.
           runbook: docs/runbooks/AllocatedMemoryUnused.md
       - alert: RoleNearLimit
         expr: role_resource:mezzo_consumed:max / (role_resource:mezzo_limit:max > 0) > 0.9

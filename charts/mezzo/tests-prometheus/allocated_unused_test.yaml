@@ -11,14 +11,14 @@ tests:
       - {series: 'mezzo_role_allocated_cpu_cores{instance="a",job="mezzo",pod="p",role="eng/web"}', values: '10x420'}
       - {series: 'mezzo_role_used_cpu_cores{instance="a",job="mezzo",pod="p",role="eng/web"}', values: '1x420'}
     alert_rule_test:
-      - {eval_time: 5h, alertname: AllocatedCpuUnused, exp_alerts: []}
-      - eval_time: 6h5m
+      - {eval_time: 6h, alertname: AllocatedCpuUnused, exp_alerts: []}
+      - eval_time: 6h15m
         alertname: AllocatedCpuUnused
         exp_alerts:
           - exp_labels: {severity: info, role: eng/web}
             exp_annotations:
-              summary: Role eng/web uses 10% of the CPU allocated to it.
-              description: Of the CPU allocated to role eng/web only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+              summary: Role eng/web uses 10% of the CPU that it holds.
+              description: Of the CPU that role eng/web usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
               runbook: docs/runbooks/AllocatedCpuUnused.md
     promql_expr_test:
       - expr: role:mezzo_cpu_used_per_allocated:ratio
@@ -80,24 +80,14 @@ tests:
       - {series: 'mezzo_role_allocated_cpu_cores{instance="a",role="eng"}', values: '10x120 _x3 10x297'}
       - {series: 'mezzo_role_used_cpu_cores{instance="a",role="eng"}', values: '1x120 _x3 1x297'}
     alert_rule_test:
-      - eval_time: 6h5m
+      - eval_time: 6h15m
         alertname: AllocatedCpuUnused
         exp_alerts:
           - exp_labels: {severity: info, role: eng}
             exp_annotations:
-              summary: Role eng uses 10% of the CPU allocated to it.
-              description: Of the CPU allocated to role eng only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+              summary: Role eng uses 10% of the CPU that it holds.
+              description: Of the CPU that role eng usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
               runbook: docs/runbooks/AllocatedCpuUnused.md
-
-  - name: a lost scrape silences it and starts the wait again
-    interval: 1m
-    input_series:
-      - {series: 'mezzo_leader{instance="a"}', values: '1x300 stale _x60 1x240'}
-      - {series: 'mezzo_role_allocated_cpu_cores{instance="a",role="eng"}', values: '10x300 stale _x60 10x240'}
-      - {series: 'mezzo_role_used_cpu_cores{instance="a",role="eng"}', values: '1x300 stale _x60 1x240'}
-    alert_rule_test:
-      - {eval_time: 5h30m, alertname: AllocatedCpuUnused, exp_alerts: []}
-      - {eval_time: 9h, alertname: AllocatedCpuUnused, exp_alerts: []}
 
   - name: what a standby exports does not count, and a change of leader does not start the wait again
     interval: 1m
@@ -113,13 +103,13 @@ tests:
       - {series: 'mezzo_role_used_cpu_cores{instance="a",role="busy"}', values: '9x180 0x240'}
       - {series: 'mezzo_role_used_cpu_cores{instance="b",role="busy"}', values: '0x180 9x240'}
     alert_rule_test:
-      - eval_time: 6h5m
+      - eval_time: 6h15m
         alertname: AllocatedCpuUnused
         exp_alerts:
           - exp_labels: {severity: info, role: idle}
             exp_annotations:
-              summary: Role idle uses 10% of the CPU allocated to it.
-              description: Of the CPU allocated to role idle only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+              summary: Role idle uses 10% of the CPU that it holds.
+              description: Of the CPU that role idle usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
               runbook: docs/runbooks/AllocatedCpuUnused.md
 
   - name: memory counts its peak, and needs more than 4 GiB idle
@@ -139,6 +129,6 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, role: idle}
             exp_annotations:
-              summary: Role idle uses 25% of the memory allocated to it.
-              description: Of the memory allocated to role idle only 25% was used at the peak of a day, and more than 4 GiB are idle.
+              summary: Role idle uses 25% of the memory that it holds.
+              description: Of the memory that role idle usually holds in tasks and Reservations, only 25% was used at the peak of a day, and more than 4 GiB are idle.
               runbook: docs/runbooks/AllocatedMemoryUnused.md

@@ -26,7 +26,7 @@ tests:
     set: {prometheusRule.enabled: true}
     asserts:
       - equal: {path: 'spec.groups[1].rules[0].alert', value: AllocatedCpuUnused}
-      - equal: {path: 'spec.groups[1].rules[0].for', value: 6h}
+      - equal: {path: 'spec.groups[1].rules[0].for', value: 15m}
       - equal: {path: 'spec.groups[1].rules[0].annotations.runbook', value: docs/runbooks/AllocatedCpuUnused.md}
       - notExists: {path: 'spec.groups[1].rules[0].annotations.runbook_url'}
       - matchRegex: {path: 'spec.groups[1].rules[0].annotations.summary', pattern: '\{\{ \$labels\.role \}\}'}

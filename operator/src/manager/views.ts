@@ -50,7 +50,9 @@ export function createViews(parts: ViewedParts): Views {
     const totals = parts.controllers.allocation.totals();
     const poolSteps = totals.pools && poolViewSteps({ totals, book: input().shares?.() });
     const requested = [...parts.controllers.frameworks.demands.values()].flatMap(requestedLines);
-    return [watches.world, totals.consumption, clock.nowMs(), { poolSteps, requested }] as const;
+    const snapshot = totals.reserved.size > 0 ? input().gathered.snapshot : undefined;
+    const facts = { poolSteps, requested, snapshot };
+    return [watches.world, totals.consumption, clock.nowMs(), facts] as const;
   };
   return {
     roles: () => roleViews(input()),

@@ -5,7 +5,7 @@ import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { podRequests, requestsAsked } from '../../../common/schema/podRequests.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
-import type { RoleConsumption } from '../allocator/types.ts';
+import type { AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
 import { liveCapacity, SILENT_REASONS } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
@@ -17,6 +17,7 @@ import { podTemplateOf } from '../tasks/podTemplateOf.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { needsOf } from '../tasks/shortTemplate.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
+import { decideIdleReserved } from './decideIdleReserved.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 import { type GatedGuest, gatedGuests } from './gatedGuests.ts';
 import type { PoolView } from './poolViews.ts';
@@ -44,6 +45,8 @@ export interface ClusterHealth {
    * Includes instances of descendant roles.
    */
   readonly owedTasks: ReadonlyMap<string, number>;
+  /** For each role with a Reservation, the reserved room that no task occupies. */
+  readonly idleReserved: ReadonlyMap<string, Resources>;
   /**
    * Sum of all roles' guarantees. A child role's guarantee is not counted twice if its parent's
    * guarantee covers it.
@@ -85,6 +88,8 @@ interface SchedulerFacts {
   readonly poolSteps?: Generator<void, readonly PoolView[]> | undefined;
   /** The tasks that frameworks have requested. */
   readonly requested?: readonly WaitingLine[];
+  /** Needed only while something is reserved. */
+  readonly snapshot?: AllocatorSnapshot | undefined;
 }
 
 /** Runs all steps without a break. */
@@ -95,7 +100,7 @@ export function* clusterHealthSteps(
   world: World,
   consumption: RoleConsumption,
   nowMs: number,
-  { poolSteps, requested = [] }: SchedulerFacts = {},
+  { poolSteps, requested = [], snapshot }: SchedulerFacts = {},
 ): Generator<void, ClusterHealth> {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const values = new Map(specs.map((spec) => [spec.path, spec]));
@@ -115,6 +120,8 @@ export function* clusterHealthSteps(
     rejectingAgents: agentsWith(world, REJECTING),
   };
   yield;
+  const idleReserved = snapshot === undefined ? new Map() : decideIdleReserved(snapshot);
+  yield;
   const pools = poolSteps === undefined ? [] : yield* poolSteps;
   const isLive = (name: string) =>
     pools.some((view) => view.pool === name && !isEmpty(view.liveCapacity));
@@ -130,6 +137,7 @@ export function* clusterHealthSteps(
         (demand) => demand.tier !== 'revocable' && !isAtPoolLimit(demand, consumption, pools),
       ),
     ),
+    idleReserved,
     guaranteed: new GuaranteeTrees(values, isLive).ofAll(),
     liveCapacity: capacity,
     missedRuns: world.cronJobs.list().map(({ metadata, status }) => ({

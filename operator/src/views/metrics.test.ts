@@ -91,6 +91,7 @@ const views = (
   clusterHealth: () => ({
     waiting: [{ role: 'eng/web', tier: 'production', tasks: 2, oldestSeconds: 90 }],
     owedTasks: new Map(more.roles === undefined ? [['eng/web', 2]] : []),
+    idleReserved: new Map(),
     guaranteed: { cpus: 1000, gpus: 1000 },
     liveCapacity: { cpus: 4000 },
     missedRuns: [{ namespace: 'apps', cronJob: 'tick', runs: 3 }],
@@ -162,6 +163,19 @@ function countEverything(): void {
   metrics.nodeRefusal('OutOfcpu');
   metrics.illegalTransition('KILLED', 'FINISHED');
 }
+
+test('reports idle reserved room for every role, and no use for one that only a Reservation names', async () => {
+  const idleReserved = new Map([['db', { cpus: 8000 }]]);
+  const clusterHealth = () => ({ ...views().clusterHealth(), idleReserved });
+  expect(lines(await metrics.render({ ...views(), clusterHealth }))).toEqual(
+    expect.arrayContaining([
+      'mezzo_role_idle_reserved_cpu_cores{role="eng/web"} 0',
+      'mezzo_role_idle_reserved_cpu_cores{role="db"} 8',
+      'mezzo_role_allocated_cpu_cores{role="db"} 0',
+      'mezzo_role_used_cpu_cores{role="db"} 0',
+    ]),
+  );
+});
 
 describe('metric names', () => {
   test('match the metric table exactly, including type, labels and help', async () => {

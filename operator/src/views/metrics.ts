@@ -239,6 +239,7 @@ class StateFigures {
       .toSorted((left, right) => cores(right.allocated) - cores(left.allocated))
       .slice(0, JOB_SERIES_LIMIT);
     await run(mapInSteps(roles, (role) => this.#readRole(role)));
+    this.#readReserved(health.idleReserved, new Set(roles.map(({ role }) => role)));
     await run(mapInSteps(largest, (job) => this.#readJob(job)));
     await run(mapInSteps(agents, (agent) => this.#readAgent(agent)));
     if (pools !== undefined) await run(addPoolSeries(this.#lines, { pools, roles, agents }));
@@ -343,6 +344,16 @@ class StateFigures {
     this.#others('mezzo_role_limit', labels, limit, otherResources(limit));
     this.#set('mezzo_role_dominant_share_ratio', labels, role.dominantSharePpm / 1e6);
     this.#set('mezzo_role_tasks', labels, role.tasks);
+  }
+
+  #readReserved(idle: ReadonlyMap<string, Resources>, shown: ReadonlySet<string>): void {
+    for (const role of new Set([...shown, ...idle.keys()])) {
+      this.#pair('mezzo_role_idle_reserved', { role }, idle.get(role) ?? NO_RESOURCES);
+      if (shown.has(role)) continue;
+      // A role that only a Reservation names has no row. The alerts must know that it uses nothing.
+      this.#pair('mezzo_role_allocated', { role }, NO_RESOURCES);
+      this.#pair('mezzo_role_used', { role }, NO_RESOURCES);
+    }
   }
 
   #readUsage(prefix: `mezzo_${'role' | 'job' | 'agent'}`, labels: Labels, sums: Sums): void {

@@ -62,19 +62,29 @@ const CORRECTED_IN_8C42A8D9 = [
   'dashboard mezzo: Jobs with most CPU allocated and unused, A',
   'dashboard mezzo: Used share of the allocation, A',
   'dashboard mezzo: Used share of the allocation, B',
-  'record role:mezzo_cpu_used_per_allocated:ratio',
-  'record role:mezzo_memory_used_per_allocated:ratio',
-  'alert AllocatedCpuUnused',
-  'alert AllocatedMemoryUnused',
   // It counted dead nodes as capacity.
   'alert GuaranteesAboveCapacity',
   // It called a role starved whose memory limit is 0.
   'alert RoleStarved',
 ];
 
+/**
+ * Queries that were corrected after 12068233. They compared the use of a day with the allocation of
+ * one moment, and left Reservations out.
+ */
+const CORRECTED_AFTER_12068233 = [
+  'record role:mezzo_cpu_used_per_allocated:ratio',
+  'record role:mezzo_memory_used_per_allocated:ratio',
+  'alert AllocatedCpuUnused',
+  'alert AllocatedMemoryUnused',
+];
+
 describe.each(RELEASES)('values of %s', (release) => {
   const chart = releasedChart(release);
-  const corrected = isSince(release, '8c42a8d9') ? [] : CORRECTED_IN_8C42A8D9;
+  const corrected = [
+    ...(isSince(release, '8c42a8d9') ? [] : CORRECTED_IN_8C42A8D9),
+    ...CORRECTED_AFTER_12068233,
+  ];
   let plain: Lines;
   let defaults: unknown;
 

@@ -73,15 +73,16 @@ async function rendered<T>(name: string, ...sets: readonly string[]): Promise<T>
 }
 
 /**
- * Renders the chart's rules. Alerts keep their configured values, but wait for a shorter time
- * before they fire.
+ * Renders the chart's rules. Alerts keep their thresholds, but wait for a shorter time before they
+ * fire. The rules on waste look at a minute instead of a day, and need 18 seconds of history.
  */
 async function renderedRules(): Promise<string> {
   const short = ['AllocatedCpuUnused', 'MezzoNoLeader'].map(
     (alert) => `prometheusRule.alerts.${alert}.for=5s`,
   );
   const enabled = 'prometheusRule.enabled=true';
-  return dump((await rendered<{ spec: object }>('prometheusrule', enabled, ...short)).spec);
+  const { spec } = await rendered<{ spec: object }>('prometheusrule', enabled, ...short);
+  return dump(spec).replaceAll('[1d:5m]', '[1m:250ms]').replaceAll(':max[10m]', ':max[10s]');
 }
 
 async function dashboards(): Promise<Dashboards> {

@@ -16,7 +16,7 @@ const RULES = join(REPOSITORY, 'charts/mezzo/files/rules.yaml');
 /** Without an order, promtool sometimes evaluates the alerts first, and they fire one step later. */
 const GROUP_ORDER = ['mezzo.roles', 'mezzo.alerts'];
 const SCRAPED =
-  /^(mezzo_leader|mezzo_(?:role|job)_(?:allocated|used|unmeasured|saves)_\w+)(?:\{(.*)\})? (\S+)$/gm;
+  /^(mezzo_leader|mezzo_(?:role|job)_(?:allocated|used|unmeasured|idle_reserved|saves)_\w+)(?:\{(.*)\})? (\S+)$/gm;
 
 type UsageOf = (pod: Pod, minute: number) => Omit<PodUsage, 'uid'>;
 

@@ -95,18 +95,23 @@ test('a team of Deployments follows the runbooks at the moment when the alerts f
   world.leader.clock.kill();
   world.startOperator();
   print('# web was rolled out after 2h, and the leader was killed after 5h40m.');
-  await cluster.passMinutes(20);
-  await expectAlerts('After 5h59m', {
+  await cluster.passMinutes(30);
+  await expectAlerts('After 6h9m', {
     AllocatedCpuUnused: 'pending',
     AllocatedMemoryUnused: 'pending',
   });
   await cluster.passMinutes(1);
-  await expectAlerts('After 6h', { AllocatedCpuUnused: 'firing', AllocatedMemoryUnused: 'firing' });
+  await expectAlerts('After 6h10m', {
+    AllocatedCpuUnused: 'firing',
+    AllocatedMemoryUnused: 'firing',
+  });
 
-  const [list = '', suggest = '', remedy = ''] = await runbookCommands('AllocatedCpuUnused');
+  const [list = '', suggest = '', ...others] = await runbookCommands('AllocatedCpuUnused');
+  const remedy = others.find((command) => command.startsWith('kubectl set resources deployment/'));
+  if (remedy === undefined) throw new Error('the runbook no longer resizes a Deployment');
   expect((await follow(list)).rows).toMatchObject([{ JOB: 'web' }, { JOB: 'api' }]);
   const { rows, text } = await follow(suggest);
-  const early = { KIND: 'Deployment', CONFIDENCE: 'Low', MEASURED: '5h' };
+  const early = { KIND: 'Deployment', CONFIDENCE: 'Low', MEASURED: '6h' };
   expect(rows).toMatchObject([
     { ...early, JOB: 'web', 'CPU PEAK': '340m', 'CPU SUGGESTED': '510m' },
     { ...early, JOB: 'api', 'CPU PEAK': '200m', 'CPU SUGGESTED': '500m' },
@@ -114,9 +119,9 @@ test('a team of Deployments follows the runbooks at the moment when the alerts f
   expect(text).toContain('Deployment shop/api: HorizontalPodAutoscaler api aims at 40 %');
   await applyRemedy(remedy, web, rows[0]?.['CPU SUGGESTED']);
   await applyRemedy(remedy, api, rows[1]?.['CPU SUGGESTED']);
-  await cluster.passMinutes(10);
+  await cluster.passMinutes(15);
   expect([web.running.length, api.running.length]).toEqual([4, 2]);
-  await expectAlerts('Ten minutes after the remedy', { AllocatedMemoryUnused: 'firing' });
+  await expectAlerts('A quarter of an hour after the remedy', { AllocatedMemoryUnused: 'firing' });
 
   const [listMemory = '', suggestMemory = ''] = await runbookCommands('AllocatedMemoryUnused');
   expect((await follow(listMemory)).rows).toMatchObject([{ JOB: 'api' }, { JOB: 'web' }]);
