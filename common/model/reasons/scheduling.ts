@@ -72,7 +72,8 @@ export const SCHEDULING_REASONS = [
       QueueNotFound:
         "The Pod or its owner has Kueue's queue label, and the namespace's annotation `mezzo.dev/queues` lacks that queue. Correct one of them.",
       RevocableHasRequests:
-        'A revocable Pod has requests or limits of CPU or memory. Set them to 0, or use another tier.',
+        'The CPU request of a revocable Pod has not moved to lent CPU. That needs the chart value `agent.actuator.enabled`, and requests on the containers, not on the Pod.',
+      RevocableHasDevices: 'A Pod with devices or resource claims cannot borrow. Use another tier.',
       NotBound: 'The Pod has passed the gate, but has no node. The message says why.',
       ReleasedWithoutNode:
         'The Pod waits for no share or quota, so kube-scheduler looks for its node.',

@@ -38,6 +38,8 @@ export interface AllocatorAgent {
   readonly allocatable?: Resources;
   /** Revocable capacity, which may be reclaimed at any time; not part of `total`. */
   readonly revocable: Resources;
+  /** True if the node's actuator can limit the CPU of any borrower, not only of BestEffort ones. */
+  readonly limitsBorrowers?: boolean;
   readonly reservations: readonly AgentReservation[];
   /**
    * Reservations that stay bound but cannot be used now, so the allocator neither offers nor

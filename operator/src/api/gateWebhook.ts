@@ -7,6 +7,7 @@ import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { hasQueues } from '../../../common/schema/queuedKinds.ts';
+import { hasPodLevelCpu, movedResources } from '../tasks/borrowerShape.ts';
 import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
 
 /** The API server accepts objects of up to 3 MiB, and adds the request's details. */
@@ -15,6 +16,12 @@ const MAX_REVIEW_BYTES = 4 * 1024 * 1024;
 const Gates = z.array(z.object({ name: z.string() })).default([]);
 const NewPod = z.object({
   spec: z.object({ nodeName: z.string().default(''), schedulingGates: Gates }),
+});
+const Amounts = z.record(z.string(), z.string()).default({});
+const Resources = z.looseObject({ requests: Amounts, limits: Amounts }).prefault({});
+const Containers = z.array(z.object({ resources: Resources })).default([]);
+const Borrower = z.object({
+  spec: z.object({ resources: Resources, containers: Containers, initContainers: Containers }),
 });
 const Job = z.object({ spec: z.object({ activeDeadlineSeconds: z.int() }) });
 const Suspended = z.object({
@@ -32,6 +39,17 @@ function gatePatch({ spec }: z.infer<typeof NewPod>): readonly object[] {
   const others = spec.schedulingGates.filter(({ name }) => name !== ADMISSION_GATE);
   const value = spec.nodeName === '' ? [...others, { name: ADMISSION_GATE }] : others;
   return [{ op: 'add', path: '/spec/schedulingGates', value }];
+}
+
+/** Returns the JSON patch that moves the CPU requests of a Pod to lent CPU. */
+function borrowPatch({ spec }: z.infer<typeof Borrower>): readonly object[] {
+  if (hasPodLevelCpu(spec)) return [];
+  return (['containers', 'initContainers'] as const).flatMap((list) =>
+    spec[list].flatMap(({ resources }, index) => {
+      const value = movedResources(resources);
+      return value ? { op: 'add', path: `/spec/${list}/${index}/resources`, value } : [];
+    }),
+  );
 }
 
 /** Returns the JSON patch that keeps a Job's extended deadline, and records the applied value as its own. */
@@ -65,6 +83,12 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
       review: z
         .object({ request: z.object({ uid: z.string(), object: NewPod }) })
         .transform(({ request: { uid, object } }) => ({ uid, patch: gatePatch(object) })),
+    },
+    '/borrow': {
+      subject: 'a new Pod',
+      review: z
+        .object({ request: z.object({ uid: z.string(), object: Borrower }) })
+        .transform(({ request: { uid, object } }) => ({ uid, patch: borrowPatch(object) })),
     },
     '/deadline': {
       subject: 'a changed Job',

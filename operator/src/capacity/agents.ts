@@ -94,6 +94,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     id,
     allocatable: capacity,
     revocable: subtract(revocableOf(input), sumOf(lost.map((task) => task.revocable))),
+    ...(limitsBorrowers(input.agent) && { limitsBorrowers: true }),
     ...splitReservations(input, lost, total),
     attributes: attributesOf(input.node, input.agent),
     ...(input.node.status?.pool && { pool: input.node.status.pool }),
@@ -306,6 +307,10 @@ export function revocableTarget(
     memoryBytes: policy?.revocableMemory === true ? estimate.memoryBytes : 0,
   };
 }
+
+/** True if the node's actuator can limit the CPU of any borrower, not only of BestEffort ones. */
+export const limitsBorrowers = (agent: AgentObject | undefined): boolean =>
+  agent?.status?.revocable?.limitsBorrowers === true;
 
 /**
  * Returns the revocable target, capped at the amount published in the node's status. The kubelet

@@ -20,7 +20,7 @@ import { type AdmittedAs, admittedAsOf, hasAdmissionGate } from '../tasks/admitt
 import { hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
-import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
+import { decideAskedTier, decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
 import { decideQueueRole, withPriorityClass } from './rules/queues.ts';
@@ -103,7 +103,9 @@ const stakeFields = (
   { namesTier, ownsPods }: GuestFacts,
 ): Pick<Guest, 'isTierNamed' | 'ownsPods' | 'classPriority'> => ({
   ...(settings.classPriority !== undefined && { classPriority: settings.classPriority }),
-  ...((settings.tier !== undefined || (namesTier && tier === 'preemptible')) && {
+  ...((settings.tier !== undefined ||
+    tier === 'revocable' ||
+    (namesTier && tier === 'preemptible')) && {
     isTierNamed: true,
   }),
   ...(ownsPods && { ownsPods }),
@@ -160,7 +162,8 @@ function decideTerms(
   const role = verdicts.find((verdict) => verdict.ok)?.value ?? defaultPayer(payers);
   const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
-  const tier = settings.tier ?? defaultTier(pod, roles.get(role), facts);
+  const tier =
+    decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, roles.get(role), facts);
   const fault =
     unreadFault(pod, facts.reading) ??
     roleFault ??

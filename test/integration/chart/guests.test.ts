@@ -24,9 +24,10 @@ import { GateProbe } from '../../../operator/src/guests/gateProbe.ts';
 import { silentLog as log } from '../../support/frameworkHarness.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { clientFor } from '../kube/harness.ts';
+import { BORROWERS, borrower, moved, QUARTER, REVOCABLE, resourcesOf } from './borrowCases.ts';
 import { EXEMPT, GATED, OURS, type PodParts, podOf, RECORD, THEIRS } from './gateCases.ts';
 import { deadlineTests } from './jobDeadlines.ts';
-import { PINNED, startPinning } from './pinningWebhook.ts';
+import { MESHED, PINNED, startPinning } from './pinningWebhook.ts';
 import { policiesMet } from './policiesMet.ts';
 
 const SYSTEM = 'mezzo-system';
@@ -451,7 +452,35 @@ describe('without an operator', () => {
 });
 
 /** The tests that the policy and the webhook must both pass. The last one removes the gate. */
+function borrowSuite(): void {
+  test.each(BORROWERS)('in a revocable Pod, %s', (_name, parts, resources) =>
+    eventually(async () => expect(resourcesOf(await tryCreate(parts))).toEqual(resources)),
+  );
+
+  test.each(EXEMPT)('moves no request of %s', async (_name, parts) => {
+    const { labels, ...metadata }: { labels?: object } = parts.metadata ?? {};
+    const pod = await tryExempt({
+      ...parts,
+      ...borrower(QUARTER, parts.spec),
+      metadata: { ...metadata, labels: { ...labels, ...REVOCABLE } },
+    });
+    expect(resourcesOf(pod)).toEqual([QUARTER]);
+  });
+
+  test('moves the request of a sidecar that a later webhook adds to a revocable Pod', () =>
+    eventually(async () => {
+      const pod = await tryCreate({ metadata: { labels: { ...REVOCABLE, ...MESHED } } });
+      expect(resourcesOf(pod)).toEqual([{}, moved('100')]);
+    }));
+
+  (hasKubernetes(34) ? test : test.skip)('moves nothing beside a request of the Pod', async () => {
+    const pod = await tryCreate(borrower(QUARTER, { resources: { requests: { cpu: '1' } } }));
+    expect(resourcesOf(pod)).toEqual([QUARTER]);
+  });
+}
+
 function gateSuite(): void {
+  borrowSuite();
   deadlineTests(() => admin, OPERATOR);
 
   test.each(GATED)('gates %s', async (_name, parts, gates) => {
@@ -570,7 +599,9 @@ describe('the webhook', () => {
   beforeAll(async () => {
     const kind = `--api-versions=${await mutatingPolicyVersion(cluster.kubectl)}/MutatingAdmissionPolicy`;
     const only = '--show-only=templates/guests/gate-policy.yaml';
-    await cluster.apply(await renderChart([...VALUES, kind, only]));
+    await cluster.apply(
+      await renderChart([...VALUES, '--set=agent.actuator.enabled=true', kind, only]),
+    );
   });
 
   test('gates only while the operator or the watchdog has a Pod that is not being deleted', async () => {

@@ -162,9 +162,10 @@ export class GuestWorld extends ExampleWorld {
   }
 
   /** A node agent reports revocable CPU, and the kubelet makes it allocatable. */
-  async lend(name: string, cpuMillis: number): Promise<void> {
+  async lend(name: string, cpuMillis: number, { limitsBorrowers = false } = {}): Promise<void> {
     const observedAt = isoTime(this.clock.nowMs());
-    this.setStatus(AGENTS, { name }, { revocable: { cpuMillis, memoryBytes: 0, observedAt } });
+    const revocable = { cpuMillis, memoryBytes: 0, observedAt, limitsBorrowers };
+    this.setStatus(AGENTS, { name }, { revocable });
     await this.pass(3);
     const { status }: Node = this.get(NODES, name);
     this.setStatus(NODES, { name }, { allocatable: status?.capacity });

@@ -18,7 +18,7 @@ import {
 } from '../safety/facts/amounts.ts';
 import { largest, neededMembers, waitersSince } from '../safety/facts/demand.ts';
 import { isReady } from '../safety/facts/facts.ts';
-import type { PodRecord } from '../safety/facts/podRecord.ts';
+import { borrowedBy, type PodRecord } from '../safety/facts/podRecord.ts';
 import { poolsNamedBy, type Quota, quotaIn } from '../safety/facts/quotaRules.ts';
 import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
 import type { Finding } from '../untidy/finding.ts';
@@ -101,17 +101,22 @@ function isAtLimit(
   subject: Subject,
   role: string,
   limitsOf: (quota: Quota) => Amounts | undefined,
+  isOfTier = false,
 ): boolean {
   const { facts, guest } = subject;
   const pods = alivePods(subject).filter((record) => isWithin(record.role, role));
+  // Lent CPU counts only in the limit of its tier.
+  const lent = isOfTier && guest.tier === 'revocable' ? sum([...pods, guest], borrowedBy) : 0;
+  const names = lent > 0 ? [...namesIn(guest.amounts), 'cpus' as const] : namesIn(guest.amounts);
   const most = (name: Resource): number =>
+    (name === 'cpus' ? lent : 0) +
     used([...pods, guest], name) +
     mayBeHeld(subject, name, role) +
     sum(facts.nodes, (node) => totalOf(poolsWithin(poolsOn(subject, node), role), name));
   return quotasAbove(subject).some(
     (quota) =>
       quota.role === role &&
-      namesIn(guest.amounts).some((name) => most(name) > (limitsOf(quota)?.[name] ?? Infinity)),
+      names.some((name) => most(name) > (limitsOf(quota)?.[name] ?? Infinity)),
   );
 }
 
@@ -124,6 +129,11 @@ const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
   [
     /^the taint ([^=:]+)/,
     (_subject, { spec }, taint) => (spec?.taints ?? []).some(({ key }) => key === taint),
+  ],
+  [
+    /^no working actuator/,
+    ({ facts, sinceMs }, { metadata }) =>
+      facts.limitsBorrowersOn(metadata.name, sinceMs).includes(false),
   ],
   [/^too small/, isTooSmall],
   [
@@ -215,7 +225,8 @@ const SENTENCES: readonly (readonly [
   [
     /limits tier (\S+) of role (\S+)/,
     (subject, tier, role) =>
-      tier === subject.guest.tier && isAtLimit(subject, role, ({ tierLimits }) => tierLimits[tier]),
+      tier === subject.guest.tier &&
+      isAtLimit(subject, role, ({ tierLimits }) => tierLimits[tier], true),
   ],
   [
     /^preemption is blocked by PodDisruptionBudget ([^/]+)\/([\w-]+)/,
@@ -277,6 +288,7 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
   InvalidSetting: undefined,
   QueueNotFound: undefined,
   RevocableHasRequests: undefined,
+  RevocableHasDevices: undefined,
   PodForbidden: undefined,
   PodInvalid: undefined,
   PodUnavailable: undefined,

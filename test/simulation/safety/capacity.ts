@@ -2,10 +2,10 @@ import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { namesIn, readAmounts, show, sum } from './facts/amounts.ts';
 import { REACTION_MS } from './facts/facts.ts';
-import { borrowedBy } from './facts/podRecord.ts';
+import { borrowedBy, isBestEffort } from './facts/podRecord.ts';
 import { totalOf } from './facts/reservations.ts';
 
-/** No launch takes more than its node has or lends, room that is reserved for another role, or a node in maintenance. */
+/** No launch takes more than its node has or lends, room that is reserved for another role, or a node in maintenance. A borrower that is not BestEffort needs an actuator. */
 export const capacity = ({ facts, reservations }: Books): Check => ({
   *onPod(change) {
     const { after: launched, by } = change;
@@ -29,6 +29,9 @@ export const capacity = ({ facts, reservations }: Books): Check => ({
         kind: 'more is borrowed than is lent',
         message: `${subject}: ${borrowed}m of ${lent}m`,
       };
+    const needsActuator = launched.tier === 'revocable' && !isBestEffort(launched);
+    if (needsActuator && !facts.limitsBorrowersOn(launched.node, seenMs).includes(true))
+      yield { kind: 'a borrower starts on a node that cannot limit it', message: subject };
     const slots = Number(node.status?.allocatable?.['pods'] ?? Infinity);
     if (pods.length > slots)
       yield {

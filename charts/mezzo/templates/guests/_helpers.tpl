@@ -71,6 +71,16 @@ defaults are repeated here.
 (request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ([oldObject, object].exists(p, 'mezzo.dev/admitted' in p.metadata.?labels.orValue({})) || {{ include "mezzo.guests.isGated" "oldObject" }} || {{ include "mezzo.guests.changesTracking" . }}))
 {{- end -}}
 
+{{/* The match conditions that exempt a Pod from the gate for good. */}}
+{{- define "mezzo.guests.exemptions" -}}
+- name: not-in-kube-namespace
+  expression: "!request.namespace.startsWith('kube-')"
+- name: not-of-daemon-set
+  expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+- name: not-critical
+  expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
+{{- end -}}
+
 {{/*
 Which Pods get the gate. The policy and the webhook both take this, so the API server decides the exemptions and an exempt Pod never
 depends on the webhook.
@@ -87,12 +97,7 @@ selectors:
       - {key: kubernetes.io/metadata.name, operator: In, values: {{ toJson . }}}
       {{- end }}
 conditions:
-  - name: not-in-kube-namespace
-    expression: "!request.namespace.startsWith('kube-')"
-  - name: not-of-daemon-set
-    expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
-  - name: not-critical
-    expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
+  {{- include "mezzo.guests.exemptions" . | nindent 2 }}
   # The API server refuses a gate on a Pod that has a node, as mirror Pods do. If a later policy or webhook gives the Pod a node,
   # the gate is called again, and is taken off.
   - name: gate-must-change
@@ -100,6 +105,18 @@ conditions:
       !{{ include "mezzo.isTask" "object" }} &&
       (object.spec.?nodeName.orValue('') == '') != {{ include "mezzo.guests.isGated" "object" }} &&
       {{ include "mezzo.isInstalled" . }}
+{{- end -}}
+
+{{/* Like a webhook that is not served, a policy changes no Pod while no Pod of Mezzo exists that could release it. */}}
+{{- define "mezzo.guests.paramRef" -}}
+paramRef:
+  namespace: {{ .Release.Namespace }}
+  selector:
+    matchLabels:
+      {{- omit (include "mezzo.selectorLabels" (dict "root" . "component" "operator") | fromYaml) "app.kubernetes.io/component" | toYaml | nindent 6 }}
+    matchExpressions:
+      - {key: app.kubernetes.io/component, operator: In, values: [operator, watchdog]}
+  parameterNotFoundAction: Allow
 {{- end -}}
 
 {{/* The ConfigMaps in which the operator stores the measured usage of guests, as a list. */}}

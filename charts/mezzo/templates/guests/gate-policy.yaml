@@ -45,15 +45,7 @@ metadata:
 spec:
   policyName: {{ $name }}
   {{- if $hasWatchdog }}
-  # Like a webhook that is not served, the policy gates nothing while no Pod exists that could remove the gate again.
-  paramRef:
-    namespace: {{ .Release.Namespace }}
-    selector:
-      matchLabels:
-        {{- omit (include "mezzo.selectorLabels" (dict "root" . "component" "operator") | fromYaml) "app.kubernetes.io/component" | toYaml | nindent 8 }}
-      matchExpressions:
-        - {key: app.kubernetes.io/component, operator: In, values: [operator, watchdog]}
-    parameterNotFoundAction: Allow
+  {{- include "mezzo.guests.paramRef" . | nindent 2 }}
   {{- end }}
 {{- $deadline := include "mezzo.guests.deadlineMatch" . | fromYaml }}
 {{- $keeper := printf "%s-extended-deadlines" (include "mezzo.clusterName" .) }}
@@ -122,4 +114,47 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   policyName: {{ include "mezzo.clusterName" . }}-resume
+{{- if include "mezzo.borrow.isEnabled" . }}
+{{- $borrow := include "mezzo.borrow.match" . | fromYaml }}
+---
+# Moves the CPU requests of a revocable Pod to lent CPU. A Pod that misses this waits at the gate, and is told why.
+apiVersion: {{ $apiVersion }}
+kind: MutatingAdmissionPolicy
+metadata:
+  name: {{ include "mezzo.clusterName" . }}-borrow
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: {{ $borrow.failurePolicy }}
+  reinvocationPolicy: IfNeeded
+  {{- if $hasWatchdog }}
+  paramKind: {apiVersion: v1, kind: Pod}
+  {{- end }}
+  matchConstraints:
+    resourceRules: {{ toJson $borrow.rules }}
+    {{- toYaml $borrow.selectors | nindent 4 }}
+  matchConditions:
+    {{- toYaml $borrow.conditions | nindent 4 }}
+    {{- if $hasWatchdog }}
+    - name: releaser-stays
+      expression: params == null || !has(params.metadata.deletionTimestamp)
+    {{- end }}
+  mutations:
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: >-
+          {{- include "mezzo.borrow.patches" . | nindent 10 }}
+---
+apiVersion: {{ $apiVersion }}
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  name: {{ include "mezzo.clusterName" . }}-borrow
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ include "mezzo.clusterName" . }}-borrow
+  {{- if $hasWatchdog }}
+  {{- include "mezzo.guests.paramRef" . | nindent 2 }}
+  {{- end }}
+{{- end }}
 {{- end }}

@@ -114,6 +114,25 @@ webhooks:
     namespaceSelector: {{ toJson $deadline.namespaceSelector }}
     matchConditions:
       {{- toYaml $deadline.conditions | nindent 6 }}
+  {{- if include "mezzo.borrow.isEnabled" . }}
+  {{- $borrow := include "mezzo.borrow.match" . | fromYaml }}
+  # Moves the CPU requests of a revocable Pod to lent CPU. A Pod that misses this waits at the gate, and is told why.
+  - name: borrow.mezzo.dev
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    timeoutSeconds: 10
+    failurePolicy: {{ $borrow.failurePolicy }}
+    reinvocationPolicy: IfNeeded
+    clientConfig:
+      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /borrow}
+      {{- with $caBundle }}
+      caBundle: {{ . }}
+      {{- end }}
+    rules: {{ toJson $borrow.rules }}
+    {{- toYaml $borrow.selectors | nindent 4 }}
+    matchConditions:
+      {{- toYaml $borrow.conditions | nindent 6 }}
+  {{- end }}
 ---
 {{- $resume := include "mezzo.resume.match" . | fromYaml }}
 # The API server calls configurations in the order of their names. This one is first, so a Kueue that still runs has the last word.

@@ -35,6 +35,7 @@ const REFUSALS: ReadonlySet<string> = new Set<Reason>([
   'PerAgentConflict',
   'QueueNotFound',
   'RevocableHasRequests',
+  'RevocableHasDevices',
   'GangTooLarge',
   'QuotaExceeded',
   'PodForbidden',

@@ -9,8 +9,11 @@ import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { closesDefaultRole } from '../../capacity/namespaceRoles.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
-import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';
-import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
+import {
+  borrowingObstacleOf,
+  describeObstacle,
+  requestsLentCpu,
+} from '../../tasks/borrowerShape.ts';
 import type { PayerFacts } from './payer.ts';
 import type { Settings } from './settings.ts';
 
@@ -50,7 +53,7 @@ interface CheckInput {
 const GUEST_CHECKS: readonly ((input: CheckInput) => Fault | undefined)[] = [
   ({ settings }) => (settings.error === undefined ? undefined : invalid(settings.error)),
   tierNotAllowed,
-  revocableWithRequests,
+  cannotBorrow,
   ({ settings, tier }) =>
     settings.gang !== undefined && tier === 'revocable'
       ? invalid('a gang cannot have tier revocable, as agents revoke Pods one by one')
@@ -74,17 +77,31 @@ const invalid = (error: string): Fault => ({
   message: `${error}; correct the Pod's labels or annotations, and those of its template`,
 });
 
-function tierNotAllowed({ role, tier, settings }: CheckInput): Fault | undefined {
-  const fault = tierFault(role, tier, settings.tier ? 'tier' : "the Pod's default tier");
-  const message = `${fault?.message}; name one of them in the label ${GUEST_SETTING.tier}`;
+/**
+ * Returns the tier that a Pod asks for, by its settings or its requests.
+ * - A Pod that requests lent CPU is a borrower whatever its label says. Otherwise it could change the
+ *   label behind the gate, and keep that CPU when its owners need it.
+ * - A Pod that cannot borrow waits at the gate. Without the gate it runs all the same, so it pays as
+ *   a preemptible Pod does.
+ */
+export function decideAskedTier(pod: Pod, settings: Settings, isGated: boolean): Tier | undefined {
+  const tier = requestsLentCpu(pod.spec) ? 'revocable' : settings.tier;
+  return tier === 'revocable' && !isGated && borrowingObstacleOf(pod.spec) ? 'preemptible' : tier;
+}
+
+function tierNotAllowed({ pod, role, tier, settings }: CheckInput): Fault | undefined {
+  const isMoved = requestsLentCpu(pod.spec);
+  const fault = tierFault(role, tier, settings.tier || isMoved ? 'tier' : "the Pod's default tier");
+  const again = isMoved ? ', and create the Pod again without a request for lent CPU' : '';
+  const message = `${fault?.message}; name one of them in the label ${GUEST_SETTING.tier}${again}`;
   return fault && { ...fault, message };
 }
 
-function revocableWithRequests({ pod, tier }: CheckInput): Fault | undefined {
-  // Node agents treat only BestEffort Pods as borrowers.
-  if (tier !== 'revocable' || isBestEffort(pod)) return undefined;
-  return {
-    reason: 'RevocableHasRequests',
-    message: `a Pod of tier revocable runs on lent CPU, but this Pod has requests or limits of cpu or memory; choose another tier, or create the Pod again with both at 0 and a limit of ${REVOCABLE_CPU}`,
-  };
+const WHY_REQUESTS = `Mezzo moves the request only as a Pod with the label ${GUEST_SETTING.tier}=revocable is created, and only with the chart value agent.actuator.enabled. Check both and that no later webhook adds requests, or choose another tier; then create the Pod again`;
+
+function cannotBorrow({ pod, tier }: CheckInput): Fault | undefined {
+  const obstacle = tier === 'revocable' ? borrowingObstacleOf(pod.spec) : undefined;
+  if (obstacle === undefined) return undefined;
+  const reason = obstacle.kind === 'devices' ? 'RevocableHasDevices' : 'RevocableHasRequests';
+  return { reason, message: describeObstacle(obstacle, WHY_REQUESTS) };
 }

@@ -16,6 +16,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { poolListOf } from '../../placement/guestRules.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
+import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';
 import { type AdmittedAs, admittedAsOf } from '../../tasks/admittedAs.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
@@ -58,6 +59,7 @@ function readNeeds(pod: GuestPod): Needs {
     priority,
     resources,
     revocable,
+    ...(tier === 'revocable' && !isBestEffort(pod) && { needsActuator: true }),
     spread: isService(pod),
     ...(constraints.length > 0 && { constraints }),
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),

@@ -1,9 +1,12 @@
+import { GUEST_SETTING } from '../../../../common/model/guest.ts';
 import { NAMESPACE_QUEUES } from '../../../../common/model/queues.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
 import { guestOwnerOf } from '../../../../common/schema/guestOwner.ts';
+import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resumingPatchOf } from '../../../../common/schema/workloadKinds.ts';
+import { limitsBorrowers } from '../../capacity/agents.ts';
 import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
 import {
   MAX_EVALUATED_INSTANCES,
@@ -12,6 +15,7 @@ import {
 } from '../../jobs/whatIf/whatIf.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
+import { withMovedCpu } from '../../tasks/borrowerShape.ts';
 import { hasClaims } from '../../tasks/hasClaims.ts';
 import { decideMembership } from '../decideMembership.ts';
 import { gatherPodGroups, gatherReadings } from '../gatherReadings.ts';
@@ -131,9 +135,17 @@ async function gatherTerms(
       isRead: true,
       member,
     };
-    const pod = asIfAdmitted(world, { ...part.pod, guest: { reading } } as Pod);
+    const pod = asIfAdmitted(world, { ...asCreated(world, part.pod), guest: { reading } } as Pod);
     return isGuestPod(pod) ? { ...part, pod } : [];
   });
+}
+
+/** The operator cannot read the chart's values. But the value that moves CPU requests also runs the actuators. */
+function asCreated({ agents }: World, pod: Pod): Pod {
+  const borrows = settingOf(pod, GUEST_SETTING.tier) === 'revocable';
+  return borrows && agents.list().some(limitsBorrowers)
+    ? { ...pod, spec: withMovedCpu(pod.spec) }
+    : pod;
 }
 
 function runningPodsOf({ pods }: World, { kind, metadata }: WrittenOwner): readonly GuestPod[] {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ADMISSION_GATE, GUEST_SETTING } from '../../../../common/model/guest.ts';
+import { GUEST_SETTING } from '../../../../common/model/guest.ts';
 import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
@@ -24,20 +24,6 @@ test('the actuator learns of a revocable guest only where Pods are admitted, and
   await clock.advance(100);
   expect(borrowers).toEqual([{ uid: admitted?.metadata.uid, terminating: false }]);
   expect(writes).toEqual([]);
-});
-
-test('a revocable guest with a limit is refused, because the actuator would take it for an owner', () => {
-  const all = new OperatorWorld(new FakeClock());
-  const pod = ownedPod('crunch', {
-    gates: [ADMISSION_GATE],
-    labels: { [GUEST_SETTING.tier]: 'revocable' },
-  });
-  const resources = { requests: { memory: '0' }, limits: { memory: '1Gi' } };
-  all.pod({
-    ...pod,
-    spec: { ...pod.spec, containers: [{ name: 'app', image: 'app:1', resources }] },
-  });
-  expect(all.world.pods.list()[0]?.guest?.fault?.reason).toBe('RevocableHasRequests');
 });
 
 test('a revoked guest gets an event with the cause, even before its PodSet is known', async () => {

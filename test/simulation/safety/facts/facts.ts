@@ -122,7 +122,10 @@ export class Facts {
   readonly #live = new Map<string | undefined, PodRecord>();
   readonly #byOwner = new Map<string | undefined, Map<string | undefined, PodRecord>>();
   readonly #nodes = new Map<string, Versions<Node>>();
-  readonly #reports = new Map<string, Versions<{ cpuMillis: number; observedAt: string }>>();
+  readonly #reports = new Map<
+    string,
+    Versions<{ cpuMillis: number; observedAt: string; limitsBorrowers?: boolean | undefined }>
+  >();
 
   constructor(api: FakeApiServer, { lagMs = 0, startedMs, lostAfterMs = 300_000 }: Lag) {
     this.api = api;
@@ -243,6 +246,13 @@ export class Facts {
       this.nowMs + Date.parse(observedAt) - this.api.clock.nowMs() + SILENCE_MS;
     const amounts = reports.map((report) => (endMs(report) >= sinceMs ? report.cpuMillis : 0));
     return endMs(reports.at(-1)) >= this.nowMs ? amounts : [...amounts, 0];
+  }
+
+  /** Returns what a node agent has said about its actuator since `sinceMs`, the oldest first. */
+  limitsBorrowersOn(name: string, sinceMs = this.nowMs): readonly boolean[] {
+    const reports = this.#reports.get(name);
+    const said = (reports?.since(sinceMs) ?? []).map((report) => report.limitsBorrowers === true);
+    return reports?.at(sinceMs) === undefined ? [false, ...said] : said;
   }
 
   /**

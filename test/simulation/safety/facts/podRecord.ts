@@ -99,11 +99,20 @@ export function deploymentOf({ pod: { metadata } }: Pick<PodRecord, 'pod'>): str
   return kind === 'ReplicaSet' && hash !== undefined ? name?.slice(0, -hash.length - 1) : undefined;
 }
 
-/** Returns the lent milli-CPUs that a Pod uses. They are no part of its `amounts`. */
-export const borrowedBy = ({ pod }: PodRecord): number =>
-  sum(pod.spec.containers, ({ resources }) =>
+const namedLoanOf = ({ spec }: Pod): number =>
+  sum(spec.containers, ({ resources }) =>
     Number(resources?.limits?.['mezzo.dev/revocable-cpu'] ?? 0),
   );
+
+/** Returns the lent milli-CPUs that a Pod uses. They are no part of its `amounts`. A guest that names none uses 100. */
+export const borrowedBy = ({ pod, kind, tier }: PodRecord): number =>
+  namedLoanOf(pod) || (kind === 'guest' && tier === 'revocable' ? 100 : 0);
+
+/** Whether a Pod has no request or limit of CPU or memory above 0. */
+export const isBestEffort = ({ pod }: PodRecord): boolean =>
+  pod.spec.containers
+    .flatMap(({ resources }) => [readAmounts(resources?.requests), readAmounts(resources?.limits)])
+    .every(({ cpus, mem }) => !cpus && !mem);
 
 /** Returns what a Pod uses of the limit of its tier. */
 export const tierCharge = (record: PodRecord, name: Resource): number =>
@@ -131,6 +140,11 @@ function readTier(api: FakeApiServer, pod: Pod): string {
     !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
   if (isCounted) return 'production';
   if (isProtectedDatabase(api, pod) && isProductionDatabase(api, pod)) return 'production';
+  // Source: docs/reference/guest-rules.md. The requests of a guest count for more than its label.
+  const borrows = settingOf(pod, 'tier') === 'revocable' || namedLoanOf(pod) > 0;
+  if (borrows && !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && readRequests(pod.spec).cpus)
+    return 'preemptible';
+  if (borrows) return 'revocable';
   return settingOf(pod, 'tier') ?? (pod.metadata.ownerReferences ? 'preemptible' : 'production');
 }
 
@@ -168,7 +182,7 @@ function grewMsOf(old: PodRecord | undefined, amounts: Amounts, { atMs }: Stamp)
 const annotated = ({ metadata }: Pod, name: string): Amounts =>
   readAmounts(JSON.parse(metadata.annotations?.[name] ?? '{}') as Quantities);
 
-/** The Pod of a revocable task has no requests. */
+/** A BestEffort task of tier revocable has its memory in an annotation. */
 const amountsOf = (pod: Pod): Amounts => ({
   ...readRequests(pod.spec),
   ...(settingOf(pod, 'tier') === 'revocable' && annotated(pod, ANNOTATION.resources)),

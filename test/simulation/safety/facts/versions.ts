@@ -10,6 +10,10 @@ export class Versions<T> {
     return this.#entries.at(-1)?.value;
   }
 
+  at(timeMs: number): T | undefined {
+    return this.#entries.findLast(({ fromMs }) => fromMs <= timeMs)?.value;
+  }
+
   /** Returns the versions that were stored at some time since `sinceMs`, the oldest first. */
   since(sinceMs: number): readonly T[] {
     return this.#entries

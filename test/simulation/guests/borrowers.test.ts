@@ -1,0 +1,135 @@
+import { describe, expect, test } from '@jest/globals';
+import { describeAnswer } from '../../../common/model/whatIfText.ts';
+import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
+import type { WrittenOwner } from '../../../operator/src/guests/whatIf/imaginePods.ts';
+import { borrowPolicy } from './borrowPolicy.ts';
+import { Deployment } from './controllers.ts';
+import { type GuestPlan, withRequests } from './guestPlan.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+// A node has 2 GiB for each of its CPUs.
+
+const BORROWS = { tier: 'revocable', cpus: 0.5, memGi: 1 } as const satisfies GuestPlan;
+const ACTUATOR = { limitsBorrowers: true };
+
+/** Starts a cluster whose chart has the actuator, and whose first node lends 4 CPUs. */
+async function lending(plan: Parameters<typeof GuestWorld.start>[0] = { nodes: [4] }) {
+  const world = await GuestWorld.start(plan);
+  world.api.admissions.add(borrowPolicy);
+  const overcommit = { maxRevocableCpuPercent: 100 };
+  world.edit(AGENTS, 'node-1', { overcommit });
+  await world.lend('node-1', 4000, ACTUATOR);
+  return world;
+}
+
+describe('an ordinary Pod with the label', () => {
+  test('runs on a node whose CPUs are all requested, and pays only for its memory', async () => {
+    const world = await lending({ nodes: [4], limits: { batch: 0 } });
+    await world.deploy('web/shop', 4);
+    await world.deploy('batch/scan', 3, BORROWS);
+    await world.untilAllocated('batch', 0);
+  });
+
+  test('waits until a node can limit it, while a BestEffort borrower runs anywhere', async () => {
+    const world = await lending({ nodes: [4, 4] });
+    await world.lend('node-1', 2000);
+    await world.lend('node-2', 2000);
+    const scan = world.run(Deployment, 'batch/scan', 2, BORROWS);
+    await world.deploy('batch/light', 1, { ...BORROWS, podSpec: withRequests({}) });
+    await world.untilEvent(() => scan.gated[0], /2 agents have no working actuator \(chart value/);
+    await world.lend('node-2', 2000, ACTUATOR);
+    await world.until(() => scan.running.length === 2);
+    expect(scan.running.map(({ spec }) => spec.nodeName)).toEqual(['node-2', 'node-2']);
+  });
+
+  test('is foreseen by a what-if', async () => {
+    const world = await lending();
+    await world.deploy('web/shop', 4);
+    const template = { metadata: { labels: { 'mezzo.dev/tier': 'revocable' } } };
+    const object = {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { namespace: 'batch', name: 'scan' },
+      spec: { replicas: 5, template: { ...template, spec: withRequests({ cpu: '1' }) } },
+    } as WrittenOwner;
+    const [answer] = await Promise.all([
+      world.leader.operator.whatIfOwner({ object, mayReadClaims: true }),
+      world.pass(1),
+    ]);
+    expect(describeAnswer('scan', answer)).toMatch(/4 of 5 .*tier revocable$/s);
+  });
+});
+
+describe('a Pod that cannot borrow', () => {
+  test.each([
+    [
+      'devices',
+      withRequests({ cpu: '1', 'nvidia.com/gpu': '1' }),
+      /RevocableHasDevices: .* has gpus; choose another tier/,
+    ],
+    [
+      'a resource claim',
+      { resourceClaims: [{ name: 'fpga', resourceClaimName: 'fpga' }] },
+      /RevocableHasDevices: .* has resource claim fpga; choose another tier/,
+    ],
+    [
+      'a CPU request of the whole Pod',
+      { resources: { requests: { cpu: '1' } } },
+      /RevocableHasRequests: .*spec.resources.*set resources only on the containers/,
+    ],
+  ])('is told so if it has %s', async (_what, podSpec, event) => {
+    const world = await lending();
+    const scan = world.run(Deployment, 'batch/scan', 1, { ...BORROWS, podSpec });
+    await world.untilEvent(() => scan.gated[0], event);
+  });
+
+  test('is told to enable the actuator if its request has not moved', async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const scan = world.run(Deployment, 'batch/scan', 1, BORROWS);
+    await world.untilEvent(() => scan.gated[0], /RevocableHasRequests: .*agent.actuator.enabled/);
+  });
+
+  test('pays for its CPU if it has missed the gate, and is preemptible', async () => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const scan = await world.deploy('late/scan', 4, { ...BORROWS, cpus: 1 });
+    world.namespace('late', 'batch', 'admitted');
+    await world.untilAllocated('batch', 4);
+    await world.deploy('web/shop', 1, { tier: 'production' });
+    expect(scan.running).toHaveLength(3);
+  });
+});
+
+describe('the label is no way round a limit', () => {
+  test.each([
+    ["the role's memory", { limits: { mem: '2Gi' } }],
+    ["the tier's CPUs", { tierLimits: [{ tier: 'revocable', limits: { cpus: 1 } }] }],
+  ])('of %s', async (_what, quota) => {
+    const world = await lending();
+    world.quota('batch', quota);
+    await world.pass(2);
+    const scan = world.run(Deployment, 'batch/scan', 4, BORROWS);
+    await world.pass(10);
+    expect([scan.running.length, scan.gated.length]).toEqual([2, 2]);
+  });
+
+  test('nor is leaving out the requests', async () => {
+    const world = await lending();
+    world.quota('batch', { tierLimits: [{ tier: 'revocable', limits: { cpus: '200m' } }] });
+    await world.pass(2);
+    const scan = world.run(Deployment, 'batch/scan', 4, { ...BORROWS, podSpec: withRequests({}) });
+    await world.pass(10);
+    expect(scan.running).toHaveLength(2);
+  });
+
+  test.each(['production', null])('nor is changing it to %s behind the gate', async (tier) => {
+    const world = await lending();
+    world.quota('batch', { tierLimits: [{ tier: 'revocable', limits: { cpus: 1 } }] });
+    await world.pass(2);
+    const scan = world.run(Deployment, 'batch/scan', 4, BORROWS);
+    await world.pass(5);
+    for (const pod of scan.pods)
+      world.patchPod(pod, { metadata: { labels: { 'mezzo.dev/tier': tier } } });
+    await world.pass(10);
+    expect(scan.running).toHaveLength(2);
+  });
+});
