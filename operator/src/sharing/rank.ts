@@ -77,13 +77,13 @@ export const EVICTION_RULES = {
     title: 'guarantee',
     sentence: "a task within its role's guarantee goes before a task whose room is not guaranteed",
     recordedAs: 'ReclaimGuarantee',
-    applies: ({ cover }, running) => cover === 'guaranteed' && running.tier === 'preemptible',
+    applies: ({ cover }, running) => cover === 'guaranteed' && running.tier !== 'production',
   },
   fairShare: {
     title: 'fair share',
     sentence: "a task within its role's fair share goes before a task whose room is borrowed",
     recordedAs: 'ReclaimFairShare',
-    applies: ({ cover }, running) => !!cover && !running.cover && running.tier === 'preemptible',
+    applies: ({ cover }, running) => !!cover && !running.cover && running.tier !== 'production',
   },
   baseShare: {
     title: 'base share',

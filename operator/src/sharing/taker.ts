@@ -26,12 +26,17 @@ const isExemptFrom = (cover: Cover, { grade }: TaskClass): boolean =>
   grade === GRADE.exempt && cover !== 'guaranteed';
 
 /** Whoever reclaims does so as a preemptible task: a higher tier needs no share. */
-const rankOf = ({ role, priority }: TaskClass, cover?: Cover): Rank => ({
+const rankOf = ({ role, tier, priority }: TaskClass, cover?: Cover): Rank => ({
   role,
-  tier: 'preemptible',
+  tier: tier === 'production' ? 'preemptible' : tier,
   priority,
   cover,
 });
+
+function bestCoverAt(levels: readonly Level[]): Cover | undefined {
+  const covers = levels.map((level) => coverAt(level));
+  return COVERS.find((cover) => covers.includes(cover));
+}
 
 const spareBeside = (book: ShareBook, { role, tier, priority }: TaskClass): Resources =>
   sumOf(
@@ -84,14 +89,19 @@ export class Taker {
     ) as Level;
   }
 
-  /** Returns the settings that time the reclaim of a role's tasks. */
+  /** Returns the settings that time the reclaim of a role's tasks. In its own role, they are those of the level that owes it room. */
   sharingWith(role: string): Sharing {
-    const own = role === this.#class.role && this.levels.find(({ inOwnRole }) => inOwnRole);
+    const own =
+      role === this.#class.role &&
+      (this.levels.find(({ inOwnRole }) => inOwnRole) ??
+        this.levels.find((level) => coverAt(level)));
     return (own || this.levelTo(role)).sharing;
   }
 
-  /** Returns the rule by which the instance may reclaim a misplaced task of its own role. */
+  /** Returns the rule by which the instance may reclaim a revocable or misplaced task of its own role. */
   ruleInOwnRole(victim: TaskClass): EvictionRule | undefined {
+    if (victim.tier === 'revocable')
+      return ruleFor(rankOf(this.#class, bestCoverAt(this.levels)), rankOf(victim));
     if (!this.#isMisplaced(victim) || victim.priority > this.#class.priority) return undefined;
     // The victim starts again elsewhere, so moving it helps only in the pool that it leaves.
     if (this.#bookOf(victim) !== this.#book || !canMove(this.#book, victim)) return undefined;
@@ -177,12 +187,13 @@ export class Taker {
    */
   ruleFor(victim: TaskClass, policy?: Sharing['reclaim']): EvictionRule | undefined {
     const own = coverAt(this.levelTo(victim.role), policy);
-    if (own === undefined || victim.tier !== 'preemptible') return undefined;
+    if (own === undefined || victim.tier === 'production') return undefined;
     return ruleFor(rankOf(this.#class, own), rankOf(victim, this.#coverOf(victim)));
   }
 
-  /** Returns the `Rank.cover` of a running task of another role. */
+  /** Returns the `Rank.cover` of a running task of another role. Nothing covers the memory of a revocable task. */
   #coverOf(victim: TaskClass): Cover | undefined {
+    if (victim.tier === 'revocable') return undefined;
     if (!this.#isBeyond(victim, 'guaranteed')) return 'guaranteed';
     if (this.#isMisplaced(victim))
       return canMove(this.#bookOf(victim), victim) || this.#staysAhead(victim) ? undefined : 'base';
@@ -197,6 +208,7 @@ export class Taker {
    * further victim, so it is a last resort.
    */
   isBorrowed(victim: TaskClass): boolean {
+    if (victim.tier === 'revocable') return true;
     if (this.#isMisplaced(victim))
       return leadsOutOf(victim.pools, this.#class.pools) && canMove(this.#bookOf(victim), victim);
     return this.#isBeyond(victim, 'entitled');
@@ -305,10 +317,7 @@ export function ruleOnceStarted(
   starting: TaskClass,
 ): EvictionRule | undefined {
   if (waiting.tier === 'revocable' || starting.role === waiting.role) return undefined;
-  const bestCover = (taskClass: TaskClass): Cover | undefined => {
-    const covers = readLevels(book, taskClass).map((level) => coverAt(level));
-    return COVERS.find((cover) => covers.includes(cover));
-  };
+  const bestCover = (taskClass: TaskClass) => bestCoverAt(readLevels(book, taskClass));
   const own = rankOf(waiting, bestCover(waiting));
   if (own.cover === undefined) return undefined;
   if (compareRanks(own, rankOf(starting, bestCover(starting))) <= 0) return undefined;

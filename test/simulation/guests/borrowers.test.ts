@@ -133,3 +133,66 @@ describe('the label is no way round a limit', () => {
     expect(scan.running).toHaveLength(2);
   });
 });
+
+describe('the label is no way round a share', () => {
+  const OWNS = { cpus: 0.1, memGi: 1 } as const;
+  const roles = { web: {}, batch: {}, ml: {} };
+  const under = (reclaim: 'Never' | 'Guarantee' | 'FairShare', minRunMs = 0) =>
+    lending({ nodes: [4], roles, config: { sharing: { reclaim, afterMs: 2000, minRunMs } } });
+  const counts = (...owners: readonly Deployment[]) => owners.map(({ running }) => running.length);
+
+  test('a fair share takes memory from borrowers, and leaves them their own share', async () => {
+    const world = await under('FairShare');
+    const scan = await world.deploy('batch/scan', 8, BORROWS);
+    const shop = world.run(Deployment, 'web/shop', 8, OWNS);
+    await world.until(() => shop.running.length === 4, 60);
+    await world.pass(30);
+    expect(counts(scan, shop)).toEqual([4, 4]);
+  });
+
+  test('so does a guarantee, and no more than it names', async () => {
+    const world = await under('Guarantee');
+    const scan = await world.deploy('batch/scan', 8, BORROWS);
+    world.quota('web', { guarantees: { mem: '3Gi' } });
+    const shop = world.run(Deployment, 'web/shop', 8, OWNS);
+    await world.pass(60);
+    expect(counts(scan, shop)).toEqual([5, 3]);
+  });
+
+  test('borrowers go before preemptible tasks, even if they are too young for those', async () => {
+    const world = await under('FairShare', 20_000);
+    const train = await world.deploy('ml/train', 6, OWNS);
+    await world.pass(25);
+    await world.lend('node-1', 4000, ACTUATOR);
+    const scan = await world.deploy('batch/scan', 2, BORROWS);
+    const shop = world.run(Deployment, 'web/shop', 2, OWNS);
+    await world.until(() => shop.running.length === 2, 15);
+    expect(counts(train, scan)).toEqual([6, 0]);
+  });
+
+  test("a role's own borrowers go before the tasks of another role", async () => {
+    const world = await under('FairShare');
+    const train = await world.deploy('ml/train', 5, OWNS);
+    const scan = await world.deploy('web/scan', 3, BORROWS);
+    const shop = world.run(Deployment, 'web/shop', 2, OWNS);
+    await world.until(() => shop.running.length === 2, 30);
+    expect(counts(train, scan)).toEqual([5, 1]);
+  });
+
+  test('a task that lacks only CPU evicts no borrower', async () => {
+    const world = await under('FairShare');
+    const train = await world.deploy('ml/train', 4);
+    const scan = await world.deploy('batch/scan', 2, BORROWS);
+    const shop = world.run(Deployment, 'web/shop', 1);
+    await world.until(() => shop.running.length === 1, 30);
+    expect(counts(train, scan)).toEqual([3, 2]);
+  });
+
+  test('without reclaim, borrowers stay', async () => {
+    const world = await under('Never');
+    const scan = await world.deploy('batch/scan', 8, BORROWS);
+    const shop = world.run(Deployment, 'web/shop', 1, OWNS);
+    await world.pass(30);
+    expect(counts(scan, shop)).toEqual([8, 0]);
+  });
+});

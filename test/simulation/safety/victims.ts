@@ -147,7 +147,10 @@ function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boo
     onlyReclaims(habitsOf(facts.jobs.get(owner ?? '')?.latest)) &&
     ranks[0]?.tier === 'production'
   )
-    return record.tier === 'preemptible' && record.role !== ranks[0].role;
+    return mayReclaim(
+      { ...ranks[0], tier: 'preemptible' },
+      { ...ranks[0], role: record.role ?? '', tier: record.tier },
+    );
   const own = ranksOf(facts, record, sinceMs).map((rank) =>
     rank.tier === 'production' && isRaisedPastLimit(facts, record)
       ? { ...rank, tier: record.tier }
@@ -215,8 +218,10 @@ function relievesShortage(facts: Facts, victim: PodRecord): boolean {
   return victim.tier === 'revocable' && reports.length >= Math.max(1, revoked.length);
 }
 
+/** A guarantee or share takes preemptible tasks of other roles, and the memory of any borrower. */
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
-  taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;
+  taker.tier === 'preemptible' &&
+  (rank.tier === 'revocable' || (rank.tier === 'preemptible' && taker.role !== rank.role));
 
 const isServiceJob = ({ jobs }: Facts, owner: string): boolean =>
   jobs

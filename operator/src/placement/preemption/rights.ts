@@ -232,6 +232,11 @@ export class Rights {
     return this.kinds(this.taker ? undefined : role).filter(({ rank }) => rank.tier === tier);
   }
 
+  /** Like `kinds`, but returns only the revocable `TaskKind`s that the instance may reclaim. */
+  reclaimedBorrowers(): readonly TaskKind[] {
+    return this.taker ? this.kinds().filter(({ rank }) => rank.tier === 'revocable') : [];
+  }
+
   /** False if no task of the `TaskKind` can be a victim. Cheaper than `ruleFor` on each task. */
   covers(kind: TaskKind): boolean {
     if (this.taker === undefined) return this.#mayHaveVictims(kind);
@@ -268,7 +273,7 @@ export class Rights {
     if (staying === 0 || this.#terms.stopsNothing) return false;
     if (this.taker === undefined && !arePeers(this.#group, rank))
       return ruleFor(this.#group, rank) !== undefined;
-    if (rank.tier !== 'preemptible' && rank.role !== this.#group.role) return false;
+    if (rank.tier === 'production' && rank.role !== this.#group.role) return false;
     for (const taskClass of classes.values())
       if (
         taskClass.staying > 0 &&
@@ -365,7 +370,8 @@ export class Rights {
     const rule = ruleInFamily(this.#state, task, { taker: this.taker, ruleAlone });
     const isInBurst = isForShare(rule) && forecast.bursts.needs(task, order.standingOf(task).gang);
     if (isInBurst && !this.#passesBurstOf(task)) return undefined;
-    if (!isReclaim(rule) || times === undefined) return rule;
+    // A borrower has no minimum run time, or an older preemptible task would go before it.
+    if (!isReclaim(rule) || times === undefined || task.tier === 'revocable') return rule;
     if (this.#awaitsMembers(task)) return undefined;
     // The unready Pod of a stalled rollout has had its time, and would keep the room beyond the pause.
     if (this.#isUrgent || (forecast.essentials.isStalled(task) && !task.readySinceMs)) return rule;
@@ -396,7 +402,8 @@ export class Rights {
     if (booked) forecast.unplace(booked);
     const isInBurst = isForShare(rule) && (hasBurst ?? forecast.bursts.awaits(held));
     if (isInBurst && !(times && this.#passesBurstOf(held))) return false;
-    if (!allows(rule) || !isReclaim(rule) || !times) return allows(rule);
+    if (!allows(rule) || !isReclaim(rule) || !times || held.tier === 'revocable')
+      return allows(rule);
     return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
   }
 

@@ -3,6 +3,7 @@ import { amountOf, isEmpty, NO_RESOURCES } from '../../../../common/model/resour
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Rights } from './rights.ts';
 import { type PreemptionState } from './state.ts';
+import type { TaskKind } from './taskIndex.ts';
 
 /** A rough classification of the agents, which decides the order of the search for victims. */
 export interface Screening {
@@ -51,8 +52,10 @@ export function screenAgents(
 ): Screening {
   const { forecast } = state;
   const { index } = forecast;
-  const peers = rights.kindsInTier();
-  const inTier = peers.length === 0 ? () => NO_RESOURCES : index.amountsIn(peers);
+  const amountsIn = (kinds: readonly TaskKind[]) =>
+    kinds.length === 0 ? () => NO_RESOURCES : index.amountsIn(kinds);
+  const inTier = amountsIn(rights.kindsInTier());
+  const ofBorrowers = amountsIn(rights.reclaimedBorrowers());
   const limited = limitOf === undefined ? [] : rights.kinds(limitOf);
   const underLimit = index.agentsWith(limited, agents.length);
   const lacking = new Map<string, number>();
@@ -68,7 +71,7 @@ export function screenAgents(
       const missing =
         amountOf(group.resources, name) + amountOf(stock.used, name) - amountOf(agent.total, name);
       if (missing <= 0) continue;
-      const beyondLower = missing - (takesLower ? amountOf(stock.lower, name) : 0);
+      const beyondLower = missing - amountOf(takesLower ? stock.lower : ofBorrowers(stock), name);
       if (beyondLower <= 0)
         count = Math.max(count, Math.ceil(missing / amountOf(stock.largest, name)));
       else if (beyondLower <= amountOf(inTier(stock), name)) count = Number.POSITIVE_INFINITY;
