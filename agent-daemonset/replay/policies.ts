@@ -26,10 +26,7 @@ export type PolicyName = keyof typeof POLICIES;
 
 const useOf = ({ pods }: Interval): number => pods.reduce((sum, pod) => sum + pod.cpuMillis, 0);
 
-/**
- * Runs the node agent's estimator. The node is treated as fully allocated, so CPU that no Pod
- * requested may be lent too.
- */
+/** Runs the node agent's estimator. */
 function estimator(
   { capacityMillis, stepMs }: LenderOptions,
   changes: Partial<EstimatorConfig>,
@@ -42,8 +39,6 @@ function estimator(
   let state = EMPTY_ESTIMATOR_STATE;
   return (interval) => {
     const { atMs, pods } = interval;
-    const requested = pods.reduce((sum, pod) => sum + (pod.requestMillis ?? 0), 0);
-    const rest = Math.max(0, capacityMillis - requested);
     const unknown = { memoryBytes: undefined, cpuPressurePermille: undefined };
     const step = estimateRevocable(
       state,
@@ -59,16 +54,13 @@ function estimator(
         pods: {
           kind: 'read',
           leftOut: 0,
-          pods: [
-            ...pods.map(({ pod, requestMillis = 0, cpuMillis }) => ({
-              uid: pod,
-              qos: 'burstable' as const,
-              requestMillis,
-              cpuMillis,
-              ...unknown,
-            })),
-            { uid: '', qos: 'burstable', requestMillis: rest, cpuMillis: 0, ...unknown },
-          ],
+          pods: pods.map(({ pod, requestMillis = 0, cpuMillis }) => ({
+            uid: pod,
+            qos: 'burstable' as const,
+            requestMillis,
+            cpuMillis,
+            ...unknown,
+          })),
         },
       },
       atMs,

@@ -130,9 +130,9 @@ function createAgent(
       log,
       backoff: new Backoff(clock, rng),
       onOutcome: (outcome) => metrics.report(outcome),
-      onAnswer: (answer) => memory?.learn(answer),
+      onAnswer: (answer) => agent.learn(answer),
     });
-  const agent = new NodeAgent({
+  const agent: NodeAgent = new NodeAgent({
     node,
     paths,
     intervalMs: config.intervalMs,

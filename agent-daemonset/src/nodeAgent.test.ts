@@ -3,6 +3,7 @@ import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { AgentReport } from '../../common/schema/http/agentReport.ts';
 import { AGENTS, type AgentObject } from '../../common/schema/mezzoKinds.ts';
 import {
+  BESTEFFORT_UID,
   BURSTABLE_UID,
   GUARANTEED_UID,
   hostOf,
@@ -106,7 +107,7 @@ class Scene {
         log,
         backoff: backoff(),
         onOutcome: (outcome) => metrics.report(outcome),
-        onAnswer: (answer) => memory.learn(answer),
+        onAnswer: (answer) => this.agent.learn(answer),
       }),
       lendingStatus:
         lendingFile === undefined ? undefined : new LendingStatusReader(files, clock, lendingFile),
@@ -137,21 +138,53 @@ class Scene {
   }
 }
 
+const naming = (cpuMillis: number): string =>
+  JSON.stringify({ borrowers: [{ uid: BESTEFFORT_UID, terminating: false, cpuMillis }] });
+
 describe('NodeAgent', () => {
-  test("counts an owner's CPU burst as one violation, even if the actuator stops lending before a sample shows the burst", async () => {
+  test.each([
+    { name: 'once while a Pod has borrowed the CPU', borrowedMillis: 2000, violations: '1' },
+    { name: 'not if the borrower still fits', borrowedMillis: 500, violations: '0' },
+    { name: 'not if the CPU was only offered', borrowedMillis: undefined, violations: '0' },
+  ])(
+    'a burst of the owners counts as a violation $name',
+    async ({ borrowedMillis, violations }) => {
+      const scene = new Scene();
+      if (borrowedMillis !== undefined) scene.answer = naming(borrowedMillis);
+      void scene.agent.run(scene.stop.signal);
+      await scene.live(12, 100);
+      await scene.live(4, 900);
+      expect(await scene.agent.metrics()).toContain(
+        `\nmezzo_agent_estimate_violations_total ${violations}\n`,
+      );
+      scene.stop.abort();
+    },
+  );
+
+  test('a Pod that the operator has named stays a borrower until its cgroup is gone', async () => {
+    const scene = new Scene();
+    void scene.agent.run(scene.stop.signal);
+    const lentAfter = async (answer: string): Promise<number | undefined> => {
+      scene.answer = answer;
+      await scene.live(12, 500);
+      return scene.status.revocable?.cpuMillis;
+    };
+    // Four Pods use half a CPU each, and 400m are kept for a rise.
+    expect(await lentAfter('')).toBe(1600);
+    expect(await lentAfter(naming(100))).toBe(2100);
+    expect(await lentAfter('')).toBe(2100);
+    scene.stop.abort();
+  });
+
+  test('says that it limits borrowers only while its actuator does', async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);
-    let count = 0;
-    const violations = async (status: string, intervals: number, cpuMillis: number) => {
-      for (const last = count + intervals; count < last; count += 1) {
-        scene.files.write({ '/run/lending': `${status} ${count}` });
-        await scene.live(1, cpuMillis);
-      }
-      return /^mezzo_agent_estimate_violations_total (\d+)/m.exec(await scene.agent.metrics())?.[1];
-    };
-    expect(await violations('ok', 12, 100)).toBe('0');
-    expect(await violations('pressure', 1, 150)).toBe('0');
-    expect(await violations('pressure', 4, 1000)).toBe('1');
+    await scene.live(2, 100);
+    scene.files.write({ '/run/lending': 'ok 1 0 0 250 1' });
+    await scene.live(2, 100);
+    expect(scene.status.revocable?.limitsBorrowers).toBe(true);
+    await scene.live(3, 100);
+    expect(scene.status.revocable?.limitsBorrowers).toBeUndefined();
     scene.stop.abort();
   });
 
@@ -199,15 +232,13 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('lends CPU that Pods requested but do not use, and reports their usage', async () => {
+  test('lends the CPU that Pods do not use, and reports their usage', async () => {
     const scene = new Scene();
     void scene.agent.run(scene.stop.signal);
     await scene.live(12, 100);
-    // The requests are 2000m + 250m, less 26m because cgroup weights are rounded. Subtract the
-    // usage of 3 × 100m, and a margin for increases.
+    // Of four CPUs, four Pods use 100m each, and 400m are kept for a rise.
     const { revocable, hardware, agentHeartbeat } = scene.status;
-    expect(revocable?.cpuMillis).toBeGreaterThan(1400);
-    expect(revocable?.cpuMillis).toBeLessThanOrEqual(2250 - 300);
+    expect(revocable?.cpuMillis).toBe(3200);
     expect(revocable?.memoryBytes).toBe(0);
     expect(hardware?.kernel).toBeUndefined();
     expect(hardware?.memory?.totalBytes).toBe(8 * 2 ** 30);
@@ -258,7 +289,7 @@ describe('NodeAgent', () => {
     scene.clock.stepWall(byMs);
     await scene.live(12, 100);
     expect(scene.status.revocable?.cpuMillis).toBeGreaterThanOrEqual(lent);
-    expect(scene.status.revocable?.cpuMillis).toBeLessThanOrEqual(2250 - 300);
+    expect(scene.status.revocable?.cpuMillis).toBeLessThanOrEqual(3200);
     expect(Date.parse(scene.status.agentHeartbeat ?? '')).toBeGreaterThan(
       scene.clock.nowMs() - 35_000,
     );
@@ -279,7 +310,8 @@ describe('NodeAgent', () => {
       }
       await scene.live(12, 100);
       const lent = scene.status.revocable?.cpuMillis ?? 0;
-      expect(lent).toBeLessThan(1000);
+      // The Pods use 400m, and have risen by 1,600m.
+      expect(lent).toBeLessThan(2000);
       scene.clock.stepWall(byMs);
       await scene.live(24, 100);
       expect(scene.status.revocable?.cpuMillis).toBeLessThanOrEqual(lent);

@@ -6,6 +6,7 @@ import type { MemoryEstimate } from './estimator/estimateMemory.ts';
 import { estimateRevocable, withheld } from './estimator/estimateRevocable.ts';
 import type { LendingStatus } from './estimator/lendingStatusReader.ts';
 import type { MemoryLender } from './estimator/memoryLender.ts';
+import { NamedBorrowers } from './estimator/namedBorrowers.ts';
 import {
   EMPTY_ESTIMATOR_STATE,
   type Estimate,
@@ -58,16 +59,14 @@ const MISSED_INTERVALS = 4;
  */
 export class NodeAgent implements AgentViews {
   readonly #options: NodeAgentOptions;
+  readonly #borrowers = new NamedBorrowers();
   #state: EstimatorState = EMPTY_ESTIMATOR_STATE;
   #hardware: HardwareInventory;
   #inspectedMs: number;
   #sampledMs: number;
   #newest: LatestReading | undefined;
-  /**
-   * CPU that was lent one sample earlier. It is needed to detect violations. If a burst starts in
-   * the middle of an interval, the loan ends before any sample shows the full burst.
-   */
-  #lentBeforeMillis = 0;
+  /** Whether the owners needed borrowed CPU at the last sample. A lasting need counts once. */
+  #wasTooMuch = false;
   #podsWereRead = true;
   #notLending: string | undefined;
   /** Whether the estimator state of the previous process, if any, has been read. */
@@ -128,6 +127,12 @@ export class NodeAgent implements AgentViews {
     if (rises !== undefined) this.#state = { ...this.#state, rises };
   }
 
+  /** Takes the operator's answer to a usage report. */
+  learn(answer: string): void {
+    this.#borrowers.learn(answer);
+    this.#options.memory?.learn(answer);
+  }
+
   newestSample(): UsageSample | undefined {
     return this.#newest?.sample;
   }
@@ -141,7 +146,7 @@ export class NodeAgent implements AgentViews {
     const startMs = clock.monotonicMs();
     let sample: UsageSample | undefined;
     try {
-      sample = this.#options.sampler.sample();
+      sample = this.#borrowers.mark(this.#options.sampler.sample());
       this.#sampledMs = clock.monotonicMs();
       metrics.sampled(sample, this.#sampledMs - startMs);
       this.#notePods(sample);
@@ -152,14 +157,12 @@ export class NodeAgent implements AgentViews {
     const refusedBy = this.#options.lendingStatus?.refusal();
     this.#noteRefusal(refusedBy);
     const refusal = refusedBy ?? (this.#isRestored ? undefined : 'noData');
-    const lentMillis = Math.max(this.#state.revocableMillis, this.#lentBeforeMillis);
-    const lastMillis = this.#state.revocableMillis;
     const estimate = this.#estimate(sample, refusal);
     const memory = this.#options.memory?.estimate(sample, refusal);
     if (memory !== undefined) metrics.estimatedMemory(memory);
-    const wasTooMuch = this.#wasTooMuch(sample, lentMillis);
-    this.#lentBeforeMillis = wasTooMuch ? 0 : lastMillis;
-    if (memory?.wasTooMuch === true || wasTooMuch) metrics.violated();
+    const isTooMuch = sample === undefined ? this.#wasTooMuch : this.#isTooMuch(sample);
+    if (memory?.wasTooMuch === true || (isTooMuch && !this.#wasTooMuch)) metrics.violated();
+    this.#wasTooMuch = isTooMuch;
     const newest = sample ?? this.#newest?.sample;
     if (newest === undefined) return;
     this.#newest = { sample: newest, estimate, memory };
@@ -171,6 +174,7 @@ export class NodeAgent implements AgentViews {
         cpuMillis: estimate.revocableMillis,
         memoryBytes: memory?.bytes ?? 0,
         limitedBy: refusal ?? estimate.limitedBy,
+        limitsBorrowers: this.#options.lendingStatus?.figures()?.limitsBorrowers === true,
         observedAtMs: newest.atMs,
       },
       signal,
@@ -191,10 +195,11 @@ export class NodeAgent implements AgentViews {
     return step.estimate;
   }
 
-  /** Whether the owners have needed CPU that was lent. */
-  #wasTooMuch(sample: UsageSample | undefined, lentMillis: number): boolean {
-    if (sample === undefined || lentMillis === 0) return false;
-    return (this.#state.ownUseMillis ?? 0) + lentMillis > sample.node.capacityMillis;
+  /** Whether the owners need CPU that Pods have borrowed. CPU that is only offered harms nobody. */
+  #isTooMuch({ node, pods }: UsageSample): boolean {
+    if (pods.kind !== 'read') return false;
+    const borrowed = pods.pods.reduce((sum, { borrowedMillis = 0 }) => sum + borrowedMillis, 0);
+    return borrowed > 0 && (this.#state.ownUseMillis ?? 0) + borrowed > node.capacityMillis;
   }
 
   #maybeInspect(nowMs: number): void {

@@ -8,7 +8,6 @@ const LENDING_LIMITS = [
   'staleData',
   'missedSample',
   'warmingUp',
-  'slack',
   'machine',
   'ceiling',
   'growth',
@@ -17,7 +16,6 @@ const LENDING_LIMITS = [
   // Reported by the actuator, if the node has one.
   'noActuator',
   'noCgroups',
-  'notBestEffort',
   'noSignal',
   'noOperator',
   'secondAgent',
@@ -27,6 +25,9 @@ const LENDING_LIMITS = [
   'stopped',
   // Reported for a node whose actuator was removed.
   'limitsLeft',
+  // Reported only by the node agents of 0.5.0 and earlier.
+  'slack',
+  'notBestEffort',
 ] as const;
 
 export type LendingLimit = (typeof LENDING_LIMITS)[number];

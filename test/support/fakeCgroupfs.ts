@@ -21,12 +21,17 @@ export interface FakePod {
   readonly pinnedCpus?: number;
 }
 
-interface LivePod extends FakePod {
+interface Quota {
+  quotaUsec: number | undefined;
+  periodUsec: number;
+}
+
+/** The quota fields are those of the Pod's own cgroup. */
+interface LivePod extends FakePod, Quota {
   usageUsec: number;
   waitUsec: number;
   timesThrottled: number;
-  quotaUsec: number | undefined;
-  periodUsec: number;
+  container: Quota;
 }
 
 export interface FakeCgroupfsOptions {
@@ -54,7 +59,7 @@ const CONTAINER = 'c'.repeat(64);
 /**
  * Simulates a node's cgroup file system. CPU time is divided by weight, quotas are enforced, and
  * wait time appears in PSI and schedstat. Invalid values and missing cgroups fail with the kernel's
- * error codes. Each Pod is one thread. Time passes only in `run`.
+ * error codes. Each Pod is one thread in one container. Time passes only in `run`.
  */
 export class FakeCgroupfs implements CgroupFiles {
   readonly writes: { readonly path: string; readonly text: string }[] = [];
@@ -63,6 +68,8 @@ export class FakeCgroupfs implements CgroupFiles {
   availableBytes = 6 * GIB;
   /** Simulates a read-only mount. */
   isReadOnly = false;
+  /** If set, only paths that contain this text are mounted writable. */
+  writableBelow: string | undefined;
   /** False where a security policy forbids setting the times of files. */
   allowsTouch = true;
   readonly #modifiedSeconds = new Map<string, number>();
@@ -87,11 +94,8 @@ export class FakeCgroupfs implements CgroupFiles {
   }
 
   add(pod: FakePod): FakePod {
-    const periodUsec = 100_000;
-    const quotaUsec =
-      pod.limitMillis === undefined ? undefined : (pod.limitMillis * periodUsec) / 1000;
-    const counters = { usageUsec: 0, waitUsec: 0, timesThrottled: 0, quotaUsec, periodUsec };
-    const live: LivePod = Object.assign(pod, counters);
+    const counters = { usageUsec: 0, waitUsec: 0, timesThrottled: 0 };
+    const live: LivePod = Object.assign(pod, counters, ownQuota(pod), { container: ownQuota(pod) });
     this.#pods.set(pod.uid, live);
     this.#render();
     return live;
@@ -100,6 +104,15 @@ export class FakeCgroupfs implements CgroupFiles {
   remove(uid: string): void {
     this.#pods.delete(uid);
     this.#render();
+  }
+
+  /** Starts the Pod's container anew, with the limit of its spec. Returns the kernel's error, if any. */
+  restartContainer(uid: string): string | undefined {
+    const pod = this.#live(uid);
+    if (this.#isAboveParent(pod, ownQuota(pod))) return 'EINVAL';
+    pod.container = ownQuota(pod);
+    this.#render();
+    return undefined;
   }
 
   /** Sets the Pod's CPU demand. */
@@ -111,7 +124,7 @@ export class FakeCgroupfs implements CgroupFiles {
     return this.#live(uid).usageUsec;
   }
 
-  /** Returns the Pod's quota in thousandths of a CPU, or undefined if it has no quota. */
+  /** Returns the quota that binds the Pod, in thousandths of a CPU, or undefined if it has no quota. */
   quotaMillis(uid: string): number | undefined {
     return quotaOf(this.#live(uid));
   }
@@ -121,10 +134,7 @@ export class FakeCgroupfs implements CgroupFiles {
    * when the kubelet sets a weight through systemd.
    */
   resetQuotas(): void {
-    for (const pod of this.#pods.values()) {
-      if (pod.limitMillis === undefined) pod.quotaUsec = undefined;
-      pod.periodUsec = 100_000;
-    }
+    for (const pod of this.#pods.values()) Object.assign(pod, ownQuota(pod));
     this.#render();
   }
 
@@ -134,23 +144,29 @@ export class FakeCgroupfs implements CgroupFiles {
     for (const pod of pinned) {
       this.#spend(pod, Math.min(pod.demandMillis, (pod.pinnedCpus ?? 0) * 1000), ms);
     }
-    const owners = pods.filter((pod) => pod.qos !== 'besteffort' && !pinned.includes(pod));
-    const others = pods.filter(({ qos }) => qos === 'besteffort');
-    const ofOthers = others.map((pod) => ({ weight: 1, most: mostOf(pod) }));
-    const total = ofOthers.reduce((sum, { most }) => sum + most, 0);
     const taken = pinned.reduce((sum, { pinnedCpus = 0 }) => sum + pinnedCpus, 0);
     const capacity = (this.#options.cpus - taken) * 1000;
-    // All BestEffort Pods share one cgroup with the minimum weight.
-    const [forOthers = 0, ...forOwners] = shared(capacity, [
-      { weight: this.#weightOf(0), most: total },
-      ...owners.map((pod) => ({
-        weight: this.#weightOf(pod.requestMillis),
-        most: mostOf(pod),
-      })),
-    ]);
-    for (const [index, pod] of owners.entries()) this.#spend(pod, forOwners[index] ?? 0, ms);
-    const parts = shared(forOthers, ofOthers);
-    for (const [index, pod] of others.entries()) this.#spend(pod, parts[index] ?? 0, ms);
+    // Each Guaranteed Pod competes with the cgroup of all Burstable Pods, whose weight is that of
+    // their requests, and with the cgroup of all BestEffort Pods.
+    const ofClass = (qos: FakePod['qos']): LivePod[] =>
+      pods.filter((pod) => pod.qos === qos && !pinned.includes(pod));
+    const groups = [
+      ofClass('besteffort'),
+      ofClass('burstable'),
+      ...ofClass('guaranteed').map((pod) => [pod]),
+    ];
+    const clientOf = (group: readonly LivePod[]) => ({
+      weight: this.#weightOf(group.reduce((sum, pod) => sum + pod.requestMillis, 0)),
+      most: group.reduce((sum, pod) => sum + mostOf(pod), 0),
+    });
+    const forGroups = shared(capacity, groups.map(clientOf));
+    for (const [index, group] of groups.entries()) {
+      const parts = shared(
+        forGroups[index] ?? 0,
+        group.map((pod) => clientOf([pod])),
+      );
+      for (const [place, pod] of group.entries()) this.#spend(pod, parts[place] ?? 0, ms);
+    }
     this.#render();
   }
 
@@ -170,8 +186,8 @@ export class FakeCgroupfs implements CgroupFiles {
     return this.#files.exists(path);
   }
 
-  refusal(_path: string): string | undefined {
-    return this.isReadOnly ? 'EROFS' : undefined;
+  refusal(path: string): string | undefined {
+    return this.isReadOnly || !path.includes(this.writableBelow ?? '') ? 'EROFS' : undefined;
   }
 
   modifiedSeconds(path: string): number {
@@ -186,7 +202,7 @@ export class FakeCgroupfs implements CgroupFiles {
   }
 
   write(path: string, text: string): string | undefined {
-    if (this.isReadOnly) return 'EROFS';
+    if (this.refusal(path) !== undefined) return 'EROFS';
     this.writes.push({ path, text });
     const pod = [...this.#pods.values()].find((candidate) =>
       path.startsWith(`${this.#directoryOf(candidate)}/`),
@@ -196,25 +212,34 @@ export class FakeCgroupfs implements CgroupFiles {
       this.remove(pod.uid);
       return 'ENODEV';
     }
-    const error = this.#set(pod, path.slice(path.lastIndexOf('/') + 1), text);
+    const error = this.#set(pod, path, text);
     this.#render();
     return error;
   }
 
-  #set(pod: LivePod, file: string, text: string): string | undefined {
+  #set(pod: LivePod, path: string, text: string): string | undefined {
+    const file = path.slice(path.lastIndexOf('/') + 1);
+    const cgroup = path.includes(CONTAINER) ? pod.container : pod;
     const parts = text.split(' ');
     const isV2 = this.#options.version === 2;
     if (isV2 ? file !== 'cpu.max' : !/^cpu\.cfs_(quota|period)_us$/.test(file)) return 'EACCES';
     const quota = isV2 || file === 'cpu.cfs_quota_us' ? parts[0] : undefined;
     const period = isV2 ? parts[1] : file === 'cpu.cfs_period_us' ? parts[0] : undefined;
-    const quotaUsec = quota === undefined ? pod.quotaUsec : numberOf(quota, isV2 ? 'max' : '-1');
-    const periodUsec = period === undefined ? pod.periodUsec : Number(period);
+    const quotaUsec = quota === undefined ? cgroup.quotaUsec : numberOf(quota, isV2 ? 'max' : '-1');
+    const periodUsec = period === undefined ? cgroup.periodUsec : Number(period);
     // Source: Linux `tg_set_cfs_bandwidth`.
     if (!(periodUsec >= 1000 && periodUsec <= 1_000_000)) return 'EINVAL';
     if (quotaUsec !== undefined && !(quotaUsec >= 1000)) return 'EINVAL';
-    pod.quotaUsec = quotaUsec;
-    pod.periodUsec = periodUsec;
+    const next = { quotaUsec, periodUsec };
+    if (cgroup === pod ? this.#isAboveParent(next, pod.container) : this.#isAboveParent(pod, next))
+      return 'EINVAL';
+    Object.assign(cgroup, next);
     return undefined;
+  }
+
+  /** Source: Linux `tg_cfs_schedulable_down`, which checks this only on cgroup v1. */
+  #isAboveParent(parent: Quota, child: Quota): boolean {
+    return this.#options.version === 1 && (millisOf(child) ?? 0) > (millisOf(parent) ?? Infinity);
   }
 
   #weightOf(requestMillis: number): number {
@@ -290,6 +315,8 @@ export class FakeCgroupfs implements CgroupFiles {
         files.write({
           [`${directory}/cpu.cfs_quota_us`]: `${pod.quotaUsec ?? -1}\n`,
           [`${directory}/cpu.cfs_period_us`]: `${pod.periodUsec}\n`,
+          [`${directory}/${CONTAINER}/cpu.cfs_quota_us`]: `${pod.container.quotaUsec ?? -1}\n`,
+          [`${directory}/${CONTAINER}/cpu.cfs_period_us`]: `${pod.container.periodUsec}\n`,
         });
         continue;
       }
@@ -321,8 +348,18 @@ const kubepodsOf = (driver: Driver): string =>
 const numberOf = (text: string, unlimited: string): number | undefined =>
   text === unlimited ? undefined : Number(text);
 
-const quotaOf = (pod: LivePod): number | undefined =>
-  pod.quotaUsec === undefined ? undefined : (pod.quotaUsec * 1000) / pod.periodUsec;
+const ownQuota = ({ limitMillis }: FakePod): Quota => ({
+  quotaUsec: limitMillis === undefined ? undefined : limitMillis * 100,
+  periodUsec: 100_000,
+});
+
+const millisOf = ({ quotaUsec, periodUsec }: Quota): number | undefined =>
+  quotaUsec === undefined ? undefined : (quotaUsec * 1000) / periodUsec;
+
+function quotaOf(pod: LivePod): number | undefined {
+  const lowest = Math.min(millisOf(pod) ?? Infinity, millisOf(pod.container) ?? Infinity);
+  return lowest === Infinity ? undefined : lowest;
+}
 
 const mostOf = (pod: LivePod): number => Math.min(pod.demandMillis, quotaOf(pod) ?? Infinity);
 

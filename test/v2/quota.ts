@@ -1,18 +1,15 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readLimit } from '../../agent-daemonset/src/actuator/cpuLimit.ts';
+import { limitOnPod } from '../../agent-daemonset/src/actuator/cpuLimit.ts';
 import { createNodeHostFiles } from '../../agent-daemonset/src/adapters/nodeHostFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../../agent-daemonset/src/usage/cgroupLayout.ts';
 import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
-import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingPath.ts';
 import type { Kubectl } from '../../local-cluster/kubectl.ts';
 import { clusterCgroup } from '../../local-cluster/nodes/clusterCgroup.ts';
 import type { CgroupDriver } from '../../local-cluster/nodes/systemdSlices.ts';
 import { exec } from '../../local-cluster/support/exec.ts';
-import { type ManagedProcess, startProcess } from '../../local-cluster/support/managedProcess.ts';
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
-import { readState } from '../../local-cluster/up/state.ts';
 
 const NODE = 'mezzo-node-1';
 const WAIT_OPTIONS = { timeoutMs: 15 * 60_000, pollMs: 1_000 };
@@ -44,29 +41,24 @@ export async function expectQuota(
     () => find(kubectl, cgroupRoot),
     WAIT_OPTIONS,
   );
-  const actuator = await startActuator(dir, cgroupRoot);
-  try {
-    await apply('rush');
-    const set = await waitFor('a quota', () => borrower.limitMillis(), WAIT_OPTIONS);
-    say(`✓ ${driver}: the borrower has a quota of ${set}m while an owner needs the CPU`);
-    if (driver === 'systemd') {
-      await exec('systemctl', ['daemon-reload']);
-      await waitFor(
-        'the quota after a reload of systemd',
-        () => borrower.limitMillis(),
-        WAIT_OPTIONS,
-      );
-    }
-    await expectToHold(borrower, driver, say);
-    // Delete both jobs. The VM has a single CPU, so even `busy` alone would contend with the
-    // borrower.
-    await kubectl(['delete', 'servicejob', 'rush', 'busy']);
-    const isFree = (): true | undefined => borrower.limitMillis() === undefined || undefined;
-    await waitFor('the quota to be lifted', isFree, WAIT_OPTIONS);
-    say(`✓ ${driver}: the quota is lifted when no owner needs the CPU`);
-  } finally {
-    await actuator.stop();
+  await apply('rush');
+  const set = await waitFor('a quota', () => borrower.limitMillis(), WAIT_OPTIONS);
+  say(`✓ ${driver}: the borrower has a quota of ${set}m while an owner needs the CPU`);
+  if (driver === 'systemd') {
+    await exec('systemctl', ['daemon-reload']);
+    await waitFor(
+      'the quota after a reload of systemd',
+      () => borrower.limitMillis(),
+      WAIT_OPTIONS,
+    );
   }
+  await expectToHold(borrower, driver, say);
+  // Delete both jobs. The VM has a single CPU, so even `busy` alone would contend with the
+  // borrower.
+  await kubectl(['delete', 'servicejob', 'rush', 'busy']);
+  const isFree = (): true | undefined => borrower.limitMillis() === undefined || undefined;
+  await waitFor('the quota to be lifted', isFree, WAIT_OPTIONS);
+  say(`✓ ${driver}: the quota is lifted when no owner needs the CPU`);
 }
 
 interface Borrower {
@@ -103,25 +95,7 @@ async function find(kubectl: Kubectl, cgroupRoot: string): Promise<Borrower | un
   const pod = listPodCgroups(files, layout).find((cgroup) => cgroup.uid === uid);
   if (pod === undefined) return undefined;
   return {
-    limitMillis: () => {
-      const limit = readLimit(files, layout, pod.path);
-      return limit?.kind === 'ours' ? limit.millis : undefined;
-    },
+    limitMillis: () => limitOnPod(files, layout, pod),
     usedUsec: () => readPodCpu(files, layout, pod).cpuUsageUsec ?? 0,
   };
-}
-
-async function startActuator(dir: string, cgroupRoot: string): Promise<ManagedProcess> {
-  const url = (await readState(dir))?.schedulerUrl;
-  if (url === undefined) throw new Error(`${dir} names no operator`);
-  const program = join(REPOSITORY, 'agent-daemonset', 'src', 'actuator', 'main.ts');
-  const where = ['--node', NODE, '--cgroup-root', cgroupRoot];
-  return await startProcess({
-    name: 'actuator',
-    command: process.execPath,
-    args: [...process.execArgv, program, ...where, '--report-url', `${url}${LENDING_REPORT_PATH}`],
-    dir,
-    cwd: REPOSITORY,
-    lifetime: 'parent',
-  });
 }

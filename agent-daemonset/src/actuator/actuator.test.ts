@@ -1,103 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import {
-  FakeCgroupfs,
-  type FakeCgroupfsOptions,
-  type FakePod,
-} from '../../../test/support/fakeCgroupfs.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { Actuator } from './actuator.ts';
-import { liftLimits } from './liftLimits.ts';
-import {
-  type ActuatorConfig,
-  type Borrowers,
-  DEFAULT_ACTUATOR_CONFIG,
-  type EvictionRequest,
-} from './types.ts';
-
-const TICK_MS = 250;
-const PATHS = { proc: '/proc', sys: '/sys' };
-const OWNER = '22222222-aaaa-4bbb-8ccc-000000000001';
-const R1 = '33333333-aaaa-4bbb-8ccc-000000000001';
-const R2 = '33333333-aaaa-4bbb-8ccc-000000000002';
-const FOREIGN = '33333333-aaaa-4bbb-8ccc-000000000003';
-
-const BORROWERS: Borrowers = new Map([R1, R2].map((uid) => [uid, { terminating: false }]));
-/**
- * An owner with a small CPU request. Its CPU weight alone would leave a fifth of the machine to
- * borrowers.
- */
-const IDLE_OWNER = { uid: OWNER, qos: 'burstable', requestMillis: 100, demandMillis: 0 } as const;
-
-/** Four CPUs, an idle owner, and two revocable Pods that spin on every CPU. */
-class Node {
-  readonly clock = new FakeClock();
-  readonly log = new RecordingLogger();
-  readonly evictions: EvictionRequest[] = [];
-  readonly files: FakeCgroupfs;
-  readonly owner: FakePod;
-  agents: Actuator[];
-  /** Actuators that have written a limit or requested an eviction. */
-  readonly actors = new Set<Actuator>();
-  hasOperator = true;
-  listed = BORROWERS;
-  readonly config: ActuatorConfig;
-
-  constructor(
-    options: FakeCgroupfsOptions,
-    owner: Partial<FakePod> = {},
-    config = DEFAULT_ACTUATOR_CONFIG,
-  ) {
-    this.config = config;
-    this.files = new FakeCgroupfs(options);
-    this.owner = this.files.add({ ...IDLE_OWNER, ...owner });
-    for (const uid of [R1, R2]) {
-      this.files.add({ uid, qos: 'besteffort', requestMillis: 0, demandMillis: 4000 });
-    }
-    this.agents = [this.start()];
-  }
-
-  start(): Actuator {
-    return new Actuator({
-      files: this.files,
-      clock: this.clock,
-      log: this.log,
-      paths: PATHS,
-      cgroupRoot: '/',
-      config: this.config,
-    });
-  }
-
-  /** Advances time, and returns the reason why lending is disabled afterwards, if any. */
-  async pass(ms: number): Promise<string | undefined> {
-    let reason: string | undefined;
-    for (let passed = 0; passed < ms; passed += TICK_MS) {
-      this.files.run(TICK_MS);
-      await this.clock.advance(TICK_MS);
-      for (const agent of this.agents) {
-        if (this.hasOperator) agent.learn(this.listed);
-        const writes = this.files.writes.length;
-        const { eviction, notLending } = agent.tick();
-        if (eviction !== undefined || this.files.writes.length > writes) this.actors.add(agent);
-        if (eviction !== undefined) this.evictions.push(eviction);
-        reason = notLending;
-      }
-    }
-    return reason;
-  }
-
-  /** Measures a Pod's CPU usage over the given time, in millicores. */
-  async useOf(uid: string, ms: number): Promise<number> {
-    const before = this.files.usageUsec(uid);
-    await this.pass(ms);
-    return (this.files.usageUsec(uid) - before) / ms;
-  }
-
-  limits(): readonly (number | undefined)[] {
-    return [R1, R2].map((uid) => this.files.quotaMillis(uid));
-  }
-}
+  ActuatedNode,
+  BORROWERS,
+  FOREIGN,
+  OWNER,
+  R1,
+  R2,
+  RUNNING,
+  TICK_MS,
+} from '../../../test/support/agent/actuatedNode.ts';
+import type { FakeCgroupfsOptions } from '../../../test/support/fakeCgroupfs.ts';
+import { DEFAULT_ACTUATOR_CONFIG } from './types.ts';
 
 const NODES: readonly FakeCgroupfsOptions[] = [
   { version: 2, driver: 'systemd' },
@@ -111,7 +25,7 @@ const NODES: readonly FakeCgroupfsOptions[] = [
 
 describe.each(NODES)('on cgroups %j', (options) => {
   test('an owner gets its CPU back within two seconds of needing it', async () => {
-    const node = new Node(options);
+    const node = new ActuatedNode(options);
     await node.pass(5000);
     node.owner.demandMillis = 4000;
     await node.pass(2000);
@@ -119,7 +33,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
   });
 
   test('raises and then lifts the limits when the owner is idle again', async () => {
-    const node = new Node(options);
+    const node = new ActuatedNode(options);
     node.owner.demandMillis = 4000;
     await node.pass(30_000);
     expect(node.limits()).not.toContain(undefined);
@@ -129,7 +43,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
   });
 
   test('a restarted actuator takes over the CPU limits that a killed actuator left, even without the operator', async () => {
-    const node = new Node(options);
+    const node = new ActuatedNode(options);
     node.owner.demandMillis = 4000;
     await node.pass(5000);
     expect(node.limits()).not.toContain(undefined);
@@ -142,18 +56,18 @@ describe.each(NODES)('on cgroups %j', (options) => {
   });
 
   test('on exit, lifts only the limits that the actuator itself set', async () => {
-    const node = new Node(options);
+    const node = new ActuatedNode(options);
     const limited = { uid: FOREIGN, qos: 'besteffort', requestMillis: 0 } as const;
     node.files.add({ ...limited, demandMillis: 10, limitMillis: 500 });
     node.owner.demandMillis = 4000;
     await node.pass(5000);
-    expect(liftLimits(node.files, PATHS, '/')).toEqual({ lifted: 2, kept: [] });
+    expect(node.lift()).toEqual({ lifted: 2, kept: [] });
     expect(node.limits()).toEqual([undefined, undefined]);
     expect(node.files.quotaMillis(FOREIGN)).toBe(500);
   });
 
   test('writes only the CPU quota files of revocable Pods', async () => {
-    const node = new Node(options);
+    const node = new ActuatedNode(options);
     node.files.add({ uid: FOREIGN, qos: 'besteffort', requestMillis: 0, demandMillis: 100 });
     node.owner.demandMillis = 4000;
     await node.pass(60_000);
@@ -171,7 +85,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
 test.each<FakeCgroupfsOptions>([{ version: 2 }, { version: 2, psi: false }])(
   'reads few files for owners that are not waiting for CPU: %j',
   async (options) => {
-    const node = new Node(options);
+    const node = new ActuatedNode(options);
     for (let index = 100; index < 200; index += 1) {
       const uid = `22222222-aaaa-4bbb-8ccc-000000000${index}`;
       node.files.add({ uid, qos: 'burstable', requestMillis: 10, demandMillis: 0 });
@@ -198,7 +112,7 @@ test.each<FakeCgroupfsOptions>([{ version: 2 }, { version: 2, psi: false }])(
 );
 
 test("does not rewrite an unchanged CPU limit, because each write refills the cgroup's CPU quota", async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
   const before = node.files.writes.length;
@@ -207,7 +121,7 @@ test("does not rewrite an unchanged CPU limit, because each write refills the cg
 });
 
 test('counts the limits that systemd has lifted, and restores them at the next reading', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
   const limits = node.limits();
@@ -218,11 +132,12 @@ test('counts the limits that systemd has lifted, and restores them at the next r
     limitedPods: 2,
     lostLimits: 2,
     longestGapMs: TICK_MS,
+    limitsBorrowers: true,
   });
 });
 
 test('does not limit borrowers when an owner is throttled by its own CPU limit', async () => {
-  const node = new Node({ version: 2 }, { limitMillis: 500 });
+  const node = new ActuatedNode({ version: 2 }, { limitMillis: 500 });
   node.owner.demandMillis = 2000;
   await node.pass(60_000);
   expect(node.limits()).toEqual([undefined, undefined]);
@@ -233,7 +148,7 @@ test.each([1, 2] as const)(
   'does not limit borrowers when an owner waits on its own pinned CPUs (cgroup v%i)',
   async (version) => {
     const pinned = { qos: 'guaranteed', requestMillis: 2000, pinnedCpus: 2 } as const;
-    const node = new Node({ version }, pinned);
+    const node = new ActuatedNode({ version }, pinned);
     node.owner.demandMillis = 4000;
     await node.pass(60_000);
     expect(node.files.writes).toEqual([]);
@@ -242,14 +157,14 @@ test.each([1, 2] as const)(
 );
 
 test("limits borrowers when an owner waits for CPU and the owner's own CPU limit covers the whole machine", async () => {
-  const node = new Node({ version: 2 }, { limitMillis: 4000 });
+  const node = new ActuatedNode({ version: 2 }, { limitMillis: 4000 });
   node.owner.demandMillis = 4000;
   await node.pass(2000);
   expect(await node.useOf(OWNER, 10_000)).toBeGreaterThanOrEqual(3800);
 });
 
 test('adding and removing a Pod does not change the limits of other Pods', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
   const limits = node.limits();
@@ -265,7 +180,7 @@ test('adding and removing a Pod does not change the limits of other Pods', async
 });
 
 test('owners keep their CPU even if systemd lifts the limits at random times', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   const rng = createSeededRng('systemd');
   node.owner.demandMillis = 4000;
   await node.pass(5000);
@@ -285,7 +200,7 @@ test('owners keep their CPU even if systemd lifts the limits at random times', a
 });
 
 test('resumes lending on a large machine within 30 seconds after the owners become idle', async () => {
-  const node = new Node({ version: 2, cpus: 96 });
+  const node = new ActuatedNode({ version: 2, cpus: 96 });
   for (const uid of [R1, R2]) {
     node.files.remove(uid);
     node.files.add({ uid, qos: 'besteffort', requestMillis: 0, demandMillis: 96_000 });
@@ -302,7 +217,7 @@ test.each([
   ['back by an hour', -3_600_000],
   ['on by a year', 365 * 86_400_000],
 ])('setting the wall clock %s changes no limit and evicts no Pod', async (_how, byMs) => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
   const limits = node.limits();
@@ -313,7 +228,7 @@ test.each([
 });
 
 test('limits borrowers for an owner that needs its CPU only in short bursts', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.files.remove(R2);
   node.files.add({ uid: R1, qos: 'besteffort', requestMillis: 0, demandMillis: 2000 });
   await node.pass(5000);
@@ -325,7 +240,7 @@ test('limits borrowers for an owner that needs its CPU only in short bursts', as
 });
 
 test('still limits the other Pods when one cgroup disappears during a write', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.files.vanishing.add(R1);
   node.owner.demandMillis = 4000;
   await node.pass(2000);
@@ -337,7 +252,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   'only one of several actuators acts, and another protects the owner once it hangs (seed %i)',
   async (seed) => {
     const rng = createSeededRng(`actuators ${seed}`);
-    const node = new Node({ version: seed % 2 === 0 ? 2 : 1 });
+    const node = new ActuatedNode({ version: seed % 2 === 0 ? 2 : 1 });
     const wander = async (): Promise<void> => {
       for (let phase = 0; phase < 6; phase += 1) {
         node.owner.demandMillis = phase % 2 === 0 ? 0 : 4000;
@@ -366,7 +281,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
 );
 
 test('an actuator that reaches the operator takes over from one that does not', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.hasOperator = false;
   await node.pass(1000);
   const informed = node.start();
@@ -381,16 +296,16 @@ test('an actuator that reaches the operator takes over from one that does not', 
 test.each([1, 2] as const)(
   'sixty borrowers keep 2 %% of the node, and their limits can be lifted (cgroup v%i)',
   async (version) => {
-    const node = new Node({ version });
+    const node = new ActuatedNode({ version });
     const uids = Array.from({ length: 58 }, (_, index) => `${R1.slice(0, -3)}${100 + index}`);
     for (const uid of uids)
       node.files.add({ uid, qos: 'besteffort', requestMillis: 0, demandMillis: 100 });
-    node.listed = new Map([R1, R2, ...uids].map((uid) => [uid, { terminating: false }]));
+    node.listed = new Map([R1, R2, ...uids].map((uid) => [uid, RUNNING]));
     node.owner.demandMillis = 8000;
     await node.pass(2000);
     expect(node.files.quotaMillis(R1)).toBeCloseTo(1);
     expect(await node.useOf(OWNER, 1000)).toBeGreaterThanOrEqual(3920);
-    expect(liftLimits(node.files, PATHS, '/')).toEqual({ lifted: 60, kept: [] });
+    expect(node.lift()).toEqual({ lifted: 60, kept: [] });
   },
 );
 
@@ -403,7 +318,7 @@ test.each([
   'a borrower below its limit is evicted only if it starves: %j',
   async ({ version, requestMillis, demandMillis, evictions }) => {
     const config = { ...DEFAULT_ACTUATOR_CONFIG, longestMs: 15_000 };
-    const node = new Node({ version }, { requestMillis, demandMillis: 8000 }, config);
+    const node = new ActuatedNode({ version }, { requestMillis, demandMillis: 8000 }, config);
     for (const uid of [R1, R2]) node.files.demand(uid, demandMillis);
     expect(await node.useOf(R1, 17_000)).toBeLessThan(20);
     expect(node.evictions).toHaveLength(evictions);
@@ -411,7 +326,7 @@ test.each([
 );
 
 test('two actuators without the lease detect each other, throttle borrowers and eventually lift their limits', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.files.allowsTouch = false;
   node.agents.push(node.start());
   node.owner.demandMillis = 4000;
@@ -423,7 +338,7 @@ test('two actuators without the lease detect each other, throttle borrowers and 
 });
 
 test('keeps throttling but stops lending after ten minutes without the operator', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   expect(await node.pass(1000)).toBeUndefined();
   node.hasOperator = false;
   expect(await node.pass(600_000)).toBe('noOperator');
@@ -433,7 +348,7 @@ test('keeps throttling but stops lending after ten minutes without the operator'
 });
 
 test('lends nothing and changes no limit if the kernel does not report CPU waits', async () => {
-  const node = new Node({ version: 1, threadWaits: false });
+  const node = new ActuatedNode({ version: 1, threadWaits: false });
   node.owner.demandMillis = 4000;
   expect(await node.pass(20_000)).toBe('noSignal');
   expect(node.files.writes).toEqual([]);
@@ -442,7 +357,7 @@ test('lends nothing and changes no limit if the kernel does not report CPU waits
 test.each([1, 2] as const)(
   'lends nothing and logs one warning if limits cannot be written (cgroup v%i)',
   async (version) => {
-    const node = new Node({ version });
+    const node = new ActuatedNode({ version });
     node.files.isReadOnly = true;
     expect(await node.pass(TICK_MS)).toBe('cannotLimit');
     await node.clock.advance(700_000);
@@ -453,7 +368,7 @@ test.each([1, 2] as const)(
 );
 
 test('keeps lending disabled after the kernel rejects a limit, and logs one warning', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.files.write = () => 'EINVAL';
   node.owner.demandMillis = 4000;
   await node.pass(5000);
@@ -463,26 +378,16 @@ test('keeps lending disabled after the kernel rejects a limit, and logs one warn
 });
 
 test('stops lending while the cgroup of a revocable Pod cannot be found', async () => {
-  const node = new Node({ version: 2 });
-  node.listed = new Map([...BORROWERS, [FOREIGN, { terminating: false }]]);
+  const node = new ActuatedNode({ version: 2 });
+  node.listed = new Map([...BORROWERS, [FOREIGN, RUNNING]]);
   expect(await node.pass(59_000)).toBeUndefined();
   expect(await node.pass(2000)).toBe('noCgroups');
   node.files.add({ uid: FOREIGN, qos: 'besteffort', requestMillis: 0, demandMillis: 0 });
   expect(await node.pass(TICK_MS)).toBeUndefined();
 });
 
-test('stops lending if a revocable Pod is not BestEffort, and does not limit that Pod', async () => {
-  const node = new Node({ version: 2 });
-  node.files.add({ uid: FOREIGN, qos: 'burstable', requestMillis: 100, demandMillis: 4000 });
-  node.listed = new Map([...BORROWERS, [FOREIGN, { terminating: false }]]);
-  expect(await node.pass(TICK_MS)).toBe('notBestEffort');
-  node.owner.demandMillis = 4000;
-  await node.pass(5000);
-  expect(node.files.quotaMillis(FOREIGN)).toBeUndefined();
-});
-
 test('uses the saved borrower list to protect owners if the operator is unavailable at startup', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   node.hasOperator = false;
   node.agents = [node.start()];
   node.agents[0]?.recall(BORROWERS);
@@ -493,7 +398,11 @@ test('uses the saved borrower list to protect owners if the operator is unavaila
 });
 
 test('evicts a borrower that has had a low CPU limit for too long, even if the owner gets its full request', async () => {
-  const node = new Node({ version: 2 }, {}, { ...DEFAULT_ACTUATOR_CONFIG, longestMs: 20_000 });
+  const node = new ActuatedNode(
+    { version: 2 },
+    {},
+    { ...DEFAULT_ACTUATOR_CONFIG, longestMs: 20_000 },
+  );
   node.owner.demandMillis = 4000;
   await node.pass(19_000);
   expect(node.evictions).toEqual([]);
@@ -502,7 +411,7 @@ test('evicts a borrower that has had a low CPU limit for too long, even if the o
 });
 
 test('stops lending while borrowers are throttled', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   expect(await node.pass(1000)).toBeUndefined();
   node.owner.demandMillis = 4000;
   expect(await node.pass(2000)).toBe('ownersNeedCpu');
@@ -511,7 +420,7 @@ test('stops lending while borrowers are throttled', async () => {
 });
 
 test('requests an eviction when memory is low, and another after the first Pod has had time to stop', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   await node.pass(1000);
   expect(node.evictions).toEqual([]);
   node.files.availableBytes = 300 * 2 ** 20;
@@ -522,7 +431,7 @@ test('requests an eviction when memory is low, and another after the first Pod h
 });
 
 test('stops lending while memory is low, and for one minute afterwards', async () => {
-  const node = new Node({ version: 2 });
+  const node = new ActuatedNode({ version: 2 });
   expect(await node.pass(1000)).toBeUndefined();
   node.files.availableBytes = 300 * 2 ** 20;
   expect(await node.pass(250)).toBe('memoryShort');

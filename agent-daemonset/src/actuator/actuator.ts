@@ -3,22 +3,23 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { CgroupFiles } from '../ports/cgroupFiles.ts';
 import {
-  bestEffortDirectory,
   type CgroupLayout,
   findCgroupLayout,
   listPodCgroups,
   type PodCgroup,
+  qosDirectory,
 } from '../usage/cgroupLayout.ts';
-import { quotaFile, writeLimit } from './cpuLimit.ts';
+import { limitOnPod, quotaFile } from './cpuLimit.ts';
 import { needsBorrowerWaits } from './decideEviction.ts';
 import { decideLimits } from './decideLimits.ts';
 import type { ActuatorFigures } from './figures.ts';
+import { LimitWriter } from './limitWriter.ts';
 import { NodeLease } from './nodeLease.ts';
 import { NodeReader } from './nodeReader.ts';
+import type { OwnQuotas } from './ownQuotas.ts';
 import {
   type ActuatorConfig,
   type Borrowers,
-  type CpuLimit,
   type EvictionRequest,
   INITIAL_ACTUATOR_STATE,
 } from './types.ts';
@@ -31,14 +32,13 @@ export interface ActuatorOptions {
   /** The kubelet's `cgroupRoot`. */
   readonly cgroupRoot: string;
   readonly config: ActuatorConfig;
+  readonly ownQuotas: OwnQuotas;
 }
 
 /** Reason why lending is disabled on this node. */
 export type NotLending =
   /** The actuator cannot find the cgroups of revocable Pods, so it cannot limit them. */
   | 'noCgroups'
-  /** A revocable Pod has CPU requests, so it competes with the owners and is not limited. */
-  | 'notBestEffort'
   | 'noSignal'
   | 'noOperator'
   | 'secondAgent'
@@ -51,10 +51,10 @@ export type NotLending =
   | 'ownersNeedCpu';
 
 export interface ActuatorTick {
-  /** UIDs of all BestEffort Pods, which are the possible borrowers. */
+  /** UIDs of the possible borrowers: all Pods that are not Guaranteed. */
   readonly others: readonly string[];
   readonly eviction: EvictionRequest | undefined;
-  /** Whether revocable Pods are limited now. */
+  /** Whether revocable Pods may be limited to less than they have borrowed. */
   readonly isLimiting: boolean;
   /** Undefined if lending is safe. */
   readonly notLending: NotLending | undefined;
@@ -86,14 +86,15 @@ const CHECK_MS = 60_000;
 const MISSING_CGROUP_GRACE_MS = 60_000;
 
 /**
- * Reads the node's cgroups and sets the CPU limits of revocable Pods. It writes only changed
- * limits, since each write refills the quota of a Pod. Without the node's lease it measures and
+ * Reads the node's cgroups and sets the CPU limits of revocable Pods.
+ * Without the node's lease it measures and
  * decides, so that it can take over immediately, but it neither writes nor requests evictions.
  */
 export class Actuator {
   readonly #options: ActuatorOptions;
   readonly #reader: NodeReader;
   readonly #lease: NodeLease;
+  readonly #writer: LimitWriter;
   #state = INITIAL_ACTUATOR_STATE;
   #borrowers: Borrowers = new Map();
   #listedMs: number | undefined;
@@ -103,8 +104,11 @@ export class Actuator {
   #checkedMs = -Infinity;
   /** When the actuator began to miss the cgroup of a Pod that the operator lists. */
   #unseenMs: number | undefined;
-  #hasPeer = false;
-  #written: ReadonlyMap<string, number | undefined> = new Map();
+  /** Whether the cgroups of Burstable Pods are writable. Older charts mount only those of BestEffort Pods. */
+  #reachesBurstable = false;
+  #limitsBorrowers = false;
+  /** The Pods that have a limit of this process. Undefined while it does not hold the lease. */
+  #limited: ReadonlySet<string> | undefined;
   #lostLimits = 0;
   #tickedMs: number | undefined;
   #longestGapMs = 0;
@@ -114,14 +118,19 @@ export class Actuator {
     const { files, paths, config } = options;
     this.#reader = new NodeReader(files, paths, config.waitPermille);
     this.#lease = new NodeLease(files);
+    this.#writer = new LimitWriter(files, options.ownQuotas);
   }
 
   /** Returns the actuator's metrics. `longestGapMs` covers the time since the previous call. */
   takeFigures(): ActuatorFigures {
     const longestGapMs = this.#longestGapMs;
     this.#longestGapMs = 0;
-    const limited = [...this.#written.values()].filter((millis) => millis !== undefined);
-    return { limitedPods: limited.length, lostLimits: this.#lostLimits, longestGapMs };
+    return {
+      limitedPods: this.#limited?.size ?? 0,
+      lostLimits: this.#lostLimits,
+      longestGapMs,
+      limitsBorrowers: this.#limitsBorrowers,
+    };
   }
 
   /** Stores the operator's latest list of revocable Pods on this node. */
@@ -148,86 +157,104 @@ export class Actuator {
     const nowMs = clock.monotonicMs();
     this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - (this.#tickedMs ?? nowMs));
     this.#tickedMs = nowMs;
+    this.#limitsBorrowers = false;
     const layout = findCgroupLayout(files, paths.sys, cgroupRoot);
     if (layout === undefined)
       return { others: [], eviction: undefined, isLimiting: false, notLending: 'noCgroups' };
     const pods = listPodCgroups(files, layout);
-    const directory = bestEffortDirectory(files, layout);
-    if (directory !== undefined) this.#checkLimits(layout, directory, nowMs);
-    this.#noteBorrowers(pods, nowMs);
-    const reading = this.#reader.read(layout, pods, this.#borrowers, {
+    const directory = qosDirectory(files, layout, 'besteffort');
+    this.#checkLimits(layout, directory, nowMs);
+    this.#noteUnseen(pods, nowMs);
+    const reading = this.#reader.read(layout, pods, this.#findBorrowers(layout, pods), {
       monotonicMs: clock.monotonicMs(),
       withBorrowerWaits: needsBorrowerWaits(this.#state, nowMs, config),
     });
     const step = decideLimits(this.#state, reading, this.#borrowers, config);
     this.#state = step.state;
-    const others = pods.filter(({ qos }) => qos === 'besteffort').map(({ uid }) => uid);
+    const others = pods.filter(({ qos }) => qos !== 'guaranteed').map(({ uid }) => uid);
     const role =
       directory === undefined
         ? 'holder'
         : this.#lease.renew(quotaFile(layout, directory), nowMs, this.#hasOperator(nowMs));
+    if (role === 'holder') this.#applyLimits(layout, pods, step.limits);
+    this.#limitsBorrowers =
+      this.#reachesBurstable && reading.reportsWaiting && !this.#isRefused(nowMs);
     if (role !== 'holder') {
-      this.#written = new Map();
+      this.#limited = undefined;
+      this.#writer.retain([]);
       const notLending = role === 'standby' ? 'secondAgent' : 'noActuator';
       return { others, eviction: undefined, isLimiting: false, notLending };
     }
-    const found = new Map(reading.pods.map((pod) => [pod.uid, pod.limit]));
-    const written = new Map<string, number | undefined>();
-    for (const pod of pods) {
-      if (!step.limits.has(pod.uid)) continue;
-      const limit = found.get(pod.uid);
-      // The Pod was deleted in the meantime.
-      if (limit === undefined) continue;
-      written.set(pod.uid, this.#applyLimit(layout, pod, limit, step.limits.get(pod.uid)));
-    }
-    this.#written = written;
+    const { budgetMillis, sharing } = step.state;
     return {
       others,
       eviction: step.eviction,
-      isLimiting: step.state.budgetMillis !== undefined,
+      isLimiting: budgetMillis !== undefined || (sharing.factor ?? 1) < 1,
       notLending: this.#notLending(reading.reportsWaiting),
     };
   }
 
-  /** Writes the wanted limit if necessary, and returns the limit that is in effect afterwards. */
-  #applyLimit(
+  /**
+   * Returns the borrowers, each with the limit that an earlier actuator has left on it. A limited Pod
+   * stays a borrower without the operator's word. All Pods are searched for limits until this process
+   * holds the lease, and from then on it knows them.
+   */
+  #findBorrowers(
     layout: CgroupLayout,
-    pod: PodCgroup,
-    limit: CpuLimit,
-    wanted: number | undefined,
-  ): number | undefined {
-    const { files, clock, config } = this.#options;
-    const now = limit.kind === 'ours' ? limit.millis : undefined;
-    if (this.#written.has(pod.uid) && this.#written.get(pod.uid) !== now) {
-      if (now === undefined) this.#lostLimits += 1;
-      else this.#secondAgentMs = clock.monotonicMs();
+    pods: readonly PodCgroup[],
+  ): ReadonlyMap<string, number | undefined> {
+    const found = new Map<string, number | undefined>();
+    for (const pod of pods) {
+      const left = this.#limited ? undefined : limitOnPod(this.#options.files, layout, pod);
+      if (left !== undefined || this.#borrowers.has(pod.uid) || this.#limited?.has(pod.uid))
+        found.set(pod.uid, left);
     }
-    if (now === wanted) return now;
-    const isRaise = now !== undefined && now < (wanted ?? Infinity);
-    // An actuator of an earlier release ignores the lease. Then the stricter limit wins.
-    if (isRaise && this.#sinceSecondAgentMs() < config.calmMs) return now;
-    const error = writeLimit(files, layout, pod.path, wanted);
-    if (error === undefined) this.#refusedMs = undefined;
-    else if (error !== 'ENOENT' && error !== 'ENODEV') this.#noteRefusal(pod.path, error);
-    return error === undefined ? wanted : now;
+    return found;
+  }
+
+  #applyLimits(
+    layout: CgroupLayout,
+    pods: readonly PodCgroup[],
+    limits: ReadonlyMap<string, number | undefined>,
+  ): void {
+    const { clock, config } = this.#options;
+    const borrowers = pods.filter(({ uid }) => limits.has(uid));
+    const limited = new Set<string>();
+    for (const pod of borrowers) {
+      // An actuator of an earlier release ignores the lease. Then the stricter limit wins.
+      const mayRaise = this.#sinceSecondAgentMs() >= config.calmMs;
+      const millis = limits.get(pod.uid);
+      const { isLimited, change, write } = this.#writer.set(layout, pod, { millis, mayRaise });
+      if (isLimited) limited.add(pod.uid);
+      if (change === 'lifted') this.#lostLimits += 1;
+      if (change === 'replaced') this.#secondAgentMs = clock.monotonicMs();
+      if (write === 'written') this.#refusedMs = undefined;
+      else if (write !== undefined) this.#noteRefusal(pod.path, write.code);
+    }
+    this.#limited = limited;
+    this.#writer.retain(borrowers);
   }
 
   /** Checks that limits are writable, without writing a limit. */
-  #checkLimits(layout: CgroupLayout, directory: string, nowMs: number): void {
-    if (nowMs - this.#checkedMs < CHECK_MS) return;
+  #checkLimits(layout: CgroupLayout, bestEffort: string | undefined, nowMs: number): void {
+    if (bestEffort === undefined || nowMs - this.#checkedMs < CHECK_MS) return;
     this.#checkedMs = nowMs;
-    const code = this.#options.files.refusal(quotaFile(layout, directory));
-    if (code !== undefined) this.#noteRefusal(directory, code);
+    const { files, ownQuotas } = this.#options;
+    const code = files.refusal(quotaFile(layout, bestEffort));
+    if (code !== undefined) this.#noteRefusal(bestEffort, code);
+    const burstable = qosDirectory(files, layout, 'burstable');
+    this.#reachesBurstable =
+      burstable !== undefined && files.refusal(quotaFile(layout, burstable)) === undefined;
+    ownQuotas.retain((path) => files.exists(quotaFile(layout, path)));
   }
 
-  /** Records whether there are borrowers that the actuator cannot limit. */
-  #noteBorrowers(pods: readonly PodCgroup[], nowMs: number): void {
-    const classes = new Map(pods.map(({ uid, qos }) => [uid, qos]));
-    const found = [...this.#borrowers].flatMap(([uid, { terminating }]) =>
-      terminating ? [] : [classes.get(uid)],
+  /** Records whether the operator lists a borrower that has no cgroup. */
+  #noteUnseen(pods: readonly PodCgroup[], nowMs: number): void {
+    const seen = new Set(pods.map(({ uid }) => uid));
+    const isAny = [...this.#borrowers].some(
+      ([uid, { terminating }]) => !terminating && !seen.has(uid),
     );
-    this.#hasPeer = found.some((qos) => qos !== undefined && qos !== 'besteffort');
-    this.#unseenMs = found.includes(undefined) ? (this.#unseenMs ?? nowMs) : undefined;
+    this.#unseenMs = isAny ? (this.#unseenMs ?? nowMs) : undefined;
   }
 
   #noteRefusal(cgroup: string, code: string): void {
@@ -239,6 +266,10 @@ export class Actuator {
         { cgroup, code },
       );
     this.#refusedMs = clock.monotonicMs();
+  }
+
+  #isRefused(nowMs: number): boolean {
+    return nowMs - (this.#refusedMs ?? -Infinity) < REFUSED_MS;
   }
 
   #hasOperator(nowMs: number): boolean {
@@ -253,10 +284,9 @@ export class Actuator {
     const nowMs = this.#options.clock.monotonicMs();
     if (!reportsWaiting) return 'noSignal';
     if (this.#sinceSecondAgentMs() < SECOND_AGENT_MS) return 'secondAgent';
-    if (nowMs - (this.#refusedMs ?? -Infinity) < REFUSED_MS) return 'cannotLimit';
+    if (this.#isRefused(nowMs)) return 'cannotLimit';
     if (!this.#hasOperator(nowMs)) return 'noOperator';
     if (nowMs - (this.#unseenMs ?? nowMs) > MISSING_CGROUP_GRACE_MS) return 'noCgroups';
-    if (this.#hasPeer) return 'notBestEffort';
     if (nowMs - (this.#state.memoryShortMs ?? -Infinity) < LOW_MEMORY_PAUSE_MS)
       return 'memoryShort';
     return this.#state.budgetMillis === undefined ? undefined : 'ownersNeedCpu';

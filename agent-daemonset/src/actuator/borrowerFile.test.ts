@@ -3,8 +3,8 @@ import { BorrowerFile } from './borrowerFile.ts';
 import type { Borrowers } from './types.ts';
 
 const LIST: Borrowers = new Map([
-  ['aaaaaaaa-1', { terminating: false }],
-  ['aaaaaaaa-2', { terminating: true }],
+  ['aaaaaaaa-1', { terminating: false, cpuMillis: 100 }],
+  ['aaaaaaaa-2', { terminating: true, cpuMillis: 250 }],
 ]);
 
 test('writes the borrower list only when it changes, and the next process can load it', () => {

@@ -3,18 +3,21 @@ import type { Borrowers } from './types.ts';
 
 /**
  * Parses the revocable Pods from the operator's response. Returns undefined if the response is
- * invalid.
+ * invalid. If it has no sizes, all borrowers are equal.
  */
 export function borrowersIn(answer: string): Borrowers | undefined {
   try {
     const { borrowers } = JSON.parse(answer) as LendingAnswer;
-    return new Map(borrowers.map(({ uid, terminating }) => [uid, { terminating }]));
+    return new Map(
+      borrowers.map(({ uid, terminating, cpuMillis = 1 }) => [uid, { terminating, cpuMillis }]),
+    );
   } catch {
     return undefined;
   }
 }
 
-export interface BorrowerFileOptions {
+/** A file that outlasts the actuator's process. */
+export interface StateFile {
   readonly read: () => string | undefined;
   /** Replaces the file atomically. */
   readonly write: (text: string) => void;
@@ -25,10 +28,10 @@ export interface BorrowerFileOptions {
  * may be unavailable when that process starts, and owners still need protection.
  */
 export class BorrowerFile {
-  readonly #options: BorrowerFileOptions;
+  readonly #options: StateFile;
   #written: string | undefined;
 
-  constructor(options: BorrowerFileOptions) {
+  constructor(options: StateFile) {
     this.#options = options;
   }
 
@@ -41,7 +44,7 @@ export class BorrowerFile {
   }
 
   save(borrowers: Borrowers): void {
-    const list = [...borrowers].map(([uid, { terminating }]) => ({ uid, terminating }));
+    const list = [...borrowers].map(([uid, borrower]) => ({ uid, ...borrower }));
     const text = JSON.stringify({ borrowers: list } satisfies LendingAnswer);
     if (text === this.#written) return;
     this.#options.write(text);

@@ -11,7 +11,7 @@ import {
 const SECOND_MS = 1000;
 
 interface Spinning {
-  readonly pod: Partial<PodReading> & Pick<PodReading, 'uid' | 'qos'>;
+  readonly pod: Partial<PodReading> & Pick<PodReading, 'uid'>;
   readonly usesMillis: number;
   readonly waitsPermille: number;
   /**
@@ -22,12 +22,12 @@ interface Spinning {
 }
 
 const owner: Spinning = {
-  pod: { uid: 'owner', qos: 'burstable', requestMillis: 2000 },
+  pod: { uid: 'owner', requestMillis: 2000 },
   usesMillis: 500,
   waitsPermille: 900,
 };
 const borrower: Spinning = {
-  pod: { uid: 'borrower', qos: 'besteffort', limit: { kind: 'none' } },
+  pod: { uid: 'borrower' },
   usesMillis: 3000,
   waitsPermille: 0,
 };
@@ -49,7 +49,7 @@ function follow(
       pods: pods.map(({ pod, usesMillis, waitsPermille, usesUntil = Infinity, waitsFrom = 0 }) => ({
         requestMillis: 0,
         timesThrottled: 0,
-        limit: undefined,
+        isBorrower: borrowers.has(pod.uid),
         ...pod,
         cpuUsec: usesMillis * Math.min(second, usesUntil) * SECOND_MS,
         waitUsec: waitsPermille * Math.max(0, second - waitsFrom) * SECOND_MS,
@@ -61,7 +61,7 @@ function follow(
   return steps;
 }
 
-const BORROWS: Borrowers = new Map([['borrower', { terminating: false }]]);
+const BORROWS: Borrowers = new Map([['borrower', { terminating: false, cpuMillis: 100 }]]);
 
 test('requests an eviction when an owner gets less CPU than it requested although borrowers are throttled', () => {
   const evictions = follow([owner, borrower], BORROWS, { seconds: 40 }).map(
@@ -108,13 +108,6 @@ test('the eviction request names the owner that loses the most CPU, not a small 
   });
 });
 
-test('limits only BestEffort Pods, even if the operator lists others', () => {
-  const all = new Map([...BORROWS, ['owner', { terminating: false }]]);
-  for (const { limits } of follow([owner, borrower], all)) {
-    expect([...limits.keys()]).toEqual(['borrower']);
-  }
-});
-
 test('neither limits nor evicts a Pod that the operator does not list as revocable', () => {
   const steps = follow([owner, borrower], new Map(), { seconds: 700 });
   expect(steps.every(({ limits, eviction }) => limits.size === 0 && eviction === undefined)).toBe(
@@ -122,14 +115,11 @@ test('neither limits nor evicts a Pod that the operator does not list as revocab
   );
 });
 
-test('does not change a limit that another program has set', () => {
-  const foreign: Spinning = { ...borrower, pod: { ...borrower.pod, limit: { kind: 'foreign' } } };
-  expect(follow([owner, foreign], BORROWS).at(-1)?.limits.size).toBe(0);
-});
-
 test('gives a terminating Pod extra CPU to shut down', () => {
   const limitOf = (terminating: boolean): number | undefined =>
-    follow([owner, borrower], new Map([['borrower', { terminating }]]), { seconds: 20 })
+    follow([owner, borrower], new Map([['borrower', { terminating, cpuMillis: 100 }]]), {
+      seconds: 20,
+    })
       .at(-1)
       ?.limits.get('borrower');
   expect([limitOf(false), limitOf(true)]).toEqual([80, 160]);
@@ -138,7 +128,9 @@ test('gives a terminating Pod extra CPU to shut down', () => {
 test('caps the total CPU of terminating Pods when there are many of them', () => {
   const uids = Array.from({ length: 30 }, (_, index) => `borrower-${index}`);
   const many = uids.map((uid) => ({ ...borrower, pod: { ...borrower.pod, uid }, usesMillis: 100 }));
-  const ending: Borrowers = new Map(uids.map((uid) => [uid, { terminating: true }]));
+  const ending: Borrowers = new Map(
+    uids.map((uid) => [uid, { terminating: true, cpuMillis: 100 }]),
+  );
   const { limits } = follow([owner, ...many], ending, { seconds: 20 }).at(-1) ?? {};
   const together = [...(limits?.values() ?? [])].reduce<number>(
     (sum, millis) => sum + (millis ?? 0),
@@ -171,7 +163,9 @@ function followShortage({ lackMillis, uses, cpus, waitsPermille = 0 }: Shortage,
     usesMillis,
     waitsPermille,
   }));
-  const listed = new Map(pods.map(({ pod: { uid } }) => [uid, { terminating: false }]));
+  const listed = new Map(
+    pods.map(({ pod: { uid } }) => [uid, { terminating: false, cpuMillis: 100 }]),
+  );
   const lacking = { ...owner, pod, usesMillis: 1000 - lackMillis };
   return follow([lacking, ...pods], listed, { seconds, cpus });
 }

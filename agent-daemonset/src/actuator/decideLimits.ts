@@ -1,5 +1,6 @@
 import { decideEviction } from './decideEviction.ts';
-import { averageLoads, type Interval, isBorrower, measure } from './measure.ts';
+import { decideSharing, sizeOf } from './decideSharing.ts';
+import { averageLoads, type Interval, measure } from './measure.ts';
 import { isMemoryShort, nextMemoryMark } from './memoryNeed.ts';
 import {
   type ActuatorConfig,
@@ -8,6 +9,7 @@ import {
   type EvictionRequest,
   MIN_LIMIT_MILLIS,
   MIN_SHORT_PERIOD_MILLIS,
+  NO_SHARING,
   type NodeReading,
   type PodReading,
 } from './types.ts';
@@ -51,7 +53,7 @@ const LOW_BUDGET_PERCENT = 10;
  * Decides how much CPU revocable Pods may use until the next reading, and whether to evict one of
  * them.
  *
- * Guarantees: limits only BestEffort Pods that the operator lists as revocable, or that an earlier
+ * Guarantees: limits only Pods that the operator lists as revocable, or that an earlier
  * actuator has limited. If the kernel does not report CPU waits, the limits do not change.
  */
 export function decideLimits(
@@ -60,7 +62,7 @@ export function decideLimits(
   borrowers: Borrowers,
   config: ActuatorConfig,
 ): ActuatorStep {
-  const pods = reading.pods.filter((pod) => isBorrower(pod, borrowers));
+  const pods = reading.pods.filter(({ isBorrower }) => isBorrower);
   const known = state.before === undefined ? adoptExistingLimits(state, reading, pods) : state;
   const interval = measure(known.before, reading, borrowers);
   const podFloorMillis = floorOfPod(reading.capacityMillis, pods.length);
@@ -85,6 +87,11 @@ export function decideLimits(
     memory: nextMemoryMark(known.memory, reading),
     memoryShortMs: isShort ? reading.monotonicMs : known.memoryShortMs,
     budgetMillis,
+    // A budget is divided by size anyway.
+    sharing:
+      budgetMillis === undefined
+        ? decideSharing(known.sharing, reading, borrowers, config.calmMs)
+        : NO_SHARING,
     borrowedMs,
     calmSinceMs: pressed || changed ? reading.monotonicMs : known.calmSinceMs,
     lowSinceMs: isLow ? (known.lowSinceMs ?? reading.monotonicMs) : undefined,
@@ -101,7 +108,7 @@ export function decideLimits(
     : undefined;
   return {
     state: eviction === undefined ? next : { ...next, askedMs: reading.monotonicMs },
-    limits: limitsOf(pods, budgetMillis, reading.capacityMillis, borrowers),
+    limits: limitsOf(pods, next, reading.capacityMillis, borrowers),
     eviction,
   };
 }
@@ -112,7 +119,7 @@ function adoptExistingLimits(
   reading: NodeReading,
   pods: readonly PodReading[],
 ): ActuatorState {
-  const left = pods.flatMap(({ limit }) => (limit?.kind === 'ours' ? [limit.millis] : []));
+  const left = pods.flatMap(({ leftMillis }) => leftMillis ?? []);
   return {
     ...state,
     calmSinceMs: reading.monotonicMs,
@@ -152,24 +159,25 @@ function floorOfPod(capacityMillis: number, pods: number): number {
   return Math.min(MAX_FLOOR_MILLIS, Math.max(MIN_LIMIT_MILLIS, share));
 }
 
+/** Each borrower gets the lowest limit. What a budget has beyond these is divided by size. */
 function limitsOf(
   pods: readonly PodReading[],
-  budgetMillis: number | undefined,
+  { budgetMillis, sharing: { factor } }: ActuatorState,
   capacityMillis: number,
   borrowers: Borrowers,
 ): ReadonlyMap<string, number | undefined> {
-  const each = Math.max(
-    floorOfPod(capacityMillis, pods.length),
-    Math.floor((budgetMillis ?? 0) / Math.max(1, pods.length)),
-  );
+  const floor = floorOfPod(capacityMillis, pods.length);
+  const sizes = pods.reduce((sum, { uid }) => sum + sizeOf(borrowers, uid), 0);
+  const partOf = (size: number): number | undefined => {
+    if (budgetMillis === undefined) return factor === undefined ? undefined : size * factor;
+    return floor + ((budgetMillis - floor * pods.length) * size) / sizes;
+  };
   const ending = pods.filter(({ uid }) => borrowers.get(uid)?.terminating).length;
   const percent = Math.min(TERMINATING_PERCENT, MAX_TERMINATING_PERCENT / Math.max(1, ending));
-  const dying = Math.max(each, Math.floor((capacityMillis * percent) / 100));
-  const limitOf = ({ uid }: PodReading): number | undefined => {
-    if (budgetMillis === undefined) return undefined;
-    return borrowers.get(uid)?.terminating ? dying : each;
+  const limitOf = (uid: string): number | undefined => {
+    const part = partOf(sizeOf(borrowers, uid));
+    const toEnd = borrowers.get(uid)?.terminating ? (capacityMillis * percent) / 100 : 0;
+    return part === undefined ? undefined : Math.floor(Math.max(floor, part, toEnd));
   };
-  return new Map(
-    pods.filter(({ limit }) => limit?.kind !== 'foreign').map((pod) => [pod.uid, limitOf(pod)]),
-  );
+  return new Map(pods.map(({ uid }) => [uid, limitOf(uid)]));
 }

@@ -1,6 +1,6 @@
 import { parseInteger } from '../inventory/hostText.ts';
 
-/** Actuator statistics, which the node agent exposes as metrics. */
+/** What the actuator tells the node agent beside its status, mostly for the metrics. */
 export interface ActuatorFigures {
   /** Revocable Pods whose CPU is limited now. */
   readonly limitedPods: number;
@@ -8,15 +8,21 @@ export interface ActuatorFigures {
   readonly lostLimits: number;
   /** The longest time between two readings since the last report. */
   readonly longestGapMs: number;
+  /** Whether the actuator can limit any borrower, and not only BestEffort Pods. */
+  readonly limitsBorrowers: boolean;
 }
 
-export const textOfFigures = ({ limitedPods, lostLimits, longestGapMs }: ActuatorFigures): string =>
-  [limitedPods, lostLimits, Math.round(longestGapMs)].join(' ');
+export function textOfFigures(figures: ActuatorFigures): string {
+  const { limitedPods, lostLimits, longestGapMs, limitsBorrowers } = figures;
+  return [limitedPods, lostLimits, Math.round(longestGapMs), Number(limitsBorrowers)].join(' ');
+}
 
 /** Parses the output of `textOfFigures`. Returns undefined if a value is missing or invalid. */
 export function figuresOf(text: string): ActuatorFigures | undefined {
-  const [limitedPods, lostLimits, longestGapMs] = text.split(' ').map((part) => parseInteger(part));
+  const [limitedPods, lostLimits, longestGapMs, reach] = text
+    .split(' ')
+    .map((part) => parseInteger(part));
   if (limitedPods === undefined || lostLimits === undefined || longestGapMs === undefined)
     return undefined;
-  return { limitedPods, lostLimits, longestGapMs };
+  return { limitedPods, lostLimits, longestGapMs, limitsBorrowers: reach === 1 };
 }

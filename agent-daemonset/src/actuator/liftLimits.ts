@@ -1,7 +1,9 @@
 import type { HostPaths } from '../inventory/types.ts';
 import type { CgroupFiles } from '../ports/cgroupFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../usage/cgroupLayout.ts';
-import { readLimit, writeLimit } from './cpuLimit.ts';
+import { limitOnPod } from './cpuLimit.ts';
+import { LimitWriter } from './limitWriter.ts';
+import type { OwnQuotas } from './ownQuotas.ts';
 
 export interface LiftedLimits {
   /** Number of Pods whose limit was lifted. */
@@ -18,16 +20,18 @@ export function liftLimits(
   files: CgroupFiles,
   paths: HostPaths,
   cgroupRoot: string,
+  own: OwnQuotas,
 ): LiftedLimits | undefined {
   const layout = findCgroupLayout(files, paths.sys, cgroupRoot);
   if (layout === undefined) return undefined;
   let lifted = 0;
   const kept: { readonly pod: string; readonly code: string }[] = [];
-  for (const { uid, qos, path } of listPodCgroups(files, layout)) {
-    if (qos !== 'besteffort' || readLimit(files, layout, path)?.kind !== 'ours') continue;
-    const code = writeLimit(files, layout, path, undefined);
-    if (code === undefined) lifted += 1;
-    else if (code !== 'ENOENT' && code !== 'ENODEV') kept.push({ pod: uid, code });
+  const writer = new LimitWriter(files, own);
+  for (const pod of listPodCgroups(files, layout)) {
+    if (limitOnPod(files, layout, pod) === undefined) continue;
+    const { write } = writer.set(layout, pod, { millis: undefined, mayRaise: true });
+    if (write === 'written') lifted += 1;
+    else if (write !== undefined) kept.push({ pod: pod.uid, code: write.code });
   }
   return { lifted, kept };
 }

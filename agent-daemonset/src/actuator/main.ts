@@ -11,11 +11,12 @@ import { createNodeCgroupFiles } from '../adapters/nodeCgroupFiles.ts';
 import { createNodeHostFiles } from '../adapters/nodeHostFiles.ts';
 import { Backoff } from '../report/backoff.ts';
 import { Actuator } from './actuator.ts';
-import { BorrowerFile } from './borrowerFile.ts';
+import { BorrowerFile, type StateFile } from './borrowerFile.ts';
 import { ACTUATOR_COMMAND, type ActuatorFlags, parseFlags } from './flags.ts';
 import { LendingClient } from './lendingClient.ts';
 import { LendingStatusWriter } from './lendingStatusWriter.ts';
 import { liftLimits } from './liftLimits.ts';
+import { OwnQuotas } from './ownQuotas.ts';
 import { runActuator } from './runActuator.ts';
 
 /**
@@ -25,8 +26,14 @@ const main = (args: readonly string[]): Promise<number> =>
   runCommand(ACTUATOR_COMMAND, args, { parse: parseFlags, run });
 
 /** Lifts the limits that remain on a node after its actuator was removed. */
-function liftOnly({ paths, cgroupRoot }: ActuatorFlags): number {
-  const result = liftLimits(createNodeCgroupFiles(createNodeHostFiles()), paths, cgroupRoot);
+function liftOnly({ paths, cgroupRoot, lendingFile }: ActuatorFlags): number {
+  const files = createNodeCgroupFiles(createNodeHostFiles());
+  const result = liftLimits(
+    files,
+    paths,
+    cgroupRoot,
+    new OwnQuotas(stateFile(lendingFile, 'quotas')),
+  );
   if (result === undefined) {
     process.stderr.write(
       `mezzo-actuator: no cgroups of Pods below ${paths.sys}/fs/cgroup; set --sys, and --cgroup-root to the cgroupRoot of the kubelet\n`,
@@ -49,11 +56,9 @@ async function run(flags: ActuatorFlags): Promise<number> {
   const files = createNodeCgroupFiles(createNodeHostFiles());
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => stop.abort());
-  const actuator = new Actuator({ files, clock, log, paths, cgroupRoot, config });
-  const borrowerFile = new BorrowerFile({
-    read: () => (lendingFile === undefined ? undefined : files.readText(`${lendingFile}.pods`)),
-    write: (text) => void (lendingFile && replaceFile(`${lendingFile}.pods`, text)),
-  });
+  const ownQuotas = new OwnQuotas(stateFile(lendingFile, 'quotas'));
+  const actuator = new Actuator({ files, clock, log, paths, cgroupRoot, config, ownQuotas });
+  const borrowerFile = new BorrowerFile(stateFile(lendingFile, 'pods'));
   actuator.recall(borrowerFile.load());
   const sender = new HttpReportSender<LendingReport>({
     ...operator,
@@ -88,7 +93,7 @@ async function run(flags: ActuatorFlags): Promise<number> {
       },
       lift: () => {
         if (!actuator.resign()) return;
-        const { kept = [] } = liftLimits(files, paths, cgroupRoot) ?? {};
+        const { kept = [] } = liftLimits(files, paths, cgroupRoot, ownQuotas) ?? {};
         if (kept.length > 0)
           log.error('failed to lift the CPU limits of some Pods; see --lift-limits', { kept });
       },
@@ -99,6 +104,15 @@ async function run(flags: ActuatorFlags): Promise<number> {
   sender.close();
   log.info('stopped');
   return 0;
+}
+
+/** Returns a file beside the lending file. Without a lending file, nothing is saved. */
+function stateFile(lendingFile: string | undefined, ending: string): StateFile {
+  const path = lendingFile && `${lendingFile}.${ending}`;
+  return {
+    read: () => path && createNodeHostFiles().readText(path),
+    write: (text) => void replaceFile(path, text),
+  };
 }
 
 /** Replaces the file atomically, as the node agent may read it at any moment. */

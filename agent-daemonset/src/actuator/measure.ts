@@ -44,11 +44,11 @@ export function measure(
   for (const pod of after.pods) {
     const usedMillis = used(earlier.get(pod.uid)?.cpuUsec, pod.cpuUsec) ?? 0;
     const waitPermille = waitOf(earlier.get(pod.uid), pod, spanMs);
-    if (isBorrower(pod, borrowers)) {
+    if (pod.isBorrower) {
       borrowedMillis += usedMillis;
       if (borrowers.get(pod.uid)?.terminating === false)
         loads.set(pod.uid, { usedMillis, waitPermille: waitPermille ?? 0 });
-    } else if (pod.qos !== 'besteffort') {
+    } else {
       owners.push({
         uid: pod.uid,
         requestMillis: pod.requestMillis ?? 0,
@@ -80,11 +80,6 @@ export function averageLoads(
       },
     ]),
   );
-}
-
-/** A Pod that is not BestEffort is never a borrower, even if the operator lists it. */
-export function isBorrower(pod: PodReading, borrowers: Borrowers): boolean {
-  return pod.qos === 'besteffort' && (borrowers.has(pod.uid) || pod.limit?.kind === 'ours');
 }
 
 function waitOf(was: PodReading | undefined, is: PodReading, spanMs: number): number | undefined {

@@ -5,11 +5,9 @@ import { type CgroupLayout, containersIn, type PodCgroup } from '../usage/cgroup
 import { readNodeCounters } from '../usage/nodeCounters.ts';
 import { pinnedCpus } from '../usage/pinnedCpus.ts';
 import { readPodCpu } from '../usage/podCounters.ts';
-import { readLimit } from './cpuLimit.ts';
 import { MachineWaits } from './machineWaits.ts';
-import { isBorrower } from './measure.ts';
 import { ThreadWaits } from './threadWaits.ts';
-import type { Borrowers, NodeReading, PodReading } from './types.ts';
+import type { NodeReading, PodReading } from './types.ts';
 import { waitingUsec } from './waitingUsec.ts';
 
 /**
@@ -64,7 +62,8 @@ export class NodeReader {
   read(
     layout: CgroupLayout,
     pods: readonly PodCgroup[],
-    borrowers: Borrowers,
+    /** The borrowers by uid, each with the limit that an earlier actuator has left on it. */
+    borrowers: ReadonlyMap<string, number | undefined>,
     {
       monotonicMs,
       withBorrowerWaits,
@@ -76,22 +75,31 @@ export class NodeReader {
     }
     const capacityMillis = this.#cpus * 1000;
     const meminfo = parseMeminfo(this.#files.readText(`${this.#paths.proc}/meminfo`));
-    const others = pods.filter((pod) => pod.qos === 'besteffort');
-    const timed = withBorrowerWaits ? others.filter(({ uid }) => borrowers.has(uid)) : [];
+    const borrowing = pods.filter(({ uid }) => borrowers.has(uid));
+    const timed = withBorrowerWaits ? borrowing : [];
     const waits = this.#readWaits(layout, timed, this.#borrowerThreads, monotonicMs);
-    const found = others.map((pod) => this.#readOther(layout, pod, waits.get(pod.uid)));
+    const found = borrowing.map((pod) => ({
+      ...this.#readBorrower(layout, pod, waits.get(pod.uid)),
+      leftMillis: borrowers.get(pod.uid),
+    }));
     if (this.#machine.isAnyWaiting(this.#cpus, monotonicMs)) this.#waitedMs = monotonicMs;
     const isWatched = monotonicMs - this.#waitedMs <= WATCHED_MS;
-    const isLent = found.some((pod) => isBorrower(pod, borrowers));
-    const owners = isLent && isWatched ? pods.filter((pod) => pod.qos !== 'besteffort') : [];
+    const owners =
+      found.length > 0 && isWatched ? pods.filter(({ uid }) => !borrowers.has(uid)) : [];
     return {
       monotonicMs,
       capacityMillis,
+      busyUsec: found.length < 2 ? undefined : this.#busyUsec(),
       reportsWaiting: this.#hasPressure(layout) || this.#threads.isKnown(),
       memoryBytes: meminfo.get('MemTotal'),
       availableBytes: meminfo.get('MemAvailable'),
       pods: [...found, ...this.#readOwners(layout, owners, { monotonicMs, capacityMillis })],
     };
+  }
+
+  #busyUsec(): number | undefined {
+    const { cpuUsageUsec, stolenUsec = 0 } = readNodeCounters(this.#files, this.#paths);
+    return cpuUsageUsec === undefined ? undefined : cpuUsageUsec + stolenUsec;
   }
 
   /**
@@ -124,15 +132,14 @@ export class NodeReader {
     );
   }
 
-  #readOther(layout: CgroupLayout, pod: PodCgroup, waitUsec: number | undefined): PodReading {
+  #readBorrower(layout: CgroupLayout, pod: PodCgroup, waitUsec: number | undefined): PodReading {
     return {
       uid: pod.uid,
-      qos: pod.qos,
+      isBorrower: true,
       requestMillis: 0,
       cpuUsec: readPodCpu(this.#files, layout, pod).cpuUsageUsec,
       waitUsec,
       timesThrottled: 0,
-      limit: readLimit(this.#files, layout, pod.path),
     };
   }
 
@@ -180,12 +187,11 @@ export class NodeReader {
     const root = layout.kind === 'v2' ? layout.root : layout.cpuSharesRoot;
     return {
       uid: pod.uid,
-      qos: pod.qos,
+      isBorrower: false,
       requestMillis,
       cpuUsec: cpuUsageUsec,
       waitUsec: isAlone ? undefined : waitUsec,
       timesThrottled: timesThrottled(this.#files, `${root}${pod.path}`),
-      limit: undefined,
     };
   }
 }

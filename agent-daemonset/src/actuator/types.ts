@@ -1,14 +1,3 @@
-import type { QosClass } from '../usage/cgroupLayout.ts';
-
-/**
- * The CPU quota on a Pod's own cgroup. A `foreign` quota was set by another program, and only that
- * program may lift it.
- */
-export type CpuLimit =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'ours'; readonly millis: number }
-  | { readonly kind: 'foreign' };
-
 /** The lowest CPU limit that the kernel accepts: a millisecond in each second. */
 export const MIN_LIMIT_MILLIS = 1;
 /** The lowest CPU limit with which a Pod gets its quota ten times a second, instead of once. */
@@ -17,21 +6,27 @@ export const MIN_SHORT_PERIOD_MILLIS = 10;
 /** Kernel counters of one Pod. A counter that the kernel does not provide is undefined. */
 export interface PodReading {
   readonly uid: string;
-  readonly qos: QosClass;
+  /** True if the operator lists the Pod, or an actuator has limited it. All others are owners. */
+  readonly isBorrower: boolean;
   readonly requestMillis: number | undefined;
   readonly cpuUsec: number | undefined;
   /** Time during which at least one of the Pod's tasks waited for a CPU. */
   readonly waitUsec: number | undefined;
   /** Periods in which the Pod or one of its containers was throttled by its own limit. */
   readonly timesThrottled: number;
-  /** Undefined if the file cannot be read: the Pod is being deleted, or cannot be limited. */
-  readonly limit: CpuLimit | undefined;
+  /** The limit that an earlier actuator has left on the Pod. */
+  readonly leftMillis?: number | undefined;
 }
 
 export interface NodeReading {
   /** Time on the monotonic clock. The wall clock is not used because it can jump. */
   readonly monotonicMs: number;
   readonly capacityMillis: number;
+  /**
+   * Time for which the machine's CPUs were busy or stolen. It is read only while there are two
+   * borrowers or more.
+   */
+  readonly busyUsec?: number | undefined;
   /** Whether the kernel reports which Pods wait for a CPU. */
   readonly reportsWaiting: boolean;
   readonly memoryBytes: number | undefined;
@@ -46,6 +41,8 @@ export interface NodeReading {
 /** A revocable Pod in the operator's list. */
 export interface Borrower {
   readonly terminating: boolean;
+  /** The CPU that it has borrowed, which is its size. */
+  readonly cpuMillis: number;
 }
 
 export type Borrowers = ReadonlyMap<string, Borrower>;
@@ -67,6 +64,16 @@ export interface BorrowerLoad {
   readonly waitPermille: number;
 }
 
+/** How the borrowers share the CPU that the owners leave; see `decideSharing`. */
+export interface Sharing {
+  /** The reading since which their use is being measured. */
+  readonly since: NodeReading | undefined;
+  /** Each may use this multiple of its size. Undefined while they do not compete. */
+  readonly factor: number | undefined;
+}
+
+export const NO_SHARING: Sharing = { since: undefined, factor: undefined };
+
 export interface ActuatorState {
   readonly before: NodeReading | undefined;
   readonly memory: MemoryMark | undefined;
@@ -74,6 +81,7 @@ export interface ActuatorState {
   readonly memoryShortMs: number | undefined;
   /** CPU that all revocable Pods may use together; undefined while they are not limited. */
   readonly budgetMillis: number | undefined;
+  readonly sharing: Sharing;
   /** When the borrowers last used CPU. */
   readonly borrowedMs: number | undefined;
   readonly calmSinceMs: number;
@@ -89,6 +97,7 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
   memory: undefined,
   memoryShortMs: undefined,
   budgetMillis: undefined,
+  sharing: NO_SHARING,
   borrowedMs: undefined,
   calmSinceMs: 0,
   lowSinceMs: undefined,

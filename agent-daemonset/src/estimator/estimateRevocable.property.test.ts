@@ -17,6 +17,7 @@ const podUsage: fc.Arbitrary<PodUsage> = fc.record({
   qos: fc.constantFrom('guaranteed' as const, 'burstable' as const, 'besteffort' as const),
   requestMillis: maybeMillis,
   cpuMillis: maybeMillis,
+  borrowedMillis: fc.constantFrom(undefined, undefined, 100),
   memoryBytes: fc.constant(0),
   cpuPressurePermille: fc.option(fc.integer({ min: 0, max: 1000 }), { nil: undefined }),
 });
@@ -115,21 +116,17 @@ test('the estimate is between zero and the unused CPU; it is zero on stale data,
         expect(now).toBeLessThanOrEqual(Math.floor((CAPACITY_MILLIS * settings.maxPercent) / 100));
 
         if (event.kind === 'sample' && isUsable(event, settings)) {
-          const lending = event.pods.filter(
-            ({ qos }) => qos === 'burstable' || (qos === 'guaranteed' && settings.lendGuaranteed),
-          );
-          const slack = lending.reduce(
-            (sum, { requestMillis = 0, cpuMillis }) =>
-              sum + requestMillis - (cpuMillis ?? requestMillis),
-            0,
-          );
           // Checks "shrinks immediately": the latest usage bounds the estimate, whatever was lent
-          // before.
-          expect(now).toBeLessThanOrEqual(Math.max(0, slack));
-          const borrowed = event.pods.reduce(
-            (sum, { qos, cpuMillis }) => sum + (qos === 'besteffort' ? (cpuMillis ?? 0) : 0),
+          // before. An owner whose usage is unknown keeps its request.
+          const owners = event.pods.filter(({ borrowedMillis }) => borrowedMillis === undefined);
+          const kept = owners.reduce(
+            (sum, { requestMillis = 0, cpuMillis }) => sum + (cpuMillis ?? requestMillis),
             0,
           );
+          expect(now).toBeLessThanOrEqual(Math.max(0, CAPACITY_MILLIS - kept));
+          const borrowed = event.pods
+            .filter((pod) => !owners.includes(pod))
+            .reduce((sum, { cpuMillis = 0 }) => sum + cpuMillis, 0);
           const free = CAPACITY_MILLIS - Math.max(0, (event.nodeMillis ?? 0) - borrowed);
           expect(now).toBeLessThanOrEqual(Math.max(0, free));
         } else if (last === undefined || nowMs - last > settings.staleAfterMs) {

@@ -37,16 +37,25 @@ interface Moment {
   readonly pods?: readonly PodUsage[];
   /** CPU usage of the machine. Defaults to the sum of its Pods. */
   readonly nodeMillis?: number;
+  /** Defaults to one CPU, which one Pod of these tests requests whole. */
+  readonly capacityMillis?: number;
+  readonly podsMillis?: number;
+  readonly stolenMillis?: number;
 }
 
-function sampleAt(monotonicMs: number, { pods = [], nodeMillis }: Moment): UsageSample {
+function sampleAt(
+  monotonicMs: number,
+  { pods = [], nodeMillis, capacityMillis = 1000, podsMillis, stolenMillis }: Moment,
+): UsageSample {
   const ofPods = pods.reduce((sum, usage) => sum + (usage.cpuMillis ?? 0), 0);
   return {
     atMs: 1_700_000_000_000 + monotonicMs,
     monotonicMs,
     node: {
-      capacityMillis: 4000,
+      capacityMillis: capacityMillis,
       cpuMillis: nodeMillis ?? ofPods,
+      podsMillis,
+      stolenMillis,
       memoryBytes: 0,
       cpuPressurePermille: undefined,
       memoryPressurePermille: undefined,
@@ -83,18 +92,22 @@ class Run {
 }
 
 describe('the amount of lendable CPU', () => {
-  test('is the requests minus the usage of the lending Pods', () => {
-    const estimate = new Run().sees({ pods: [pod('a'), pod('b', { cpuMillis: 400 })] }, 3);
-    expect(estimate).toEqual({
-      revocableMillis: 1500,
-      limitedBy: 'slack',
+  test('is the machine minus the usage of its Pods, whatever they request', () => {
+    const pods = [pod('a'), pod('b', { cpuMillis: 400 })];
+    expect(new Run().sees({ pods, capacityMillis: 4000 }, 3)).toEqual({
+      revocableMillis: 3500,
+      limitedBy: 'machine',
       requestedMillis: 2000,
       peakMillis: 500,
     });
   });
 
+  test('is all of an empty node', () => {
+    expect(new Run().sees({ capacityMillis: 4000 }, 3).revocableMillis).toBe(4000);
+  });
+
   test('excludes a minimum headroom for owners, set as a percentage of the machine', () => {
-    const run = new Run({ roomPercent: 5 });
+    const run = new Run({ roomPercent: 20 });
     expect(run.sees({ pods: [pod('a')] }, 3).revocableMillis).toBe(700);
   });
 
@@ -115,39 +128,54 @@ describe('the amount of lendable CPU', () => {
     expect(lent[1]).toBeLessThanOrEqual(500);
   });
 
-  test('is not affected by the usage of BestEffort Pods, which lend nothing', () => {
-    const borrower = pod('borrower', { qos: 'besteffort', requestMillis: 0, cpuMillis: 3800 });
-    const estimate = new Run().sees({ pods: [pod('a'), borrower] }, 3);
-    expect(estimate).toMatchObject({ revocableMillis: 900, requestedMillis: 1000 });
+  test.each(['besteffort', 'burstable'] as const)(
+    'is reduced by a %s Pod without a request, unless it is a borrower',
+    (qos) => {
+      const lentBeside = (fields: Partial<PodUsage>): number => {
+        const other = pod('other', { qos, requestMillis: 0, cpuMillis: 800, ...fields });
+        return new Run().sees({ pods: [pod('a'), other] }, 3).revocableMillis;
+      };
+      expect([lentBeside({}), lentBeside({ borrowedMillis: 100 })]).toEqual([100, 900]);
+    },
+  );
+
+  test('is reduced by CPU usage outside Pods, and by what the hypervisor takes', () => {
+    const moment = { pods: [pod('a')], nodeMillis: 500, stolenMillis: 150 };
+    expect(new Run().sees(moment, 3)).toMatchObject({ revocableMillis: 350, limitedBy: 'machine' });
   });
 
-  test('is reduced by CPU usage outside Pods', () => {
-    const estimate = new Run().sees({ pods: [pod('a')], nodeMillis: 3500 }, 3);
-    expect(estimate).toMatchObject({ revocableMillis: 500, limitedBy: 'machine' });
+  test('is not reduced by the first and last seconds of borrowers', () => {
+    const run = new Run({ sigmas: 3 });
+    const unnamed = pod('b', { requestMillis: 0, cpuMillis: undefined, startMillis: 500 });
+    const named = pod('b', { requestMillis: 0, cpuMillis: 800, borrowedMillis: 100 });
+    run.sees({ pods: [pod('a')] }, 3);
+    const lent = Array.from({ length: 20 }, () => [
+      run.sees({ pods: [pod('a'), unnamed], nodeMillis: 600, podsMillis: 600 }),
+      run.sees({ pods: [pod('a'), named], podsMillis: 900 }),
+      run.sees({ pods: [pod('a')], nodeMillis: 700, podsMillis: 700 }),
+    ]);
+    expect(new Set(lent.flat().map(({ revocableMillis }) => revocableMillis))).toEqual(
+      new Set([900]),
+    );
   });
 
   test("excludes the machine's reserve", () => {
     const run = new Run({ reservePercent: 10 });
-    expect(run.sees({ pods: [pod('a')], nodeMillis: 3500 }, 3).revocableMillis).toBe(100);
+    expect(run.sees({ pods: [pod('a')], nodeMillis: 800 }, 3).revocableMillis).toBe(100);
   });
 
   test('is capped by maxPercent, and maxPercent 0 disables lending', () => {
-    const moment = { pods: [pod('a', { requestMillis: 4000 })] };
+    const moment = { pods: [pod('a')] };
     expect(new Run({ maxPercent: 50 }).sees(moment, 3)).toMatchObject({
-      revocableMillis: 2000,
+      revocableMillis: 500,
       limitedBy: 'ceiling',
     });
     expect(new Run({ maxPercent: 0 }).sees(moment, 9).revocableMillis).toBe(0);
   });
 
-  test('is zero if Pods use more than they requested', () => {
-    const estimate = new Run().sees({ pods: [pod('a', { cpuMillis: 1700 })] }, 3);
-    expect(estimate).toMatchObject({ revocableMillis: 0, limitedBy: 'slack' });
-  });
-
-  test('is zero for a Pod whose request is unknown', () => {
-    const estimate = new Run().sees({ pods: [pod('a', { requestMillis: undefined })] }, 3);
-    expect(estimate.revocableMillis).toBe(0);
+  test('excludes what Pods use beyond their requests', () => {
+    const moment = { pods: [pod('a', { cpuMillis: 1700 })], capacityMillis: 2000 };
+    expect(new Run().sees(moment, 3).revocableMillis).toBe(300);
   });
 
   test('includes Guaranteed Pods unless lendGuaranteed is false', () => {
@@ -158,7 +186,10 @@ describe('the amount of lendable CPU', () => {
 
   test('excludes CPUs that the kubelet pinned, because no other Pod can run on them', () => {
     const pinned = { qos: 'guaranteed', requestMillis: 2000, pinnedMillis: 2000 } as const;
-    const moment = { pods: [pod('a', { requestMillis: 3000 }), pod('b', pinned)] };
+    const moment = {
+      pods: [pod('a', { requestMillis: 3000 }), pod('b', pinned)],
+      capacityMillis: 4000,
+    };
     expect(new Run().sees(moment, 3)).toMatchObject({
       revocableMillis: 4000 - 2000 - 100,
       limitedBy: 'machine',
@@ -169,7 +200,7 @@ describe('the amount of lendable CPU', () => {
   test('counts an idle hyperthread as half a CPU if an owner uses the sibling thread', () => {
     const lentBeside = (cpuMillis: number): number =>
       new Run({ threadsPerCore: 2 }).sees(
-        { pods: [pod('a', { requestMillis: 9000, cpuMillis })] },
+        { pods: [pod('a', { requestMillis: 9000, cpuMillis })], capacityMillis: 4000 },
         3,
       ).revocableMillis;
     expect([0, 1000, 2000, 3000].map(lentBeside)).toEqual([4000, 2500, 1000, 500]);
@@ -188,8 +219,8 @@ describe('warm-up', () => {
 
   test('a new Pod lends nothing until it has enough samples', () => {
     const run = new Run();
-    run.sees({ pods: [pod('a')] }, 5);
-    const both = { pods: [pod('a'), pod('new', { cpuMillis: 0 })] };
+    run.sees({ pods: [pod('a')], capacityMillis: 2000 }, 5);
+    const both = { pods: [pod('a'), pod('new', { cpuMillis: 0 })], capacityMillis: 2000 };
     expect(run.sees(both).revocableMillis).toBe(900);
     expect(run.sees(both, 2).revocableMillis).toBe(1900);
   });
@@ -202,28 +233,16 @@ describe('the estimate', () => {
     expect(run.sees({ pods: [pod('a', { cpuMillis: 950 })] }).revocableMillis).toBeLessThan(51);
   });
 
-  test('shrinks immediately when a lending Pod is removed', () => {
-    const run = new Run();
-    run.sees({ pods: [pod('a'), pod('b')] }, 5);
-    expect(run.sees({ pods: [pod('a')] }).revocableMillis).toBe(900);
-  });
-
-  test('drops to zero immediately when all Pods are removed', () => {
-    const run = new Run();
-    run.sees({ pods: [pod('a')] }, 5);
-    expect(run.sees({ pods: [] }).revocableMillis).toBe(0);
-  });
-
   test("shrinks immediately when a Pod's usage becomes unreadable", () => {
     const run = new Run();
-    run.sees({ pods: [pod('a'), pod('b')] }, 5);
+    run.sees({ pods: [pod('a'), pod('b')], capacityMillis: 2000 }, 5);
     const blind = [pod('a'), pod('b', { cpuMillis: undefined })];
-    expect(run.sees({ pods: blind }).revocableMillis).toBe(900);
+    expect(run.sees({ pods: blind, capacityMillis: 2000 }).revocableMillis).toBe(900);
   });
 });
 
 describe('growth of the estimate', () => {
-  const SLOW = { growPercent: 5, calmSamples: 3, warmupSamples: 1 };
+  const SLOW = { growPercent: 20, calmSamples: 3, warmupSamples: 1 };
 
   test('adds growPercent of the machine after every calmSamples samples', () => {
     const run = new Run(SLOW);
@@ -235,7 +254,7 @@ describe('growth of the estimate', () => {
     const run = new Run(SLOW);
     expect(run.sees({ pods: [pod('a')] }, 30)).toMatchObject({
       revocableMillis: 900,
-      limitedBy: 'slack',
+      limitedBy: 'machine',
     });
   });
 
@@ -258,7 +277,7 @@ describe('growth of the estimate', () => {
 
   test('continues while a borrower waits for CPU', () => {
     const run = new Run(SLOW);
-    const hungry = pod('b', { qos: 'besteffort', requestMillis: 0, cpuPressurePermille: 999 });
+    const hungry = pod('b', { requestMillis: 0, borrowedMillis: 100, cpuPressurePermille: 999 });
     expect(run.sees({ pods: [pod('a'), hungry] }, 6).revocableMillis).toBe(400);
   });
 });

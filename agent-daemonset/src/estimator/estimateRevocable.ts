@@ -1,6 +1,7 @@
 import { deviationOf, quantileOf, withValue } from '../../../common/model/histogram.ts';
 import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { followTarget } from './followTarget.ts';
+import { othersUse } from './othersUse.ts';
 import {
   EMPTY_ESTIMATOR_STATE,
   type Estimate,
@@ -26,12 +27,12 @@ interface Target {
 }
 
 /**
- * Estimates the node's revocable CPU: the Pods' requests, minus their usage, minus headroom for a
- * sudden increase. The headroom is learned from earlier increases.
+ * Estimates the node's revocable CPU: the machine, minus what all but the borrowers use, minus
+ * headroom for a sudden increase. The headroom is learned from earlier increases.
  *
  * Takes the newest sample (undefined if none could be taken) and the monotonic time.
- * Guarantees: the estimate is an integer ≥ 0, and at most the lending Pods' requests minus their
- * current usage. Decreases apply immediately; increases apply in steps. The estimate is zero when
+ * Guarantees: the estimate is an integer ≥ 0, and at most the CPU that the others leave unused
+ * now. Decreases apply immediately; increases apply in steps. The estimate is zero when
  * the last usable sample is older than `staleAfterMs`.
  * Does not: estimate memory, which can be reclaimed only by killing; see `estimateMemory`.
  */
@@ -105,22 +106,10 @@ function withoutSample(
   };
 }
 
-/**
- * Whether a Pod's unused CPU can be lent. BestEffort Pods are borrowers or have no requests, so
- * they lend nothing and get no protection. Pinned CPUs cannot be used by other Pods.
- */
+/** Whether a Pod's unused CPU can be lent. Pinned CPUs cannot be used by other Pods. */
 function lends(pod: PodUsage, config: EstimatorConfig): boolean {
-  if (pod.pinnedMillis !== undefined) return false;
-  return pod.qos === 'burstable' || (pod.qos === 'guaranteed' && config.lendGuaranteed);
-}
-
-/** Returns the node's CPU usage, excluding borrowers. */
-function ownUseOf(sample: UsageSample, pods: readonly PodUsage[]): number {
-  const borrowed = pods.reduce(
-    (sum, pod) => sum + (pod.qos === 'besteffort' ? (pod.cpuMillis ?? 0) : 0),
-    0,
-  );
-  return Math.max(0, (sample.node.cpuMillis ?? 0) - borrowed);
+  if (pod.pinnedMillis !== undefined || pod.borrowedMillis !== undefined) return false;
+  return pod.qos !== 'guaranteed' || config.lendGuaranteed;
 }
 
 function recordSample(
@@ -135,7 +124,7 @@ function recordSample(
     const seen = (state.podSamples.get(pod.uid) ?? 0) + (pod.cpuMillis === undefined ? 0 : 1);
     podSamples.set(pod.uid, Math.min(seen, config.warmupSamples));
   }
-  const ownUseMillis = ownUseOf(sample, pods);
+  const ownUseMillis = othersUse(sample.node, pods);
   const before = state.ownUseMillis;
   return {
     ...state,
@@ -179,18 +168,24 @@ function decideTarget(
   const roomMillis = roomFor(state, capacityMillis, config);
   let requestedMillis = 0;
   let usedMillis = 0;
+  // Requested CPU that is idle and yet not lent: that of new Pods, and of Pods that do not lend.
+  let keptMillis = 0;
   for (const pod of pods) {
-    if (!lends(pod, config)) continue;
-    const request = pod.requestMillis ?? 0;
+    if (pod.borrowedMillis !== undefined) continue;
+    const { requestMillis: request = 0, cpuMillis: used = 0 } = pod;
     const isKnown =
       pod.cpuMillis !== undefined && (state.podSamples.get(pod.uid) ?? 0) >= config.warmupSamples;
+    const kept = isKnown ? 0 : Math.max(0, (pod.pinnedMillis ?? request) - used);
+    keptMillis += kept;
+    if (!lends(pod, config)) continue;
     requestedMillis += request;
-    usedMillis += isKnown ? (pod.cpuMillis ?? 0) : Math.max(request, pod.cpuMillis ?? 0);
+    usedMillis += used + kept;
   }
   const peakMillis = usedMillis + roomMillis;
   const pressure = pods.some(
     (pod) =>
-      pod.qos !== 'besteffort' &&
+      pod.borrowedMillis === undefined &&
+      pod.requestMillis !== 0 &&
       pod.pinnedMillis === undefined &&
       (pod.cpuPressurePermille ?? 0) > config.pressureHoldPermille,
   );
@@ -198,15 +193,11 @@ function decideTarget(
   if (state.samples < config.warmupSamples) {
     return { millis: 0, limitedBy: 'warmingUp', ...common };
   }
-  const bounds: readonly (readonly [number, LimitedBy])[] = [
-    [requestedMillis - peakMillis, 'slack'],
-    [idleOf(state, pods, capacityMillis, config) - roomMillis, 'machine'],
-    [percentDown(capacityMillis, config.maxPercent), 'ceiling'],
-  ];
-  const [least, limitedBy] = bounds.reduce((lowest, bound) =>
-    bound[0] < lowest[0] ? bound : lowest,
-  );
-  return { millis: Math.max(0, least), limitedBy, ...common };
+  const idleMillis = idleOf(state, keptMillis, capacityMillis, config) - roomMillis;
+  const ceilingMillis = percentDown(capacityMillis, config.maxPercent);
+  return ceilingMillis < idleMillis
+    ? { millis: ceilingMillis, limitedBy: 'ceiling', ...common }
+    : { millis: Math.max(0, idleMillis), limitedBy: 'machine', ...common };
 }
 
 /**
@@ -215,15 +206,11 @@ function decideTarget(
  */
 function idleOf(
   { ownUseMillis = 0 }: EstimatorState,
-  pods: readonly PodUsage[],
+  keptMillis: number,
   capacityMillis: number,
   { reservePercent, threadsPerCore }: EstimatorConfig,
 ): number {
-  const pinned = pods.reduce(
-    (sum, pod) => sum + Math.max(0, (pod.pinnedMillis ?? 0) - (pod.cpuMillis ?? 0)),
-    0,
-  );
-  const idle = percentDown(capacityMillis, 100 - reservePercent) - pinned - ownUseMillis;
+  const idle = percentDown(capacityMillis, 100 - reservePercent) - keptMillis - ownUseMillis;
   // A borrower on the sibling hyperthread slows an owner down, even if the owner loses no CPU time.
   const besideOwners = Math.min(Math.max(0, idle), ownUseMillis * (threadsPerCore - 1));
   return Math.floor(idle - besideOwners / 2);

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import { readLimit } from '../actuator/cpuLimit.ts';
+import { limitOnPod } from '../actuator/cpuLimit.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../usage/cgroupLayout.ts';
@@ -48,8 +48,7 @@ export class LeftLimits implements LendingStatus {
     const layout = findCgroupLayout(this.#files, this.#paths.sys, this.#cgroupRoot);
     if (layout === undefined) return false;
     return listPodCgroups(this.#files, layout).some(
-      ({ qos, path }) =>
-        qos === 'besteffort' && readLimit(this.#files, layout, path)?.kind === 'ours',
+      (pod) => limitOnPod(this.#files, layout, pod) !== undefined,
     );
   }
 }

@@ -67,7 +67,7 @@ test('the node agent reads the statistics of a running actuator', async () => {
   const clock = new FakeClock();
   const files = new MemoryHostFiles();
   const reader = new LendingStatusReader(files, clock, PATH);
-  const figures = { limitedPods: 2, lostLimits: 1, longestGapMs: 251 };
+  const figures = { limitedPods: 2, lostLimits: 1, longestGapMs: 251, limitsBorrowers: true };
   const writer = new LendingStatusWriter({
     clock,
     log: new RecordingLogger(),

@@ -70,7 +70,7 @@ export interface EstimatorState {
   readonly podSamples: ReadonlyMap<string, number>;
   /** Number of samples of the node, capped at `warmupSamples`. */
   readonly samples: number;
-  /** The node's CPU usage at the last sample, excluding revocable Pods. */
+  /** What all but the borrowers used at the last sample; see `othersUse`. */
   readonly ownUseMillis: number | undefined;
   /**
    * Histogram of increases in `ownUseMillis` between consecutive samples. Persisted across
@@ -104,7 +104,6 @@ export type LimitedBy =
   | 'staleData'
   | 'missedSample'
   | 'warmingUp'
-  | 'slack'
   | 'machine'
   | 'ceiling'
   | 'growth'

@@ -2,6 +2,7 @@
 export interface WrittenFigures {
   readonly cpuMillis: number;
   readonly memoryBytes: number;
+  readonly limitsBorrowers?: boolean;
   readonly monotonicMs: number;
 }
 
@@ -19,7 +20,7 @@ const SIGNIFICANT_PERCENT = 5;
  */
 export function decideStatusWrite(
   written: WrittenFigures | undefined,
-  figures: { readonly cpuMillis: number; readonly memoryBytes: number },
+  figures: Omit<WrittenFigures, 'monotonicMs'>,
   nowMs: number,
 ): StatusWriteReason | undefined {
   if (written === undefined) return 'first';
@@ -27,6 +28,7 @@ export function decideStatusWrite(
   if (ageMs < MIN_INTERVAL_MS) return undefined;
   if (figures.cpuMillis === 0 && written.cpuMillis > 0) return 'withdrawn';
   if (figures.memoryBytes === 0 && written.memoryBytes > 0) return 'withdrawn';
+  if (figures.limitsBorrowers !== written.limitsBorrowers) return 'changed';
   const changeMillis = Math.abs(figures.cpuMillis - written.cpuMillis);
   if (changeMillis >= SIGNIFICANT_MILLIS) return 'changed';
   if (isLarge(figures.cpuMillis, written.cpuMillis)) return 'changed';

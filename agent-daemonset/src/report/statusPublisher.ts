@@ -14,6 +14,8 @@ export interface AgentFigures {
   readonly memoryBytes: number;
   /** The bound that limits revocable CPU, or the reason why none is lent. */
   readonly limitedBy: LendingLimit;
+  /** Whether the node's actuator can limit any borrower. */
+  readonly limitsBorrowers?: boolean;
   /** Time of the sample, wall clock. */
   readonly observedAtMs: number;
 }
@@ -93,8 +95,7 @@ export class StatusPublisher {
     this.#writing = true;
     try {
       const storedStatus = await this.#writeUsage(figures, signal);
-      const { cpuMillis, memoryBytes } = figures;
-      this.#written = { cpuMillis, memoryBytes, monotonicMs: nowMs };
+      this.#written = { ...figures, monotonicMs: nowMs };
       onOutcome('written');
       backoff.succeeded();
       await this.#maybeWriteHardware(figures.hardware, storedStatus?.hardware?.hash, signal);
@@ -109,10 +110,14 @@ export class StatusPublisher {
   /** Writes the usage fields and returns the object's resulting status. */
   async #writeUsage(figures: AgentFigures, signal: AbortSignal): Promise<AgentObject['status']> {
     const observedAt = new Date(figures.observedAtMs).toISOString();
-    const { cpuMillis, memoryBytes, limitedBy } = figures;
+    const { cpuMillis, memoryBytes, limitedBy, limitsBorrowers } = figures;
+    const revocable = { cpuMillis, memoryBytes, observedAt, limitedBy };
     const agent = await this.#apply(
       USAGE_FIELD_MANAGER,
-      { revocable: { cpuMillis, memoryBytes, observedAt, limitedBy }, agentHeartbeat: observedAt },
+      {
+        revocable: limitsBorrowers === true ? { ...revocable, limitsBorrowers } : revocable,
+        agentHeartbeat: observedAt,
+      },
       signal,
     );
     return agent.status;

@@ -35,7 +35,7 @@ export const AGENT_METRICS = {
     'reason',
   ),
   mezzo_agent_estimate_violations_total: counter(
-    'Samples in which the owners needed CPU or memory that was lent.',
+    'Times that the owners needed CPU or memory that Pods had borrowed.',
   ),
   mezzo_agent_limited_pods: gauge('Revocable Pods whose CPU the actuator limits now.'),
   mezzo_agent_lost_limits_total: counter(

@@ -35,7 +35,7 @@ test('the served metrics match the metric table', async () => {
   metrics.sampled(SAMPLE, 3);
   metrics.estimated({
     revocableMillis: 100,
-    limitedBy: 'slack',
+    limitedBy: 'machine',
     requestedMillis: 100,
     peakMillis: 10,
   });
@@ -56,7 +56,7 @@ test('actuator metrics are served only if the node has an actuator', async () =>
   metrics.actuator(undefined);
   expect(await served()).toEqual([]);
   for (const lostLimits of [1, 3])
-    metrics.actuator({ limitedPods: 2, lostLimits, longestGapMs: 250 });
+    metrics.actuator({ limitedPods: 2, lostLimits, longestGapMs: 250, limitsBorrowers: true });
   expect((await served()).toSorted()).toEqual([
     'mezzo_agent_actuator_gap_seconds 0.25',
     'mezzo_agent_limited_pods 2',

@@ -118,14 +118,16 @@ export const containersIn = (files: HostFiles, directory: string): readonly stri
     .map((name) => `${directory}/${name}`);
 
 /**
- * Returns the directory of the BestEffort Pods, relative to the layout's roots. Returns undefined
+ * Returns the directory of the Pods of a QoS class, relative to the layout's roots. Returns undefined
  * if the directory does not exist.
  */
-export function bestEffortDirectory(files: HostFiles, layout: CgroupLayout): string | undefined {
+export function qosDirectory(
+  files: HostFiles,
+  layout: CgroupLayout,
+  qos: 'burstable' | 'besteffort',
+): string | undefined {
   const root = layout.kind === 'v1' ? layout.cpuUsageRoot : layout.root;
-  const name = files
-    .list(`${root}${layout.kubepods}`)
-    .find((entry) => qosOf(entry) === 'besteffort');
+  const name = files.list(`${root}${layout.kubepods}`).find((entry) => qosOf(entry) === qos);
   return name === undefined ? undefined : `${layout.kubepods}/${name}`;
 }
 

@@ -6,6 +6,8 @@ import { readPressurePermille } from './pressure.ts';
 export interface NodeCounters {
   /** Busy CPU time of the whole machine since it started. */
   readonly cpuUsageUsec: number | undefined;
+  /** Time that the hypervisor has withheld from the machine since it started. */
+  readonly stolenUsec: number | undefined;
   /** Logical CPUs that are online. */
   readonly cpus: number;
   readonly usedMemoryBytes: number | undefined;
@@ -22,7 +24,7 @@ export function readNodeCounters(files: HostFiles, paths: HostPaths): NodeCounte
   const total = meminfo.get('MemTotal');
   const available = meminfo.get('MemAvailable');
   return {
-    cpuUsageUsec: busyUsec(stat),
+    ...cpuTimesOf(stat),
     cpus: stat.match(/^cpu[0-9]+ /gm)?.length ?? 0,
     usedMemoryBytes:
       total === undefined || available === undefined ? undefined : Math.max(0, total - available),
@@ -32,14 +34,18 @@ export function readNodeCounters(files: HostFiles, paths: HostPaths): NodeCounte
 }
 
 /**
- * Returns busy CPU time: user + nice + system + irq + softirq. Excludes idle, iowait, steal (used
- * by other virtual machines) and guest (already part of user).
+ * Busy CPU time is user + nice + system + irq + softirq. It excludes idle, iowait, steal and guest,
+ * which is already part of user.
  * Source: proc_stat(5).
  */
-function busyUsec(stat: string): number | undefined {
+function cpuTimesOf(stat: string): Pick<NodeCounters, 'cpuUsageUsec' | 'stolenUsec'> {
   const match = /^cpu +([0-9 ]+)$/m.exec(stat);
   const ticks = (match?.[1] ?? '').trim().split(/ +/).map(Number);
-  const [user, nice, system, , , irq, softirq] = ticks;
-  if (user === undefined || nice === undefined || system === undefined) return undefined;
-  return (user + nice + system + (irq ?? 0) + (softirq ?? 0)) * USEC_PER_TICK;
+  const [user, nice, system, , , irq = 0, softirq = 0, steal = 0] = ticks;
+  if (user === undefined || nice === undefined || system === undefined)
+    return { cpuUsageUsec: undefined, stolenUsec: undefined };
+  return {
+    cpuUsageUsec: (user + nice + system + irq + softirq) * USEC_PER_TICK,
+    stolenUsec: steal * USEC_PER_TICK,
+  };
 }

@@ -34,7 +34,7 @@ export function readPodCounters(
 export function readPodCpu(
   files: HostFiles,
   layout: CgroupLayout,
-  pod: PodCgroup,
+  pod: Pick<PodCgroup, 'path'>,
 ): Pick<PodCounters, 'cpuUsageUsec' | 'requestMillis'> {
   return layout.kind === 'v1' ? cpuV1(files, layout, pod.path) : cpuV2(files, layout, pod.path);
 }

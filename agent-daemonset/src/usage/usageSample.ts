@@ -15,12 +15,18 @@ export interface PodUsage {
   readonly cpuPressurePermille: number | undefined;
   /** Millicores pinned exclusively to this Pod. Absent if there are none. */
   readonly pinnedMillis?: number;
+  /** The CPU that the Pod has borrowed. Absent unless the operator has named it as a borrower. */
+  readonly borrowedMillis?: number | undefined;
 }
 
 export interface NodeUsage {
   /** CPUs of the machine × 1000; 0 when unknown. */
   readonly capacityMillis: number;
   readonly cpuMillis: number | undefined;
+  /** The part of `cpuMillis` that all Pods used, also those that have since ended. */
+  readonly podsMillis?: number | undefined;
+  /** CPU that the hypervisor gave to other machines while this one had work. */
+  readonly stolenMillis?: number | undefined;
   readonly memoryBytes: number | undefined;
   readonly cpuPressurePermille: number | undefined;
   readonly memoryPressurePermille: number | undefined;

@@ -236,14 +236,15 @@ describe('pinned CPUs', () => {
 });
 
 describe('node usage', () => {
-  test('excludes idle, iowait and steal time from CPU, and computes memory as total minus available', async () => {
+  test('excludes idle and iowait from CPU, counts stolen time apart, and computes memory as total minus available', async () => {
     const { clock, files, sampler } = start(v2Files([], 'cgroupfs'));
     expect(sampler.sample().node.cpuMillis).toBeUndefined();
     await clock.advance(10_000);
-    files.write(procFiles(4, 1000 + 1500));
+    files.write(procFiles(4, 1000 + 1500, 200));
     expect(sampler.sample().node).toEqual({
       capacityMillis: 4000,
       cpuMillis: 1500,
+      stolenMillis: 200,
       memoryBytes: 2 * 2 ** 30,
       cpuPressurePermille: 123,
       memoryPressurePermille: undefined,

@@ -6,7 +6,7 @@ import { type CgroupLayout, findCgroupLayout, listPodCgroups } from './cgroupLay
 import { type CpuReading, cpuMillisBetween } from './cpuRate.ts';
 import { readNodeCounters } from './nodeCounters.ts';
 import { pinnedCpus } from './pinnedCpus.ts';
-import { readPodCounters, readRootCounters } from './podCounters.ts';
+import { readPodCounters, readPodCpu, readRootCounters } from './podCounters.ts';
 import type { NodeUsage, PodsUsage, PodUsage, UsageSample } from './usageSample.ts';
 
 /**
@@ -37,7 +37,7 @@ export class UsageSampler {
   readonly #files: HostFiles;
   readonly #clock: Clock;
   readonly #options: UsageSamplerOptions;
-  #nodeReading: CpuReading | undefined;
+  readonly #nodeReadings = new Map<'busy' | 'pods' | 'stolen', CpuReading | undefined>();
   #podReadings: ReadonlyMap<string, CpuReading> = new Map();
   #listed: Listing | undefined;
 
@@ -61,12 +61,17 @@ export class UsageSampler {
     const root = layout && readRootCounters(this.#files, layout);
     const ofMachine = this.#options.nodeUsage === 'machine';
     const capacityMillis = machine.cpus * 1000;
-    const reading = this.#reading(ofMachine ? machine.cpuUsageUsec : root?.cpuUsageUsec);
-    const cpuMillis = cpuMillisBetween(this.#nodeReading, reading, capacityMillis);
-    this.#nodeReading = reading;
+    const pods = layout && readPodCpu(this.#files, layout, { path: layout.kubepods });
+    const rate = (counter: 'busy' | 'pods' | 'stolen', usec: number | undefined) => {
+      const [before, reading] = [this.#nodeReadings.get(counter), this.#reading(usec)];
+      this.#nodeReadings.set(counter, reading);
+      return cpuMillisBetween(before, reading, capacityMillis);
+    };
     return {
       capacityMillis,
-      cpuMillis,
+      cpuMillis: rate('busy', ofMachine ? machine.cpuUsageUsec : root?.cpuUsageUsec),
+      podsMillis: rate('pods', pods?.cpuUsageUsec),
+      stolenMillis: rate('stolen', ofMachine ? machine.stolenUsec : undefined),
       memoryBytes: ofMachine ? machine.usedMemoryBytes : root?.workingSetBytes,
       cpuPressurePermille: machine.cpuPressurePermille,
       memoryPressurePermille: machine.memoryPressurePermille,

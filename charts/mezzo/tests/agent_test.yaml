@@ -161,7 +161,20 @@ tests:
       - contains:
           path: spec.template.spec.volumes
           content: {name: cgroups, hostPath: {path: /sys/fs/cgroup/cpu/kubepods/besteffort, type: Directory}}
+      - contains:
+          path: 'spec.template.spec.containers[1].volumeMounts'
+          content: {name: burstable-cgroups, mountPath: /host/sys/fs/cgroup/cpu/kubepods/burstable}
       - notExists: {path: spec.template.spec.hostPID}
+  - it: mounts the cgroups of Burstable Pods beside the default directory
+    set: {agent.actuator: {enabled: true}}
+    asserts:
+      - contains:
+          path: spec.template.spec.volumes
+          content: {name: burstable-cgroups, hostPath: {path: /sys/fs/cgroup/kubepods.slice/kubepods-burstable.slice, type: Directory}}
+  - it: mounts nothing else if hostCgroups is not the directory of BestEffort Pods
+    set: {agent.actuator: {enabled: true, hostCgroups: /sys/fs/cgroup/kubepods.slice}}
+    asserts:
+      - notContains: {path: spec.template.spec.volumes, content: {name: burstable-cgroups}, any: true}
   - it: lets the actuator write cgroups where SELinux is enforced
     set: {agent.actuator: {enabled: true, seLinuxOptions: {type: spc_t}}}
     asserts:

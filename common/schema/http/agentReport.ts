@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { LendingAnswer } from './lendingReport.ts';
 import { MAX_REPORTED_PODS } from './reportBounds.ts';
 
 /** Path on the operator where agents post their usage reports. */
@@ -66,6 +67,8 @@ export type MemoryShares = z.infer<typeof MemoryShares>;
 
 /** The reply to a usage report. The body is empty if it would have no field. */
 export interface AgentReportAnswer {
+  /** Set if Pods of the node run on lent CPU. */
+  readonly borrowers?: LendingAnswer['borrowers'];
   /** Set if the node lends memory. */
   readonly memory?: MemoryShares;
 }

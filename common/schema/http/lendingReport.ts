@@ -42,7 +42,14 @@ export type LendingReport = z.infer<typeof LendingReport>;
 /** The Pods of the node that run on lent CPU. */
 export const LendingAnswer = z.object({
   borrowers: z
-    .array(z.object({ uid: z.string(), terminating: z.boolean() }))
+    .array(
+      z.object({
+        uid: z.string(),
+        terminating: z.boolean(),
+        /** The CPU that the Pod has borrowed. Operators before 0.6.0 leave it out. */
+        cpuMillis: z.number().optional(),
+      }),
+    )
     .max(MAX_REPORTED_PODS),
 });
 

@@ -84,7 +84,7 @@ export interface Operator {
   readonly usage: UsageBoard;
   /** Handles an actuator's report of a CPU shortage among the owners on its node. */
   readonly onLending: ControllerSet['revoker']['answer'];
-  /** Returns the memory shares for a node agent whose node lends memory. */
+  /** Tells a node agent which Pods borrow, and how the memory is shared if its node lends any. */
   readonly reportAnswerFor: ControllerSet['sizing']['reportAnswerFor'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
@@ -156,8 +156,11 @@ class OperatorProcess implements Operator {
   readonly #exit: PromiseWithResolvers<string> = Promise.withResolvers();
   readonly usage: UsageBoard;
   readonly onLending: Operator['onLending'] = (asked) => this.#controllers.revoker.answer(asked);
-  readonly reportAnswerFor: Operator['reportAnswerFor'] = (node) =>
-    this.#controllers.sizing.reportAnswerFor(node);
+  readonly reportAnswerFor: Operator['reportAnswerFor'] = (node) => {
+    const answer = this.#controllers.sizing.reportAnswerFor(node);
+    const borrowers = this.#controllers.revoker.borrowersOn(node);
+    return borrowers.length === 0 ? answer : { ...answer, borrowers };
+  };
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
   readonly whatIfOwner: Operator['whatIfOwner'] = (owner) => this.#controllers.whatIfOwner(owner);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>

@@ -2,6 +2,8 @@
 {{- /* An upgrade that reuses the values of an older release lacks these. */}}
 {{- $actuator := .Values.agent.actuator | default dict }}
 {{- $hostCgroups := $actuator.hostCgroups | default "/sys/fs/cgroup/kubepods.slice/kubepods-besteffort.slice" }}
+{{- /* The cgroups of Burstable Pods lie beside those of BestEffort Pods. */}}
+{{- $burstableCgroups := regexReplaceAll "besteffort(\\.slice)?/?$" $hostCgroups "burstable${1}" }}
 {{- if and $actuator.lendMemory (not $actuator.enabled) }}
 {{- fail "agent.actuator.lendMemory needs agent.actuator.enabled: only the actuator can reclaim memory" }}
 {{- end }}
@@ -261,9 +263,13 @@ spec:
               mountPath: /host/sys
               readOnly: true
               mountPropagation: HostToContainer
-            # The only writable mount, at the same path as in the read-only mount.
+            # The only writable mounts of the node, at the same paths as in the read-only mount.
             - name: cgroups
               mountPath: /host/sys{{ trimPrefix .Values.agent.hostSys $hostCgroups }}
+            {{- if ne $burstableCgroups $hostCgroups }}
+            - name: burstable-cgroups
+              mountPath: /host/sys{{ trimPrefix .Values.agent.hostSys $burstableCgroups }}
+            {{- end }}
             - name: lending
               mountPath: /run/mezzo
             - name: token
@@ -314,6 +320,12 @@ spec:
             path: {{ $hostCgroups }}
             # Without this type, a runtime would create a missing cgroup that nobody uses.
             type: Directory
+        {{- if ne $burstableCgroups $hostCgroups }}
+        - name: burstable-cgroups
+          hostPath:
+            path: {{ $burstableCgroups }}
+            type: Directory
+        {{- end }}
         - name: lending
           emptyDir:
             medium: Memory

@@ -60,11 +60,18 @@ export class Revoker {
     if (need !== undefined) this.#begin('revocation', node, () => this.#revoke(node, need));
     if (isLimiting === true)
       this.#begin('annotating CPU-limited tasks', node, () => this.#noteLimits(node));
-    const borrowers = this.#borrowing(node).map(({ task: { pod, deleting } }) => ({
-      uid: pod.metadata.uid ?? '',
-      terminating: deleting,
-    }));
-    return { borrowers: borrowers.slice(0, MAX_REPORTED_PODS) };
+    return { borrowers: this.borrowersOn(node) };
+  }
+
+  /** Names the node's borrowers, for its node agent and its actuator. */
+  borrowersOn(node: string): LendingAnswer['borrowers'] {
+    return this.#tasksOn(node)
+      .slice(0, MAX_REPORTED_PODS)
+      .map(({ pod, deleting, revocable }) => ({
+        uid: pod.metadata.uid ?? '',
+        terminating: deleting,
+        cpuMillis: amountOf(revocable, 'cpus'),
+      }));
   }
 
   /**
@@ -87,11 +94,11 @@ export class Revoker {
   async #noteLimits(node: string): Promise<void> {
     const { kube, clock } = this.#options;
     const annotations = { [ANNOTATION.cpuLimited]: isoTime(clock.nowMs()) };
-    const checked = this.#borrowing(node).filter(({ task: { pod, jobKey } }) => {
+    const checked = this.#tasksOn(node).filter(({ pod, jobKey }) => {
       const isNoted = pod.metadata.annotations?.[ANNOTATION.cpuLimited] !== undefined;
       return jobKey !== undefined && pod.guest === undefined && hasHealthCheck(pod) && !isNoted;
     });
-    await tryEach(checked, async ({ task: { pod } }) => {
+    await tryEach(checked, async ({ pod }) => {
       const { uid, resourceVersion } = pod.metadata;
       // `resourceVersion` makes the patch fail if the Pod has changed, so a task that has just
       // ended is never annotated. The actuator's next report retries a failed patch.
@@ -110,19 +117,24 @@ export class Revoker {
     return isEssential(essentials.judge(task).grade);
   }
 
-  #borrowing(node: string): readonly Omit<BorrowingTask, 'isEssential'>[] {
+  #tasksOn(node: string): readonly TaskView[] {
     return this.#options.world.pods
       .byIndex('node', node)
       .filter(hasNode)
       .flatMap((pod) => chargedTaskOf(pod) ?? [])
-      .filter((task) => task.tier === 'revocable' && !task.terminal)
-      .map((task) => {
-        const used = this.#options.usage.usedBy(task);
-        const usedBytes = used?.['mem'] ?? 0;
-        const askedBytes = amountOf(add(task.resources, task.revocable), 'mem');
-        const isGreedy = usedBytes > askedBytes;
-        return { task, usedMillis: used?.['cpus'] ?? 0, usedBytes, isGreedy };
-      });
+      .filter((task) => task.tier === 'revocable' && !task.terminal);
+  }
+
+  #withUsage(task: TaskView): BorrowingTask {
+    const used = this.#options.usage.usedBy(task);
+    const usedBytes = used?.['mem'] ?? 0;
+    return {
+      task,
+      usedMillis: used?.['cpus'] ?? 0,
+      usedBytes,
+      isGreedy: usedBytes > amountOf(add(task.resources, task.revocable), 'mem'),
+      isEssential: this.#isEssential(task),
+    };
   }
 
   /**
@@ -133,10 +145,7 @@ export class Revoker {
   async #revoke(node: string, need: Need): Promise<void> {
     const { log, world, recorder } = this.#options;
     const owner = this.#ownerOf(node, need);
-    const borrowers = this.#borrowing(node).map((each) => ({
-      ...each,
-      isEssential: this.#isEssential(each.task),
-    }));
+    const borrowers = this.#tasksOn(node).map((task) => this.#withUsage(task));
     const needOfOwner = { ...need, owner };
     const revocation = decideRevocation(needOfOwner, borrowers);
     if (revocation === undefined) return;
