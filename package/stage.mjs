@@ -19,6 +19,7 @@ const SOURCES = {
   operator: 'operator/src/main.ts',
   journal: 'operator/src/journal/store/thread.ts',
   agent: 'agent-daemonset/src/main.ts',
+  actuator: 'agent-daemonset/src/actuator/main.ts',
   console: 'console/server/main.ts',
   fetcher: 'images/fetcher/main.ts',
   runner: 'images/runner/main.ts',

@@ -1,31 +1,29 @@
 import type { FlagValues } from '../../common/system/commandLine.ts';
 import { integer, SWITCH } from '../../common/system/flagTypes.ts';
+import { QUICK_ESTIMATES } from '../../local-cluster/up/hostProcesses.ts';
 import { isWorker, supervise } from '../../test/drill/supervise.ts';
 import { LendingNode } from '../../test/support/lendingNode.ts';
 import { COUNT, report, runBenchmark } from '../harness.ts';
 import { measureLending } from './measureLending.ts';
 
 const FLAGS = {
-  runs: {
-    type: COUNT,
-    default: 5,
-    help: 'Number of runs per case: a production Pod alone, and next to busy revocable Pods.',
+  requested: {
+    type: integer(30, 100),
+    default: 100,
+    help: 'Percentage of the node that the owners request. They use a quarter of it.',
   },
-  seconds: { type: integer(3, 20), default: 10, help: 'Duration of each run.' },
-  'operator-down': { type: SWITCH, help: 'Kill the operator just before each run.' },
+  borrowers: { type: integer(1, 100), default: 4, help: 'Number of Pods of the borrowing Job.' },
+  runs: { type: COUNT, default: 3, help: 'Number of rounds, each alone and beside the borrowers.' },
+  seconds: { type: integer(3, 60), default: 10, help: 'Duration of each run.' },
+  'operator-down': { type: SWITCH, help: 'Kill the operator just before the owners get busy.' },
 } as const;
 
-/**
- * The eviction delay is a run's duration plus this margin, so that the borrowers survive until the
- * next run.
- */
-const EVICTION_MARGIN_SECONDS = 5;
-
-async function measure({ runs, seconds, operatorDown }: FlagValues<typeof FLAGS>): Promise<object> {
+async function measure(flags: FlagValues<typeof FLAGS>): Promise<object> {
   // The worker process measures and prints. This process only cleans up after the worker.
   if (!isWorker()) process.exit(await supervise(process.argv.slice(2)));
-  const plan = { runs, seconds, isOperatorDown: operatorDown };
-  const node = await LendingNode.start({ evictAfterSeconds: seconds + EVICTION_MARGIN_SECONDS });
+  const { requested: requestedPercent, borrowers, runs, seconds, operatorDown } = flags;
+  const plan = { requestedPercent, borrowers, runs, seconds, isOperatorDown: operatorDown };
+  const node = await LendingNode.start({ hasActuator: true, agentArgs: QUICK_ESTIMATES });
   try {
     return { ...plan, ...(await measureLending(node, plan, report)) };
   } finally {
@@ -35,7 +33,8 @@ async function measure({ runs, seconds, operatorDown }: FlagValues<typeof FLAGS>
 
 await runBenchmark({
   name: 'lending',
-  description: 'Measures whether lent CPU slows its owner, on a real kubelet (Linux, root).',
+  description:
+    'Measures what lending CPU gains, and what it costs the owners, on a real kubelet (Linux, root).',
   flags: FLAGS,
   measure,
 });

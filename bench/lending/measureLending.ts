@@ -1,139 +1,94 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { LendingNode } from '../../test/support/lendingNode.ts';
 import { median, round } from '../statistics.ts';
-import { type Eviction, type Loan, Tenants } from './tenants.ts';
+import { OWNERS, type Owner } from './manifests.ts';
+import { NODE_MILLIS, type OwnerRuns, Tenants } from './tenants.ts';
 
 export interface LendingPlan {
-  /** Duration of each run of the shop (the production Pod). */
+  /** Share of the node that the owners request. */
+  readonly requestedPercent: number;
+  readonly borrowers: number;
+  /** Duration of each run. */
   readonly seconds: number;
-  /** Number of runs without borrowers. There are equally many runs with borrowers. */
+  /** Number of rounds. Each has a steady and a busy run alone, and both beside the borrowers. */
   readonly runs: number;
-  /** The operator is killed before each run, and started again after it. */
+  /** The operator is killed before each busy run beside the borrowers, and started again after it. */
   readonly isOperatorDown: boolean;
 }
 
-export interface LendingFigures extends Loan {
-  /**
-   * Work that the production Pod completed in the median run, in thousands of steps. `alone` is
-   * without borrowers, and `beside` is with borrowers.
-   */
-  readonly alone: number;
-  readonly beside: number;
-  readonly ratio: number;
-  /**
-   * Reaction time of each run with borrowers: the time from the production Pod's first CPU use
-   * until all borrowers had a CPU quota. Null if they never all had a quota.
-   */
-  readonly reactionMs: readonly (number | null)[];
-  /** Null if no borrower was evicted. */
-  readonly evicted: ({ readonly afterSeconds: number } & Eviction) | null;
+interface Round {
+  readonly steady: OwnerRuns;
+  readonly usedPercent: number;
+  readonly busy: OwnerRuns;
+  readonly limitedAfterMs: number | null;
 }
 
-/** Time for the borrowers to use all free CPU. */
-const BURN_MS = 2_000;
-const CHECK_MS = 10;
-/** The production Pod counts as started once it has used this much CPU time. */
-const BEGUN_USEC = 20_000;
-/** Time limit for a single kubectl call. */
-const MAX_SECONDS = 100;
-/**
- * Wait options for the removal of CPU quotas. A quota doubles every two seconds until it is
- * removed.
- */
-const LIFTED = { timeoutMs: 120_000, pollMs: 200 };
+/** Time for resumed borrowers to lose the limits of the last busy run, which double every 2 seconds. */
+const SETTLE_MS = 14_000;
+const CHECK_MS = 50;
 
 export async function measureLending(
   node: LendingNode,
   plan: LendingPlan,
   say: (line: string) => void,
-): Promise<LendingFigures> {
-  const tenants = await Tenants.on(node);
-  const { loan } = tenants;
-  say(`lent after ${loan.lentAfterSeconds} s, borrowed after ${loan.borrowedAfterSeconds} s`);
-  const stage = { node, tenants, plan };
-  const alone: number[] = [];
-  const beside: number[] = [];
-  const reactionMs: (number | null)[] = [];
+): Promise<object> {
+  const tenants = await Tenants.on(node, plan.requestedPercent, plan.borrowers);
+  const [alone, beside]: [Round[], Round[]] = [[], []];
   for (let run = 1; run <= plan.runs; run += 1) {
-    await tenants.pauseBorrowers();
-    alone.push((await oneRun(stage)).done);
-    await tenants.resumeBorrowers();
-    const burst = await oneRun(stage);
-    beside.push(burst.done);
-    reactionMs.push(burst.reactionMs);
-    say(`run ${run}: alone ${alone.at(-1)}, beside borrowers ${burst.done}`);
+    await tenants.signalBorrowers('SIGSTOP');
+    alone.push(await oneRound(tenants, plan.seconds));
+    await tenants.signalBorrowers('SIGCONT');
+    await sleep(SETTLE_MS);
+    const last = await oneRound(tenants, plan.seconds, plan.isOperatorDown ? node : undefined);
+    beside.push(last);
+    say(`round ${run}: ${round(last.usedPercent, 0)} % of the node used beside borrowers`);
   }
-  const [aloneMedian, besideMedian] = [median(alone), median(beside)];
+  const usedPercent = (rounds: readonly Round[]): number =>
+    round(median(rounds.map((each) => each.usedPercent)), 0);
   return {
-    ...loan,
-    alone: aloneMedian,
-    beside: besideMedian,
-    ratio: round(besideMedian / aloneMedian, 3),
-    reactionMs,
-    evicted: await eviction(stage),
+    usedPercent: { alone: usedPercent(alone), beside: usedPercent(beside) },
+    ...Object.fromEntries(OWNERS.map((owner) => [owner, figuresOf(owner, alone, beside)])),
+    limitedAfterMs: beside.map(({ limitedAfterMs }) => limitedAfterMs),
   };
 }
 
-interface Stage {
-  readonly node: LendingNode;
-  readonly tenants: Tenants;
-  readonly plan: LendingPlan;
+function figuresOf(owner: Owner, alone: readonly Round[], beside: readonly Round[]): object {
+  const steps = (rounds: readonly Round[]): number =>
+    median(rounds.map(({ busy }) => busy[owner].steps));
+  const cpu = (rounds: readonly Round[]): number =>
+    median(rounds.map(({ busy }) => busy[owner].cpuMillis.reduce((sum, each) => sum + each, 0)));
+  const p99Ms = (rounds: readonly Round[]): number =>
+    round(median(rounds.map(({ steady }) => steady[owner].p99Ms)), 1);
+  const inHalf = (half: number): number =>
+    median(beside.map(({ busy }) => busy[owner].cpuMillis[half] ?? 0));
+  return {
+    throughput: round(steps(beside) / steps(alone), 3),
+    cpuTime: round(cpu(beside) / cpu(alone), 3),
+    firstCpuMillis: [0, 1, 2, 3, 4, 5].map(inHalf),
+    p99Ms: { alone: p99Ms(alone), beside: p99Ms(beside) },
+  };
 }
 
-/** Performs one run of the production Pod, starting when no borrower has a CPU quota. */
-async function oneRun(
-  stage: Stage,
-): Promise<{ readonly done: number; readonly reactionMs: number | null }> {
-  const { node, tenants, plan } = stage;
-  await beginCalm(stage);
-  const working = tenants.work(plan.seconds);
-  const reactionMs = await reactionTo(tenants, working);
-  const done = await working;
-  if (plan.isOperatorDown) await node.reviveOperator();
-  return { done, reactionMs };
-}
-
-/** Keeps the production Pod busy until a borrower is evicted. */
-async function eviction(stage: Stage): Promise<LendingFigures['evicted']> {
-  const { node, tenants, plan } = stage;
-  await beginCalm(stage);
-  const fromMs = performance.now();
-  const working = tenants.work(MAX_SECONDS).catch(() => 0);
-  if (plan.isOperatorDown) {
-    await reactionTo(tenants, working);
-    await node.reviveOperator();
-  }
-  const patience = { timeoutMs: MAX_SECONDS * 1000, pollMs: 250 };
-  const evicted = await waitFor('an eviction', () => tenants.evicted(), patience).catch(() => null);
-  const afterSeconds = Math.round((performance.now() - fromMs) / 1000);
-  await tenants.closeShop();
-  await working;
-  return evicted && { afterSeconds, ...evicted };
-}
-
-async function beginCalm({ node, tenants, plan }: Stage): Promise<void> {
-  const isFree = (): true | undefined => tenants.areBorrowers('none') || undefined;
-  await waitFor('the quotas of the last run to be lifted', isFree, LIFTED);
-  await sleep(BURN_MS);
-  if (plan.isOperatorDown) await node.killOperator();
+/** A steady run and then a busy one. If `killOn` is given, its operator is dead during the latter. */
+async function oneRound(tenants: Tenants, seconds: number, killOn?: LendingNode): Promise<Round> {
+  const [fromMs, fromUsec] = [performance.now(), tenants.usedUsec()];
+  const steady = await tenants.run('steady', seconds);
+  const usedMillis = (tenants.usedUsec() - fromUsec) / (performance.now() - fromMs);
+  await killOn?.killOperator();
+  const working = tenants.run('busy', seconds);
+  const [busy, limitedAfterMs] = await Promise.all([working, timeToLimit(tenants, seconds)]);
+  await killOn?.reviveOperator();
+  return { steady, usedPercent: (100 * usedMillis) / NODE_MILLIS, busy, limitedAfterMs };
 }
 
 /**
- * Measures the time from the production Pod's first CPU use until every borrower has a quota.
- * Returns null if the burst ends first.
+ * Measures how long it takes until the borrowers are limited to a quarter of the node, or less.
+ * Returns null if that does not happen within the run.
  */
-async function reactionTo(tenants: Tenants, burst: Promise<unknown>): Promise<number | null> {
-  const idleUsec = tenants.shopUsec();
-  const over = new AbortController();
-  const end = (): void => over.abort();
-  burst.then(end, end);
-  let fromMs: number | undefined;
-  while (!over.signal.aborted) {
-    if (fromMs === undefined && tenants.shopUsec() - idleUsec > BEGUN_USEC)
-      fromMs = performance.now();
-    if (fromMs !== undefined && tenants.areBorrowers('ours'))
-      return Math.round(performance.now() - fromMs);
+async function timeToLimit(tenants: Tenants, seconds: number): Promise<number | null> {
+  const fromMs = performance.now();
+  while (performance.now() - fromMs < seconds * 1000) {
+    if (tenants.limitMillis() <= NODE_MILLIS / 4) return Math.round(performance.now() - fromMs);
     await sleep(CHECK_MS);
   }
   return null;

@@ -15,6 +15,7 @@ export const IS_INSTALLED = !import.meta.url.endsWith('.ts');
 const SOURCES = {
   operator: 'operator/src/main.ts',
   agent: 'agent-daemonset/src/main.ts',
+  actuator: 'agent-daemonset/src/actuator/main.ts',
   console: 'console/server/main.ts',
   framework: 'local-cluster/examples/framework.ts',
   fetcher: 'images/fetcher/main.ts',

@@ -81,10 +81,11 @@ const isEstablished = ({ status }: CustomResource): boolean =>
 
 /**
  * Applies the examples. Each example web server needs its own node, so on a single-node cluster the
- * job is scaled to one instance.
+ * job is scaled to one instance. The example that borrows needs node agents on real nodes.
  */
-export async function applyExamples(kubectl: Kubectl): Promise<void> {
+export async function applyExamples(kubectl: Kubectl, { canLend = false } = {}): Promise<void> {
   await applyText(kubectl, await yamlIn(EXAMPLES));
+  if (canLend) await applyText(kubectl, await yamlIn(join(EXAMPLES, 'lending')));
   const { items } = (await getJson(kubectl, 'nodes')) as ObjectList<NodeObject>;
   if (items.filter(takesTasks).length > 1) return;
   await kubectl(['scale', 'servicejobs.mezzo.dev/hello', '-n', 'default', '--replicas=1']);

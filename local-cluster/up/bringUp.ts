@@ -19,6 +19,7 @@ import type { Console } from './console.ts';
 import {
   agentMesosHost,
   type OperatorEndpoints,
+  startActuators,
   startAgents,
   startFramework,
   startOperator,
@@ -66,8 +67,12 @@ export async function bringUp(input: BringUpInput): Promise<ClusterState> {
   await writeState(full);
   if (accounts !== undefined && nodes.length > 0) {
     const kubeconfigOn = accounts.agentOn;
+    const host = { dir, lifetime, nodes, schedulerUrl };
     await console.step('starting the node agents', () =>
-      startAgents({ dir, kubeconfigOn, lifetime, nodes, schedulerUrl, agentMesosPort }),
+      Promise.all([
+        startAgents({ ...host, kubeconfigOn, agentMesosPort, hasActuators: true }),
+        startActuators(host),
+      ]),
     );
   } else if (options.useCurrent) {
     console.note(
@@ -75,7 +80,9 @@ export async function bringUp(input: BringUpInput): Promise<ClusterState> {
     );
   }
   if (options.only === 'mezzo') return full;
-  await console.step('applying the example roles, quotas and jobs', () => applyExamples(kubectl));
+  await console.step('applying the example roles, quotas and jobs', () =>
+    applyExamples(kubectl, { canLend: nodes.length > 0 }),
+  );
   const framework = await console.step('starting the example framework', () =>
     startFramework({ dir, lifetime, schedulerUrl }),
   );

@@ -30,6 +30,15 @@ export interface HostOptions {
 }
 
 export const NODE_FLAGS = ['--disable-warning=ExperimentalWarning'];
+/** Flags of a node agent that shorten its warm-up, so that CPU is lent soon. */
+export const QUICK_ESTIMATES = [
+  '--interval-seconds',
+  '2',
+  '--warmup-samples',
+  '5',
+  '--calm-samples',
+  '2',
+];
 /** The operator's route for usage reports, see common/schema/http/agentReport.ts. */
 const REPORT_PATH = '/agent/v1/report';
 
@@ -83,6 +92,8 @@ export async function startAgents(
      * its node.
      */
     readonly kubeconfigOn: (node: string) => Promise<string>;
+    /** Whether `startActuators` is called too. Each agent then lends only while its actuator works. */
+    readonly hasActuators?: boolean;
   },
 ): Promise<readonly ManagedProcess[]> {
   return Promise.all(
@@ -100,15 +111,10 @@ export async function startAgents(
           '--cgroup-root',
           node.cgroupRoot,
           // Several nodes share this machine, so each agent counts only the Pods on its own node.
-          // The warm-up is short, so that revocable CPU is offered soon.
           '--node-usage',
           'cgroup-root',
-          '--interval-seconds',
-          '2',
-          '--warmup-samples',
-          '5',
-          '--calm-samples',
-          '2',
+          ...QUICK_ESTIMATES,
+          ...(options.hasActuators === true ? lendingArgs(options.dir, node) : []),
           '--http-port',
           '0',
           '--report-url',
@@ -123,6 +129,43 @@ export async function startAgents(
     ),
   );
 }
+
+/** Starts an actuator for each real node, which takes lent CPU back. */
+export function startActuators(
+  options: Pick<HostOptions, 'dir' | 'lifetime'> & {
+    readonly nodes: readonly RealNode[];
+    readonly schedulerUrl: string;
+  },
+): Promise<readonly ManagedProcess[]> {
+  const { dir, lifetime, nodes, schedulerUrl } = options;
+  return Promise.all(
+    nodes.map((node) =>
+      startProcess({
+        name: `actuator-${node.name}`,
+        command: process.execPath,
+        args: [
+          ...NODE_FLAGS,
+          programPath('actuator'),
+          '--node',
+          node.name,
+          '--cgroup-root',
+          node.cgroupRoot,
+          '--report-url',
+          `${schedulerUrl}${REPORT_PATH}`,
+          ...lendingArgs(dir, node),
+        ],
+        dir,
+        cwd: REPOSITORY,
+        lifetime,
+      }),
+    ),
+  );
+}
+
+const lendingArgs = (dir: string, { name }: RealNode): readonly string[] => [
+  '--lending-file',
+  join(dir, `lending-${name}`),
+];
 
 /**
  * Returns the agent's address for the node with this zero-based index. All agents of a cluster use

@@ -11,7 +11,7 @@ import { endProcesses, type FoundProcess, findProcesses } from './processes.ts';
 
 /** Shutdown order. Clients stop before their servers, so that none hangs waiting for a response. */
 const ORDER = [
-  /^(framework|agent-.*|operator)$/,
+  /^(framework|agent-.*|actuator-.*|operator)$/,
   /^(kwok|coredns|kube-scheduler|kube-controller-manager)$/,
   /^kube-apiserver$/,
   /^etcd$/,

@@ -1,15 +1,15 @@
-import { Tenants } from '../../bench/lending/tenants.ts';
 import { Prometheus } from '../../local-cluster/prometheus.ts';
+import { QUICK_ESTIMATES } from '../../local-cluster/up/hostProcesses.ts';
 import { LendingNode } from '../support/lendingNode.ts';
 import { AlertWatch } from './alertWatch.ts';
 import type { Drill, Finding } from './drill.ts';
+import { lendFromShop } from './lendingShop.ts';
 import { shortRules } from './shortRules.ts';
 import { SizedJobs } from './sizedJobs.ts';
 import { tightMemory } from './tightMemory.ts';
 
 /** The window over which a job's usage is measured, shortened from one week. */
 const WINDOW_SECONDS = 70;
-const IMPATIENT = ['--interval-seconds', '2', '--warmup-samples', '5', '--calm-samples', '2'];
 /** Longer than it takes for the agent's metrics to reach Prometheus. */
 const BURST_SECONDS = 45;
 
@@ -18,7 +18,7 @@ export const waste: Drill = {
   async run(say) {
     const node = await LendingNode.start({
       operatorArgs: ['--sizing-window-seconds', String(WINDOW_SECONDS)],
-      agentArgs: IMPATIENT,
+      agentArgs: QUICK_ESTIMATES,
     });
     let prometheus: Prometheus | undefined;
     try {
@@ -62,14 +62,11 @@ async function showSizes(node: LendingNode, watch: AlertWatch): Promise<readonly
 }
 
 async function showLending(node: LendingNode, watch: AlertWatch): Promise<void> {
-  const tenants = await Tenants.on(node);
-  // Wait for a large loan. The owning task never gets quite all of its CPUs, so a small loan would
-  // not affect it.
-  await tenants.untilLent(600);
+  const shop = await lendFromShop(node);
   let burst: Promise<unknown> = Promise.resolve();
   await watch.show(['RevocableWithdrawn', 'EstimateViolated'], {
     begin: async () => {
-      burst = tenants.work(BURST_SECONDS).catch(() => undefined);
+      burst = shop.work(BURST_SECONDS).catch(() => undefined);
     },
     end: () => burst,
   });

@@ -17,11 +17,8 @@ import { type Accounts, installRelease } from '../../local-cluster/up/release.ts
 import { clientFor } from '../integration/kube/harness.ts';
 
 export interface LendingOptions {
-  /**
-   * A borrower that is starved of CPU for this long is evicted. If absent, no actuator runs and no
-   * borrower is limited.
-   */
-  readonly evictAfterSeconds?: number;
+  /** Whether an actuator runs, and kube-scheduler for the ordinary Pods that can then borrow. */
+  readonly hasActuator?: boolean;
   readonly operatorArgs?: readonly string[];
   readonly agentArgs?: readonly string[];
 }
@@ -53,7 +50,10 @@ export class LendingNode {
   }
 
   static async start(options: LendingOptions = {}): Promise<LendingNode> {
-    const cluster = await startTestCluster({ realNodes: 1 });
+    const cluster = await startTestCluster({
+      realNodes: 1,
+      scheduler: options.hasActuator === true,
+    });
     try {
       const [node] = cluster.realNodes?.nodes ?? [];
       if (node === undefined) throw new Error('the cluster has no real node');
@@ -134,15 +134,12 @@ export class LendingNode {
   }
 
   async #startActuator(): Promise<void> {
-    const { evictAfterSeconds } = this.#parts.options;
-    if (evictAfterSeconds === undefined) return;
-    const args = ['--evict-after-seconds', String(evictAfterSeconds)];
-    this.#actuator = await this.#start('actuator', 'agent-daemonset/src/actuator/main.ts', args);
+    if (this.#parts.options.hasActuator === true)
+      this.#actuator = await this.#start('actuator', 'agent-daemonset/src/actuator/main.ts', []);
   }
 
   async #start(name: string, program: string, args: readonly string[]): Promise<ManagedProcess> {
     const { cluster, node, options } = this.#parts;
-    const hasActuator = options.evictAfterSeconds !== undefined;
     return await startProcess({
       name,
       command: process.execPath,
@@ -155,7 +152,7 @@ export class LendingNode {
         node.cgroupRoot,
         '--report-url',
         `${this.#operator.schedulerUrl}${AGENT_REPORT_PATH}`,
-        ...(hasActuator ? ['--lending-file', join(cluster.dir, 'lending')] : []),
+        ...(options.hasActuator === true ? ['--lending-file', join(cluster.dir, 'lending')] : []),
         ...args,
       ],
       dir: cluster.dir,

@@ -22,7 +22,7 @@ test('the actuator learns of a revocable guest only where Pods are admitted, and
   const { revoker } = new ControllersByHand(all, clock).set;
   const { borrowers } = revoker.answer({ node: 'node-1', isLimiting: true });
   await clock.advance(100);
-  expect(borrowers).toEqual([{ uid: admitted?.metadata.uid, terminating: false }]);
+  expect(borrowers).toEqual([{ uid: admitted?.metadata.uid, terminating: false, cpuMillis: 100 }]);
   expect(writes).toEqual([]);
 });
 

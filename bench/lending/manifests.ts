@@ -1,0 +1,51 @@
+import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
+import { FETCHER_IMAGE } from '../../local-cluster/images/fetcherImage.ts';
+import { OWNER_PORT, OWNER_PROGRAM } from './ownerProgram.ts';
+
+export const NAMESPACE = 'default';
+export const OWNERS = ['guaranteed', 'burstable'] as const;
+export type Owner = (typeof OWNERS)[number];
+
+/** A Pod of the QoS class that it is named after, which steadily uses `usedMillis`. */
+export function ownerPod(name: Owner, requestMillis: number, usedMillis: number): object {
+  const requests = { cpu: `${requestMillis}m`, memory: '128Mi' };
+  const container = {
+    name: 'main',
+    // The one local image that has Node.
+    image: FETCHER_IMAGE,
+    command: ['node', '--single-threaded-gc', '-e', OWNER_PROGRAM, String(usedMillis / 1000)],
+    readinessProbe: { tcpSocket: { port: OWNER_PORT }, periodSeconds: 2 },
+    resources: name === 'guaranteed' ? { limits: requests } : { requests },
+  };
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, namespace: NAMESPACE, labels: { app: 'owner' } },
+    spec: { terminationGracePeriodSeconds: 1, containers: [container] },
+  };
+}
+
+/** A Job as people write it, with the one label. Each Pod uses all the CPU that it can get. */
+export function borrowingJob(pods: number, requestMillis: number): object {
+  const container = {
+    name: 'main',
+    image: BUSYBOX_IMAGE,
+    command: ['sh', '-c', 'while :; do :; done'],
+    resources: {
+      requests: { cpu: `${requestMillis}m`, memory: '16Mi' },
+      limits: { cpu: '1', memory: '16Mi' },
+    },
+  };
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: 'borrower', namespace: NAMESPACE },
+    spec: {
+      parallelism: pods,
+      template: {
+        metadata: { labels: { app: 'borrower', 'mezzo.dev/tier': 'revocable' } },
+        spec: { restartPolicy: 'Never', terminationGracePeriodSeconds: 1, containers: [container] },
+      },
+    },
+  };
+}

@@ -1,0 +1,49 @@
+/** What an owner did in one run. */
+export interface OwnerRun {
+  /** Steps of work that it completed. */
+  readonly steps: number;
+  /** The CPU that it got in each half second. */
+  readonly cpuMillis: readonly number[];
+  /** The 99th percentile of the time from a request's arrival to its answer. */
+  readonly p99Ms: number;
+}
+
+export const OWNER_PORT = 8080;
+
+/**
+ * The program of an owner's Pod. It answers imagined requests of 5 ms each, which arrive at a fixed
+ * rate whether or not it keeps up, and so uses the share of a CPU that its argument gives.
+ * `/steady/SECONDS` watches that, and `/busy/SECONDS` works without a pause. Both answer an `OwnerRun`.
+ */
+export const OWNER_PROGRAM = `
+const WORK_MS = 5;
+const everyMs = WORK_MS / Number(process.argv[1]);
+const usedMs = () => { const { user, system } = process.cpuUsage(); return (user + system) / 1000; };
+let [sink, steps, latencies, dueMs] = [1, 0, [], performance.now()];
+const step = () => { for (let i = 0; i < 50000; i += 1) sink = (sink * 31 + i) | 0; steps += 1; };
+function request() {
+  for (const endMs = usedMs() + WORK_MS; usedMs() < endMs; ) step();
+  latencies.push(performance.now() - dueMs);
+  dueMs += everyMs;
+  setTimeout(request, dueMs - performance.now() + 1);
+}
+async function run(mode, seconds) {
+  [steps, latencies] = [0, []];
+  const cpuMillis = [];
+  const fromMs = performance.now();
+  for (let half = 1; half <= 2 * seconds; half += 1) {
+    const [beforeMs, endMs] = [usedMs(), fromMs + 500 * half];
+    if (mode === 'busy') while (performance.now() < endMs) step();
+    else await new Promise((resolve) => setTimeout(resolve, endMs - performance.now()));
+    cpuMillis.push(Math.round(2 * (usedMs() - beforeMs)));
+  }
+  if (mode === 'busy') dueMs = performance.now();
+  const p99Ms = latencies.sort((a, b) => a - b)[Math.floor(latencies.length * 0.99)] ?? 0;
+  return { steps, cpuMillis, p99Ms };
+}
+request();
+require('node:http').createServer(async ({ url }, response) => {
+  const [, mode, seconds] = url.split('/');
+  response.end(JSON.stringify(await run(mode, Number(seconds))));
+}).listen(${OWNER_PORT});
+`;

@@ -1,0 +1,102 @@
+import { availableParallelism } from 'node:os';
+import { limitOnPod } from '../../agent-daemonset/src/actuator/cpuLimit.ts';
+import { createNodeHostFiles } from '../../agent-daemonset/src/adapters/nodeHostFiles.ts';
+import {
+  type CgroupLayout,
+  findCgroupLayout,
+  listPodCgroups,
+  type PodCgroup,
+} from '../../agent-daemonset/src/usage/cgroupLayout.ts';
+import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { fetcherImage } from '../../local-cluster/images/fetcherImage.ts';
+import { cgroupProcesses } from '../../local-cluster/nodes/cgroups.ts';
+import { waitFor } from '../../local-cluster/support/waitFor.ts';
+import type { LendingNode } from '../../test/support/lendingNode.ts';
+import { borrowingJob, NAMESPACE, OWNERS, type Owner, ownerPod } from './manifests.ts';
+import { OWNER_PORT, type OwnerRun } from './ownerProgram.ts';
+
+export const NODE_MILLIS = availableParallelism() * 1000;
+/** What the owners use together, and what the borrowers request together, as shares of the node. */
+const USED = 0.25;
+const BORROWED = 0.4;
+const PATIENCE = { timeoutMs: 900_000, pollMs: 1000 };
+
+const files = createNodeHostFiles();
+
+export type OwnerRuns = Record<Owner, OwnerRun>;
+
+/** The benchmark's workloads: a Guaranteed and a Burstable owner, and a Job that borrows. */
+export class Tenants {
+  readonly #layout: CgroupLayout;
+  readonly #owners: readonly Pod[];
+  readonly #borrowers: readonly PodCgroup[];
+
+  private constructor(node: LendingNode, owners: readonly Pod[], borrowers: readonly Pod[]) {
+    const layout = findCgroupLayout(files, '/sys', node.node.cgroupRoot);
+    if (layout === undefined) throw new Error('the node has no cgroups of Pods');
+    const uids = new Set(borrowers.map(({ metadata }) => metadata.uid));
+    this.#layout = layout;
+    this.#owners = owners;
+    this.#borrowers = listPodCgroups(files, layout).filter(({ uid }) => uids.has(uid));
+  }
+
+  /** Starts the owners and then the Job; resolves when all their Pods run. */
+  static async on(node: LendingNode, requestedPercent: number, pods: number): Promise<Tenants> {
+    const { cluster } = node;
+    await cluster.realNodes?.importImage(await fetcherImage());
+    await cluster.kubectl(['label', 'namespace', NAMESPACE, 'mezzo.dev/admit=true']);
+    const [requested, used] = [(NODE_MILLIS * requestedPercent) / 100, NODE_MILLIS * USED];
+    for (const name of OWNERS)
+      await cluster.apply(JSON.stringify(ownerPod(name, requested / 2, used / 2)));
+    const owners = await ready(node, 'owner', OWNERS.length);
+    const job = borrowingJob(pods, Math.floor((NODE_MILLIS * BORROWED) / pods));
+    await cluster.apply(JSON.stringify(job));
+    return new Tenants(node, owners, await ready(node, 'borrower', pods));
+  }
+
+  /** Lets both owners run in the same way at the same time. */
+  async run(mode: 'steady' | 'busy', seconds: number): Promise<OwnerRuns> {
+    const runs = this.#owners.map(async ({ metadata, status }) => {
+      const answer = await fetch(`http://${status?.podIP}:${OWNER_PORT}/${mode}/${seconds}`);
+      return [metadata.name, await answer.json()];
+    });
+    return Object.fromEntries(await Promise.all(runs)) as OwnerRuns;
+  }
+
+  /** CPU time of all the node's Pods so far. */
+  usedUsec(): number {
+    return readPodCpu(files, this.#layout, { path: this.#layout.kubepods }).cpuUsageUsec ?? 0;
+  }
+
+  /** The sum of the actuator's limits on the borrowers; infinite if one has none. */
+  limitMillis(): number {
+    return this.#borrowers.reduce(
+      (sum, pod) => sum + (limitOnPod(files, this.#layout, pod) ?? Infinity),
+      0,
+    );
+  }
+
+  /** Suspends the borrowers, so that they use no CPU but stay on the node, or resumes them. */
+  async signalBorrowers(signal: 'SIGSTOP' | 'SIGCONT'): Promise<void> {
+    for (const { path } of this.#borrowers)
+      for (const pid of await cgroupProcesses(path)) process.kill(pid, signal);
+  }
+}
+
+async function ready(node: LendingNode, app: string, count: number): Promise<readonly Pod[]> {
+  const check = async (): Promise<readonly Pod[] | undefined> => {
+    const query = { namespace: NAMESPACE, labelSelector: `app=${app}` };
+    const pods = (await node.kube.list<Pod>(PODS, query)).items.filter(({ status }) =>
+      status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True'),
+    );
+    return pods.length === count ? pods : undefined;
+  };
+  return await waitFor(`${count} Pods of ${app} to run`, check, PATIENCE).catch(
+    async (cause: unknown) => {
+      const seen = await node.cluster.kubectl(['get', 'podsets,pods,magent', '-o', 'wide']);
+      throw new Error(`${app} does not run:\n${seen}`, { cause });
+    },
+  );
+}
