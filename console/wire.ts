@@ -139,6 +139,8 @@ export interface Overview {
    * the cluster lacks.
    */
   readonly capacity: readonly Capacity[];
+  /** Null while no CPU is lent or borrowed. */
+  readonly lending: Lending | null;
   /** Top-level roles; largest share first, at most 12. */
   readonly roles: readonly RoleShare[];
   readonly counts: Counts;
@@ -167,6 +169,17 @@ export interface Capacity {
   readonly idle: number;
   /** The `used` and `allocated` series of the last hour; only for cpus and mem. */
   readonly lastHour: History | null;
+}
+/** Revocable CPU, in milli-CPUs. */
+export interface Lending {
+  /** What the agents lend, whether it is borrowed or not. */
+  readonly lent: number;
+  /** Held by revocable tasks. It is more than `lent` after owners have taken CPU back. */
+  readonly borrowed: number;
+  /** Used by these tasks, and part of `Capacity.used`. Null if none of them is measured. */
+  readonly used: number | null;
+  /** Borrowed by the tasks that `used` leaves out. */
+  readonly unmeasured: number;
 }
 export interface RoleShare {
   readonly role: string;

@@ -186,6 +186,11 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
 const CONTENDED: readonly View[] = [
   { name: 'contended-overview', path: '', shows: '.problems :text("GPUs: 5 of 4 allocated")' },
   {
+    name: 'contended-lending',
+    path: '',
+    shows: '.facts div:has-text("have borrowed") dd:text-is("2 CPUs")',
+  },
+  {
     name: 'contended-roles',
     path: 'roles?open=lab',
     shows: 'tr:has-text("2 lent"):has-text("0 in lab")',

@@ -157,6 +157,8 @@ interface AgentRow extends FeedSums {
   readonly capacity: Resources;
   /** Capacity that may be lent. */
   readonly lent: Resources;
+  /** The part of the sums that belongs to tasks on lent CPU. Absent if there are none. */
+  readonly borrowers?: Pick<FeedSums, 'used' | 'unmeasured'> | undefined;
   /** Reason why the agent is not offered. Absent while it is offered. */
   readonly closed?: string | undefined;
   /** When the agent's tasks will be declared lost and replaced, unless the node responds first. */
@@ -293,6 +295,7 @@ export const FEED_COLUMNS = {
     'offered',
     'guests',
     'pool',
+    'borrowers',
   ],
   frameworks: [
     'framework',

@@ -9,7 +9,7 @@ import type { TableMaps } from '../feed/feedRows.ts';
 import { sendJson } from '../http/reply.ts';
 import { decideHealthProblems } from '../overview/decideHealthProblems.ts';
 import { decideProblems } from '../overview/decideProblems.ts';
-import { decideCapacity, decideShares } from '../overview/decideSums.ts';
+import { decideCapacity, decideLending, decideShares } from '../overview/decideSums.ts';
 import { isRoutine } from '../overview/isRoutine.ts';
 import { readStalledStages } from '../overview/readStalledStages.ts';
 import type { StalledStage } from '../overview/unattendedProblems.ts';
@@ -110,6 +110,7 @@ function overviewOf(
       ...entry,
       lastHour: lastHour === undefined ? null : ofResource(lastHour, entry.resource),
     })),
+    lending: decideLending(agents),
     roles: decideShares({
       roles,
       jobs,

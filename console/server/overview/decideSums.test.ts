@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decideCapacity, decideShares } from './decideSums.ts';
+import { decideCapacity, decideLending, decideShares } from './decideSums.ts';
 
 const SUMS = { tasks: 0, allocated: {}, revocable: {}, offered: {} };
 const agent = (more: object) => ({ ...SUMS, agent: 'a', capacity: {}, lent: {}, ...more });
@@ -32,6 +32,37 @@ test('an over-allocated agent hides neither its resource nor the idle room of ot
     { resource: 'gpus', total: 4, allocated: 1, idle: 4 },
     { resource: 'a/b', total: 0, allocated: 1, idle: 0 },
   ]);
+});
+
+const LENDS = { lent: { cpus: 3_000 } };
+const BORROWED = { ...LENDS, revocable: { cpus: 2_000 } };
+const MEASURED = { ...BORROWED, used: { cpus: 2_500 }, borrowers: { used: { cpus: 1_500 } } };
+
+test.each([
+  ['nothing is lent or borrowed', [{}], null],
+  ['nobody borrows', [LENDS], { lent: 3_000, borrowed: 0, used: 0, unmeasured: 0 }],
+  [
+    'owners use CPU too',
+    [MEASURED, LENDS],
+    { lent: 6_000, borrowed: 2_000, used: 1_500, unmeasured: 0 },
+  ],
+  [
+    'owners have taken all back',
+    [{ ...MEASURED, lent: {} }],
+    { lent: 0, borrowed: 2_000, used: 1_500, unmeasured: 0 },
+  ],
+  [
+    'some borrowers are not measured',
+    [MEASURED, { ...BORROWED, borrowers: { unmeasured: { cpus: 2_000 } } }],
+    { lent: 6_000, borrowed: 4_000, used: 1_500, unmeasured: 2_000 },
+  ],
+  [
+    'the operator does not tell their use',
+    [BORROWED],
+    { lent: 3_000, borrowed: 2_000, used: null, unmeasured: 2_000 },
+  ],
+])('adds up lent CPU if %s', (_when, agents, lending) => {
+  expect(decideLending(agents.map(agent))).toEqual(lending);
 });
 
 test('shows the shares that the scheduler computed, whatever the weights are', () => {

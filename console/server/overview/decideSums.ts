@@ -2,7 +2,7 @@ import { amountOf, type Resources, sumOf } from '../../../common/model/resources
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { idleOn, usageTogether, usedOf } from '../../resources.ts';
 import { waitsByRole } from '../../roleShares.ts';
-import type { Capacity, RoleShare } from '../../wire.ts';
+import type { Capacity, Lending, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
 
 /**
@@ -25,6 +25,21 @@ export function decideCapacity(
     offered: amountOf(offered, resource),
     idle: amountOf(idle, resource),
   }));
+}
+
+/** Adds up the CPU that the agents lend, and what borrowers hold and use of it. */
+export function decideLending(agents: readonly FeedRows['agents'][]): Lending | null {
+  const cpusOf = (partOf: (agent: FeedRows['agents']) => Resources | undefined): number =>
+    agents.reduce((sum, agent) => sum + amountOf(partOf(agent) ?? {}, 'cpus'), 0);
+  const [lent, borrowed] = [cpusOf((agent) => agent.lent), cpusOf((agent) => agent.revocable)];
+  if (lent === 0 && borrowed === 0) return null;
+  // An operator of an earlier release does not tell what borrowers use.
+  const unmeasured = cpusOf(({ borrowers, revocable }) =>
+    borrowers === undefined ? revocable : borrowers.unmeasured,
+  );
+  const isKnown = borrowed === 0 || unmeasured < borrowed;
+  const used = isKnown ? cpusOf(({ borrowers }) => borrowers?.used) : null;
+  return { lent, borrowed, used, unmeasured };
 }
 
 export interface ShareFacts {

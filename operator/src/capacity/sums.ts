@@ -168,6 +168,8 @@ export class TaskSums {
   readonly jobs = new Tallies();
   /** The tasks with devices, by `sizeKey`. */
   readonly deviceSizes = new Tallies();
+  /** The tasks that run on lent CPU, by agent. */
+  readonly borrowers = new Tallies();
   readonly #jobsByRole = new Map<string, Tallies>();
 
   /** Like `jobs`, for the tasks that one role pays for. */
@@ -189,6 +191,8 @@ export class TaskSums {
     ].concat(paths.map((path) => this.subtrees.add(path, part, sign)));
     if (Object.keys(task.resources).some(isDevice))
       tallies.push(this.deviceSizes.add(sizeKey(task.resources), part, sign));
+    if (task.revocable['cpus'] !== undefined)
+      tallies.push(this.borrowers.add(task.agent, part, sign));
     chargeTier(this.tiers, task, sign === 1 ? add : subtract);
     if (!this.roles.has(role)) this.#jobsByRole.delete(role);
     for (const path of paths) if (!this.subtrees.has(path)) this.tiers.delete(path);

@@ -48,8 +48,10 @@ export function differenceIn(table: TaskTable, tasks: readonly TaskView[]): stri
   const byRole = Map.groupBy(tasks, ({ role }) => role);
   const bySubtree = withAncestors(byRole);
   const withDevices = tasks.filter(({ resources }) => Object.keys(resources).some(isDevice));
+  const borrowers = tasks.filter(({ revocable }) => (revocable['cpus'] ?? 0) > 0);
   const tables: (readonly [string, Tallies, Groups])[] = [
     ['agent', sums.agents, Map.groupBy(tasks, ({ agent }) => agent)],
+    ['borrowers of agent', sums.borrowers, Map.groupBy(borrowers, ({ agent }) => agent)],
     ['framework', sums.frameworks, Map.groupBy(tasks, ({ framework }) => framework)],
     ['job', sums.jobs, Map.groupBy(tasks, jobOf)],
     ['role', sums.roles, byRole],

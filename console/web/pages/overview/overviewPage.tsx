@@ -1,11 +1,11 @@
-import type { Capacity, Overview, Problem, RoleShare } from '../../../wire.ts';
+import type { Capacity, Lending, Overview, Problem, RoleShare } from '../../../wire.ts';
 import { amountText, resourceName } from '../../../words/amounts.ts';
 import { countText, numberText, percentText } from '../../../words/numbers.ts';
 import { clusterShareText, FAIR_SHARE_HINT } from '../../../words/shares.ts';
 import { useOverview } from '../../data/overview.ts';
 import { ActivityRows } from '../../parts/activityRows.tsx';
 import { Bar, BarLegend } from '../../parts/bar.tsx';
-import { Block } from '../../parts/layout.tsx';
+import { Block, Fact, Facts } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Spark } from '../../parts/spark.tsx';
@@ -149,6 +149,28 @@ const CapacityTable = ({ data }: { readonly data: Overview }) => (
   </Block>
 );
 
+const cpus = (millis: number | null) =>
+  millis === null ? amount('cpus', null) : countText(millis / 1000, 'CPU');
+
+const LentCpu = ({ of: { lent, borrowed, used, unmeasured } }: { readonly of: Lending }) => (
+  <Block title="Lent CPU">
+    <Facts>
+      <Fact name="Agents lend">{cpus(lent)}</Fact>
+      <Fact name="Tasks have borrowed">{cpus(borrowed)}</Fact>
+      <Fact name="These tasks use now">
+        {used !== null && unmeasured > 0 ? '≥ ' : ''}
+        {cpus(used)}
+      </Fact>
+    </Facts>
+    <p class="note muted">
+      Agents lend unused CPU to tasks of the tier <code>revocable</code>, and take it back when
+      other tasks need it. In the table above, the CPU of these borrowers counts as used, but not as
+      allocated.
+      {borrowed > lent ? ' More is borrowed than is lent now, so borrowers may slow down.' : ''}
+    </p>
+  </Block>
+);
+
 /** Table row for a role. If the role has a limit, its bar is drawn relative to that limit. */
 const RoleRow = ({ of }: { readonly of: RoleShare }) => (
   <tr>
@@ -260,6 +282,7 @@ export function OverviewPage() {
             <>
               <Problems data={data} />
               {data.capacity.length === 0 ? null : <CapacityTable data={data} />}
+              {data.lending === null ? null : <LentCpu of={data.lending} />}
               <div class="columns">
                 {data.roles.length === 0 ? null : <Roles roles={data.roles} />}
                 <Events {...data} />

@@ -61,10 +61,15 @@ export class AgentRows {
     const sums = withOffers(usage.sums().agents.of(agent), figures.offers);
     const guests = figures.ledger.tasks.filter(({ pod }) => pod.guest).length || undefined;
     const awaited = world.nodes.get({ name: agent })?.status?.daemons?.held;
+    const borrowers = usage.sums().borrowers.get(agent)?.sums();
     const row = {
       ...agentRow(figures.agent, roundedSums(sums), awaited),
       lostAt: lostAt(agent),
       guests,
+      borrowers: borrowers && {
+        used: roundedSums(borrowers).used,
+        unmeasured: borrowers.unmeasured,
+      },
     };
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }

@@ -22,6 +22,7 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { namespaceIn, ownedPod } from '../../../../test/support/ownedPod.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
+import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import type { FeedRun } from './feedRun.ts';
 
 const TASK = { name: 'shop-0-0', namespace: 'apps' };
@@ -89,6 +90,30 @@ test('a task has its own row and is included in the totals of its agent, job, ro
   await clock.advance(LOOP_MS);
   expect(rowOf(run, 'tasks', 'apps/shop-0-0')).toBeUndefined();
   expect(rowOf(run, 'jobs', 'ServiceJob/apps/shop')).toBeUndefined();
+});
+
+test("an agent's row tells the use of its borrowers apart from that of the owners", async () => {
+  const owner = all.pod(taskPod({ status: RUNNING }));
+  const { run } = await follow();
+  expect(rowOf(run, 'agents', 'node-1')).toHaveProperty('borrowers', null);
+
+  const pod = taskPod({ job: 'spare', tier: 'revocable', status: RUNNING });
+  const requests = { cpu: '0', [REVOCABLE_CPU]: '500' };
+  const containers = [{ name: 'task', image: 'app:1', resources: { requests } }];
+  const borrower = all.pod({ ...pod, spec: { ...pod.spec, containers } });
+  await clock.advance(LOOP_MS);
+  expect(rowOf(run, 'agents', 'node-1')).toHaveProperty('borrowers', { unmeasured: { cpus: 500 } });
+
+  operator.usage.report('node-1', [
+    { uid: owner.metadata.uid ?? '', cpuMillis: 128, memoryBytes: 0 },
+    { uid: borrower.metadata.uid ?? '', cpuMillis: 384, memoryBytes: 0 },
+  ]);
+  await clock.advance(LOOP_MS);
+  expect(rowOf(run, 'agents', 'node-1')).toMatchObject({
+    used: { cpus: 512 },
+    revocable: { cpus: 500 },
+    borrowers: { used: { cpus: 384 } },
+  });
 });
 
 test('the fair share is the entitlement and not the weight, also without a Role object', async () => {
