@@ -2522,7 +2522,9 @@ spec:
                           - used
                         properties:
                           used:
-                            description: Peak usage of one instance.
+                            description: >-
+                              Peak usage of one instance. A peak of memory counts on each day on which its
+                              instance still runs.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2533,6 +2535,11 @@ spec:
                             description: Memory limit at which an instance was killed because it ran out of memory.
                             type: string
                             maxLength: 32
+                          sampled:
+                            description: >-
+                              True if no node of an instance counted peaks of memory, so that a short one may
+                              be missing.
+                            type: boolean
                       x-kubernetes-list-type: atomic
                     starts:
                       description: One entry per recent day on which instances started, the newest first.
@@ -2582,7 +2589,7 @@ spec:
                     confidence:
                       description: >-
                         How sure the suggestion is: Low before a day has been measured, Medium before a week,
-                        and then High.
+                        and then High. It stays Medium where High would lower memory that was only sampled.
                       type: string
                       enum:
                         - Low

@@ -66,6 +66,8 @@ export class FakeCgroupfs implements CgroupFiles {
   /** Pods whose cgroup disappears when it is next written to. */
   readonly vanishing = new Set<string>();
   availableBytes = 6 * GIB;
+  /** The memory of all Pods together, of which `cacheBytes` is active page cache. */
+  podsMemory: { limitBytes: number; heldBytes: number; cacheBytes: number } | undefined;
   /** Simulates a read-only mount. */
   isReadOnly = false;
   /** If set, only paths that contain this text are mounted writable. */
@@ -289,6 +291,7 @@ export class FakeCgroupfs implements CgroupFiles {
     files.write(procFiles(cpus, Math.floor(this.#busyUsec / 10_000)));
     const availableKib = Math.floor(this.availableBytes / 1024);
     files.write({ '/proc/meminfo': `MemTotal: 8388608 kB\nMemAvailable: ${availableKib} kB\n` });
+    files.write(this.#podsMemoryFiles());
     if (psi) files.write({ '/proc/pressure/cpu': pressureOf(this.#waitUsec) });
     else files.remove('/proc/pressure');
     files.write({ '/proc/sys/kernel/osrelease': `${kernel}.0-60-generic\n` });
@@ -328,6 +331,22 @@ export class FakeCgroupfs implements CgroupFiles {
       if (!psi) files.remove(`${directory}/cpu.pressure`);
     }
     this.#files = files;
+  }
+
+  #podsMemoryFiles(): { [path: string]: string } {
+    if (this.podsMemory === undefined) return {};
+    const { limitBytes, heldBytes, cacheBytes } = this.podsMemory;
+    const { version, driver } = this.#options;
+    const [root, limit, usage, cache] =
+      version === 1
+        ? [`${MOUNT}/memory`, 'limit_in_bytes', 'usage_in_bytes', 'total_active_file']
+        : [MOUNT, 'max', 'current', 'active_file'];
+    const prefix = `${root}${kubepodsOf(driver)}/memory`;
+    return {
+      [`${prefix}.${limit}`]: `${limitBytes}\n`,
+      [`${prefix}.${usage}`]: `${heldBytes + cacheBytes}\n`,
+      [`${prefix}.stat`]: `${cache} ${cacheBytes}\n`,
+    };
   }
 
   #processOf(pod: LivePod, pid: number): { [path: string]: string } {

@@ -439,3 +439,28 @@ test('stops lending while memory is low, and for one minute afterwards', async (
   expect(await node.pass(59_000)).toBe('memoryShort');
   expect(await node.pass(2000)).toBeUndefined();
 });
+
+describe.each([1, 2] as const)('at the memory limit of all Pods (cgroup v%i)', (version) => {
+  const MIB = 2 ** 20;
+  const limitBytes = 6000 * MIB;
+
+  test('requests an eviction before a slow rise reaches it, although the machine has memory left', async () => {
+    const node = new ActuatedNode({ version });
+    let heldBytes = 4000 * MIB;
+    while (node.evictions.length === 0 && heldBytes < limitBytes) {
+      heldBytes += 20 * MIB;
+      node.files.podsMemory = { limitBytes, heldBytes, cacheBytes: 0 };
+      await node.pass(1000);
+    }
+    expect(node.evictions).toEqual([{ kind: 'memory', availableBytes: 380 * MIB }]);
+  });
+
+  test('evicts nobody and goes on lending if page cache fills it', async () => {
+    const node = new ActuatedNode({ version });
+    for (let cacheMib = 0; cacheMib <= 4000; cacheMib += 500) {
+      node.files.podsMemory = { limitBytes, heldBytes: 2000 * MIB, cacheBytes: cacheMib * MIB };
+      expect(await node.pass(1000)).toBeUndefined();
+    }
+    expect(node.evictions).toEqual([]);
+  });
+});

@@ -1,7 +1,8 @@
-import { parseFields, parseInteger, parseMeminfo } from '../inventory/hostText.ts';
+import { parseFields, parseInteger } from '../inventory/hostText.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { type CgroupLayout, containersIn, type PodCgroup } from '../usage/cgroupLayout.ts';
+import { readMemoryForPods } from '../usage/memoryForPods.ts';
 import { readNodeCounters } from '../usage/nodeCounters.ts';
 import { pinnedCpus } from '../usage/pinnedCpus.ts';
 import { readPodCpu } from '../usage/podCounters.ts';
@@ -74,7 +75,7 @@ export class NodeReader {
       this.#countedMs = monotonicMs;
     }
     const capacityMillis = this.#cpus * 1000;
-    const meminfo = parseMeminfo(this.#files.readText(`${this.#paths.proc}/meminfo`));
+    const memory = readMemoryForPods(this.#files, this.#paths, layout);
     const borrowing = pods.filter(({ uid }) => borrowers.has(uid));
     const timed = withBorrowerWaits ? borrowing : [];
     const waits = this.#readWaits(layout, timed, this.#borrowerThreads, monotonicMs);
@@ -91,8 +92,8 @@ export class NodeReader {
       capacityMillis,
       busyUsec: found.length < 2 ? undefined : this.#busyUsec(),
       reportsWaiting: this.#hasPressure(layout) || this.#threads.isKnown(),
-      memoryBytes: meminfo.get('MemTotal'),
-      availableBytes: meminfo.get('MemAvailable'),
+      memoryBytes: memory?.totalBytes,
+      availableBytes: memory?.availableBytes,
       pods: [...found, ...this.#readOwners(layout, owners, { monotonicMs, capacityMillis })],
     };
   }

@@ -29,8 +29,9 @@ export interface NodeReading {
   readonly busyUsec?: number | undefined;
   /** Whether the kernel reports which Pods wait for a CPU. */
   readonly reportsWaiting: boolean;
+  /** The memory that all Pods can have together. */
   readonly memoryBytes: number | undefined;
-  /** Memory that can still be allocated, including reclaimable page cache. */
+  /** What they can still allocate, including reclaimable page cache. */
   readonly availableBytes: number | undefined;
   /**
    * Readings of the Pods. Owners are omitted while there are no borrowers or no task is waiting.
@@ -126,8 +127,8 @@ export interface ActuatorConfig {
   readonly askAgainMs: number;
   readonly askForMemoryMs: number;
   /**
-   * Thresholds for available memory. Below `leastMemoryPercent` a Pod is evicted immediately. Below
-   * `lowMemoryPercent` a Pod is evicted if memory would run out within `aheadMs`.
+   * A Pod is evicted immediately if the available memory is within `leastMemoryPercent` of the
+   * kubelet's threshold. Below `lowMemoryPercent` one is evicted if that is reached in `aheadMs`.
    */
   readonly leastMemoryPercent: number;
   readonly lowMemoryPercent: number;

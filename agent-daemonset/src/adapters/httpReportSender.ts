@@ -31,8 +31,13 @@ export class HttpReportSender<Report extends object = AgentReport> implements Re
       const answer = await this.#client.text(this.#url, { body: JSON.stringify(report) });
       return { kind: 'accepted', answer };
     } catch (error) {
-      const retryAfterMs = error instanceof OperatorRefusal ? error.retryAfterMs : undefined;
-      return { kind: 'failed', reason: errorMessage(error), retryAfterMs };
+      const refusal = error instanceof OperatorRefusal ? error : undefined;
+      return {
+        kind: 'failed',
+        reason: errorMessage(error),
+        retryAfterMs: refusal?.retryAfterMs,
+        ...(refusal?.status === 400 && { isInvalid: true }),
+      };
     }
   }
 

@@ -15,7 +15,14 @@ export function buildReport(node: string, sample: UsageSample): AgentReport | un
     const usedMillis = pod.cpuMillis ?? pod.startMillis;
     return usedMillis === undefined || pod.memoryBytes === undefined
       ? []
-      : [{ uid: pod.uid, cpuMillis: usedMillis, memoryBytes: pod.memoryBytes }];
+      : [
+          {
+            uid: pod.uid,
+            cpuMillis: usedMillis,
+            memoryBytes: pod.memoryBytes,
+            ...(pod.peakBytes !== undefined && { peakBytes: pod.peakBytes }),
+          },
+        ];
   });
   return {
     node,
@@ -24,3 +31,9 @@ export function buildReport(node: string, sample: UsageSample): AgentReport | un
     pods: pods.slice(0, MAX_REPORTED_PODS),
   };
 }
+
+/** The report as an operator up to 0.5.0 accepts it, which refuses any field that it does not know. */
+export const withoutPeaks = (report: AgentReport): AgentReport => ({
+  ...report,
+  pods: report.pods.map(({ uid, cpuMillis, memoryBytes }) => ({ uid, cpuMillis, memoryBytes })),
+});

@@ -1,14 +1,14 @@
 import { parseFields, parseInteger } from '../inventory/hostText.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import type { CgroupLayout, PodCgroup } from './cgroupLayout.ts';
+import { type MemoryCounters, readMemoryCounters } from './memoryCounters.ts';
 import { readPressurePermille } from './pressure.ts';
 
 /** One reading of a Pod's cgroup. A part that cannot be read is absent, never zero. */
 export interface PodCounters {
   /** CPU time since the cgroup was created. */
   readonly cpuUsageUsec: number | undefined;
-  /** The working set: usage − inactive file cache. */
-  readonly workingSetBytes: number | undefined;
+  readonly memory: MemoryCounters | undefined;
   /** CPU request, as the kubelet wrote it into the cgroup. It is 0 for a Pod without a request. */
   readonly requestMillis: number | undefined;
   /**
@@ -50,14 +50,9 @@ function readV1(
   layout: Extract<CgroupLayout, { kind: 'v1' }>,
   path: string,
 ): PodCounters {
-  const memory = `${layout.memoryRoot}${path}`;
   return {
     ...cpuV1(files, layout, path),
-    workingSetBytes: workingSet(
-      files.readText(`${memory}/memory.usage_in_bytes`),
-      files.readText(`${memory}/memory.stat`),
-      'total_inactive_file',
-    ),
+    memory: readMemoryCounters(files, layout, path),
     cpuPressurePermille: undefined,
   };
 }
@@ -82,11 +77,7 @@ function readV2(
   const limited = !(files.readText(`${directory}/cpu.max`) ?? 'max').startsWith('max');
   return {
     ...cpuV2(files, layout, path),
-    workingSetBytes: workingSet(
-      files.readText(`${directory}/memory.current`),
-      files.readText(`${directory}/memory.stat`),
-      'inactive_file',
-    ),
+    memory: readMemoryCounters(files, layout, path),
     cpuPressurePermille: limited
       ? undefined
       : readPressurePermille(files, `${directory}/cpu.pressure`),
@@ -101,17 +92,6 @@ function cpuV2(files: HostFiles, layout: Extract<CgroupLayout, { kind: 'v2' }>, 
     cpuUsageUsec: parseInteger(cpuStat.get('usage_usec')),
     requestMillis: requestOfShares(sharesOfWeight(weight)),
   };
-}
-
-function workingSet(
-  usage: string | undefined,
-  stat: string | undefined,
-  inactiveFile: string,
-): number | undefined {
-  const usageBytes = parseInteger(usage);
-  if (usageBytes === undefined || stat === undefined) return undefined;
-  const inactiveBytes = parseInteger(parseFields(stat, ' ').get(inactiveFile)) ?? 0;
-  return Math.max(0, usageBytes - inactiveBytes);
 }
 
 /**

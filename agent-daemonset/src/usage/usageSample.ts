@@ -11,7 +11,10 @@ export interface PodUsage {
    * since that sample.
    */
   readonly startMillis?: number | undefined;
+  /** The working set: usage without the inactive page cache. */
   readonly memoryBytes: number | undefined;
+  /** The highest working set in the Pod's life. Absent if the kernel counts no peak. */
+  readonly peakBytes?: number;
   readonly cpuPressurePermille: number | undefined;
   /** Millicores pinned exclusively to this Pod. Absent if there are none. */
   readonly pinnedMillis?: number;

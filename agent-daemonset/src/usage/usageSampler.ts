@@ -4,6 +4,7 @@ import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { type CgroupLayout, findCgroupLayout, listPodCgroups } from './cgroupLayout.ts';
 import { type CpuReading, cpuMillisBetween } from './cpuRate.ts';
+import { type MemoryPeak, nextMemoryPeak, peakWorkingSetOf } from './memoryPeak.ts';
 import { readNodeCounters } from './nodeCounters.ts';
 import { pinnedCpus } from './pinnedCpus.ts';
 import { readPodCounters, readPodCpu, readRootCounters } from './podCounters.ts';
@@ -29,6 +30,12 @@ interface Listing {
   readonly monotonicMs: number;
 }
 
+/** What the next sample of a Pod continues from. */
+interface PodReading {
+  readonly cpu: CpuReading | undefined;
+  readonly peak: MemoryPeak | undefined;
+}
+
 /**
  * Converts counters to usage. Each `sample` call covers the time since the previous call. Stores
  * one reading per Pod until the Pod's cgroup is removed.
@@ -38,7 +45,7 @@ export class UsageSampler {
   readonly #clock: Clock;
   readonly #options: UsageSamplerOptions;
   readonly #nodeReadings = new Map<'busy' | 'pods' | 'stolen', CpuReading | undefined>();
-  #podReadings: ReadonlyMap<string, CpuReading> = new Map();
+  #podReadings: ReadonlyMap<string, PodReading> = new Map();
   #listed: Listing | undefined;
 
   constructor(files: HostFiles, clock: Clock, options: UsageSamplerOptions) {
@@ -72,7 +79,7 @@ export class UsageSampler {
       cpuMillis: rate('busy', ofMachine ? machine.cpuUsageUsec : root?.cpuUsageUsec),
       podsMillis: rate('pods', pods?.cpuUsageUsec),
       stolenMillis: rate('stolen', ofMachine ? machine.stolenUsec : undefined),
-      memoryBytes: ofMachine ? machine.usedMemoryBytes : root?.workingSetBytes,
+      memoryBytes: ofMachine ? machine.usedMemoryBytes : root?.memory?.workingSetBytes,
       cpuPressurePermille: machine.cpuPressurePermille,
       memoryPressurePermille: machine.memoryPressurePermille,
     };
@@ -89,7 +96,7 @@ export class UsageSampler {
       };
     }
     const cgroups = listPodCgroups(this.#files, layout);
-    const readings = new Map<string, CpuReading>();
+    const readings = new Map<string, PodReading>();
     const pods = cgroups
       .slice(0, MAX_REPORTED_PODS)
       .map((cgroup) => this.#samplePod(layout, cgroup, readings, capacityMillis));
@@ -104,21 +111,24 @@ export class UsageSampler {
   #samplePod(
     layout: CgroupLayout,
     cgroup: ReturnType<typeof listPodCgroups>[number],
-    readings: Map<string, CpuReading>,
+    readings: Map<string, PodReading>,
     capacityMillis: number,
   ): PodUsage {
     const counters = readPodCounters(this.#files, layout, cgroup);
     const reading = this.#reading(counters.cpuUsageUsec);
-    if (reading) readings.set(cgroup.uid, reading);
+    const before = this.#podReadings.get(cgroup.uid);
+    const peak = nextMemoryPeak(before?.peak, counters.memory);
+    readings.set(cgroup.uid, { cpu: reading, peak });
     const { requestMillis } = counters;
     const pinned = pinnedCpus(this.#files, layout, cgroup, { requestMillis, capacityMillis });
     return {
       uid: cgroup.uid,
       qos: cgroup.qos,
       requestMillis,
-      cpuMillis: cpuMillisBetween(this.#podReadings.get(cgroup.uid), reading, capacityMillis),
+      cpuMillis: cpuMillisBetween(before?.cpu, reading, capacityMillis),
       startMillis: this.#startMillis(cgroup.uid, reading, capacityMillis),
-      memoryBytes: counters.workingSetBytes,
+      memoryBytes: counters.memory?.workingSetBytes,
+      ...(peak && { peakBytes: peakWorkingSetOf(peak) }),
       cpuPressurePermille: counters.cpuPressurePermille,
       ...(pinned > 0 && { pinnedMillis: pinned * 1000 }),
     };

@@ -12,11 +12,19 @@ export const Sizing = z
     peaks: z
       .array(
         z.object({
-          used: ResourceAmounts.describe('Peak usage of one instance.'),
+          used: ResourceAmounts.describe(
+            'Peak usage of one instance. A peak of memory counts on each day on which its instance still runs.',
+          ),
           killedAt: text(
             32,
             'Memory limit at which an instance was killed because it ran out of memory.',
           ).optional(),
+          sampled: z
+            .boolean()
+            .optional()
+            .describe(
+              'True if no node of an instance counted peaks of memory, so that a short one may be missing.',
+            ),
         }),
       )
       .max(8)
@@ -54,7 +62,7 @@ export const Sizing = z
       .enum(['Low', 'Medium', 'High'])
       .optional()
       .describe(
-        'How sure the suggestion is: Low before a day has been measured, Medium before a week, and then High.',
+        'How sure the suggestion is: Low before a day has been measured, Medium before a week, and then High. It stays Medium where High would lower memory that was only sampled.',
       ),
     note: text(
       2048,

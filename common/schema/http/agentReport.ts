@@ -21,7 +21,16 @@ const MemoryBytes = z
  */
 const PodUid = z.string().regex(/^[0-9a-f][0-9a-f-]{7,63}$/);
 
-const PodUsage = z.strictObject({ uid: PodUid, cpuMillis: CpuMillis, memoryBytes: MemoryBytes });
+const PodUsage = z.strictObject({
+  uid: PodUid,
+  cpuMillis: CpuMillis,
+  memoryBytes: MemoryBytes,
+  /**
+   * The highest `memoryBytes` in the Pod's life, from the kernel's counter. Absent if the kernel
+   * has none, and in the reports of node agents up to 0.5.0.
+   */
+  peakBytes: MemoryBytes.optional(),
+});
 
 /**
  * Resource usage of a node and its Pods in the last interval, measured by the node agent.

@@ -49,6 +49,7 @@ export function reportUsage({ api, usage }: WholeOperator): void {
       uid: pod.metadata.uid ?? '',
       cpuMillis: Math.round(cpus * part * (1 + wave / 4)),
       memoryBytes: Math.round(mem * part),
+      peakBytes: Math.round(mem * part),
     };
   };
   for (const [node, pods] of Map.groupBy(running, ({ spec }) => spec.nodeName ?? ''))

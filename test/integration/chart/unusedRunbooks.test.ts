@@ -18,7 +18,7 @@ const CPU_MILLIS: Readonly<Record<string, number>> = { web: 300, api: 200, crunc
 function usageOf({ metadata }: Pod, minute: number) {
   const app = metadata.labels?.['app'] ?? '';
   const cpuMillis = app === 'web' && minute === 30 ? 340 : (CPU_MILLIS[app] ?? 0);
-  return { cpuMillis, memoryBytes: 200 * 2 ** 20 };
+  return { cpuMillis, memoryBytes: 200 * 2 ** 20, peakBytes: 200 * 2 ** 20 };
 }
 
 const requesting = (cpu: string, memory: string) => ({

@@ -21,7 +21,8 @@ afterAll(async () => {
 /** Sends the usage reports that the node agents would send for a job. */
 async function report(job: string, cpuMillis: number): Promise<void> {
   for (const { metadata, spec } of await all.runningOf(job)) {
-    const pod = { uid: metadata.uid, cpuMillis, memoryBytes: 60 * 2 ** 20 };
+    const memoryBytes = 60 * 2 ** 20;
+    const pod = { uid: metadata.uid, cpuMillis, memoryBytes, peakBytes: memoryBytes };
     const body = {
       node: spec.nodeName,
       atMs: Date.now(),

@@ -3803,7 +3803,9 @@ spec:
                           - used
                         properties:
                           used:
-                            description: Peak usage of one instance.
+                            description: >-
+                              Peak usage of one instance. A peak of memory counts on each day on which its
+                              instance still runs.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -3814,6 +3816,11 @@ spec:
                             description: Memory limit at which an instance was killed because it ran out of memory.
                             type: string
                             maxLength: 32
+                          sampled:
+                            description: >-
+                              True if no node of an instance counted peaks of memory, so that a short one may
+                              be missing.
+                            type: boolean
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                     starts:
@@ -3865,7 +3872,7 @@ spec:
                     confidence:
                       description: >-
                         How sure the suggestion is: Low before a day has been measured, Medium before a week,
-                        and then High.
+                        and then High. It stays Medium where High would lower memory that was only sampled.
                       type: string
                       enum:
                         - Low

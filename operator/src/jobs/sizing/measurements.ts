@@ -88,6 +88,7 @@ export function recordSample(
     entry.history,
     {
       used: used && needOf(task, used, reading.isFull),
+      peakBytes: used?.peakBytes,
       killedAtBytes: killed,
       isSteady,
       isSample: isRun || reading.isSample,

@@ -1,12 +1,12 @@
 import { attached } from '../../../../common/model/attached.ts';
 import type { PodUsage } from '../../../../common/model/podUsage.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { Ceiling } from './reportSampler.ts';
+import { type Ceiling, NEVER_READ } from './reportSampler.ts';
 
 /**
  * Returns the Pod's highest memory usage at the time of an OOM kill. Considers only kills since
@@ -70,12 +70,21 @@ export const mayBeThrottled = (pod: Pod, usedMillis: number): boolean =>
  */
 const FULL_NODE_FACTOR = 2;
 
-/** Estimates the resources that a task needs. If throttled, it may have needed its whole request. */
+/** False for a borrower without a memory request of its own: it has nothing that it could free. */
+export const isSized = ({ pod, tier, revocable }: TaskView): boolean =>
+  tier !== 'revocable' ||
+  (amountOf(revocable, 'mem') === 0 && amountOf(podRequests(pod), 'mem') > 0);
+
+/**
+ * Estimates the resources that a task needs. If throttled, it may have needed its whole request.
+ * A borrower gets only the CPU that is left, which says nothing about its need, so that is omitted.
+ */
 export function needOf(
-  { pod, resources }: TaskView,
+  { pod, tier, resources }: TaskView,
   { cpuMillis, memoryBytes }: PodUsage,
   isNodeFull: boolean,
 ): Resources {
+  if (tier === 'revocable') return { mem: memoryBytes };
   const asked = resources['cpus'] ?? 0;
   const undelayed = isNodeFull ? Math.min(asked, FULL_NODE_FACTOR * cpuMillis) : 0;
   return {
@@ -86,10 +95,11 @@ export function needOf(
 
 /** The highest usage at which a task needs no more than `peak`. */
 export function ceilingOf(
-  { pod, resources }: TaskView,
+  { pod, tier, resources }: TaskView,
   { cpus = 0, mem = 0 }: Resources,
   isNodeFull: boolean,
 ): Ceiling {
+  if (tier === 'revocable') return { ...NEVER_READ, memoryBytes: mem };
   const coversRequest = cpus >= (resources['cpus'] ?? 0);
   const unthrottled = Math.ceil(throttledFromMillis(pod)) - 1;
   const delayed = isNodeFull ? Math.floor(cpus / FULL_NODE_FACTOR) : cpus;

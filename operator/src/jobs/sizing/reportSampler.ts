@@ -130,13 +130,16 @@ const busyMillis = ({ pods, nodeMillis }: UsageReport): number =>
     pods.reduce((sum, pod) => sum + pod.cpuMillis, 0),
   );
 
+const highestBytes = ({ memoryBytes, peakBytes = 0 }: PodUsage): number =>
+  Math.max(memoryBytes, peakBytes);
+
 const isWithinBounds = (report: UsageReport, { uids, ceilings, fullMillis }: LastRead): boolean =>
   uids.length === report.pods.length &&
   report.pods.every(
-    ({ uid, cpuMillis, memoryBytes }, at) =>
-      uid === uids[at] &&
-      cpuMillis <= (ceilings[2 * at] ?? -1) &&
-      memoryBytes <= (ceilings[2 * at + 1] ?? -1),
+    (pod, at) =>
+      pod.uid === uids[at] &&
+      pod.cpuMillis <= (ceilings[2 * at] ?? -1) &&
+      highestBytes(pod) <= (ceilings[2 * at + 1] ?? -1),
   ) &&
   busyMillis(report) < fullMillis;
 
@@ -153,7 +156,7 @@ function ceilingsThatHold({ pods }: UsageReport, last: LastRead): Map<string, Ce
     if (at === undefined) continue;
     const cpuMillis = last.ceilings[at] ?? 0;
     const memoryBytes = last.ceilings[at + 1] ?? 0;
-    if (pod.cpuMillis <= cpuMillis && pod.memoryBytes <= memoryBytes)
+    if (pod.cpuMillis <= cpuMillis && highestBytes(pod) <= memoryBytes)
       holding.set(pod.uid, { cpuMillis, memoryBytes });
   }
   return holding;

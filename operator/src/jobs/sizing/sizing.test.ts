@@ -14,6 +14,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { autoscalerOf } from '../../../../test/support/autoscalerOf.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
@@ -23,7 +24,7 @@ import {
   type TaskShape,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
-import { taskViewOf } from '../../tasks/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY, taskViewOf } from '../../tasks/taskView.ts';
 import { SizingBook } from './sizingBook.ts';
 import { type SizingStatus, withSizing } from './sizingStatus.ts';
 
@@ -61,11 +62,14 @@ interface Job {
 
 /** A ServiceJob with one instance that has just started. */
 function service(ask: Job = {}, shape: TaskShape = {}): Pod {
-  const { cpus = '1', mem = '1Gi' } = ask;
+  serviceJob(ask);
+  return instance({ ...ask, ...shape });
+}
+
+function serviceJob({ cpus = '1', mem = '1Gi' }: Job = {}): void {
   const template = { image: 'app:1', resources: { cpus, mem } };
   const made = all.make(SERVICE_JOBS, 'shop', { role: 'web', template });
   setStatus(made, { templateHash: 'hash-1' });
-  return instance({ ...ask, ...shape });
 }
 
 const setStatus = (object: KubeObject, status: object): void => {
@@ -78,6 +82,15 @@ const setStatus = (object: KubeObject, status: object): void => {
 const instance = (shape: TaskShape = {}): Pod =>
   all.pod(taskPod({ mem: '1Gi', ...shape, status: startedNow() }));
 
+/** A ServiceJob whose only instance borrows half a CPU, and has these other requests. */
+function borrower(others: { readonly [name: string]: string }): Pod {
+  serviceJob();
+  const pod = taskPod({ tier: 'revocable', status: startedNow() });
+  const resources = { requests: { ...others, [REVOCABLE_CPU]: '500' } };
+  const containers = [{ name: 'task', image: 'app:1', resources }];
+  return all.pod({ ...pod, spec: { ...pod.spec, containers } });
+}
+
 const startedNow = (): NonNullable<Pod['status']> => ({
   ...RUNNING,
   containerStatuses: [
@@ -88,13 +101,20 @@ const startedNow = (): NonNullable<Pod['status']> => ({
 interface Use {
   readonly cpus: number;
   readonly mib?: number;
+  /** The peak that the kernel has counted. Default: `mib`. */
+  readonly peakMib?: number | 'uncounted';
 }
 
 /** The agent reports the same use every minute. */
-async function uses(pod: Pod, { cpus, mib = 800 }: Use, forMs: number): Promise<void> {
+async function uses(
+  pod: Pod,
+  { cpus, mib = 800, peakMib = mib }: Use,
+  forMs: number,
+): Promise<void> {
+  const peakBytes = peakMib === 'uncounted' ? undefined : peakMib * MIB;
   const uid = pod.metadata.uid ?? '';
   for (let ms = 0; ms < forMs; ms += MINUTE) {
-    book.observe('node-1', [{ uid, cpuMillis: cpus, memoryBytes: mib * MIB }]);
+    book.observe('node-1', [{ uid, cpuMillis: cpus, memoryBytes: mib * MIB, peakBytes }]);
     await clock.advance(MINUTE);
   }
 }
@@ -122,6 +142,61 @@ function statusNow(instances = 1): {
     message: condition?.message,
   };
 }
+
+describe('a peak of memory between two samples', () => {
+  const SMALL = { cpus: '120m', mem: '400Mi' };
+
+  test('counts for the suggestion, but not for the usual use', async () => {
+    await uses(service(SMALL), { cpus: 100, mib: 50, peakMib: 150 }, 9 * HOUR);
+    const { sizing } = statusNow();
+    expect(sizing).toMatchObject({ confidence: 'High', suggested: { mem: '180Mi' } });
+    expect(parseResources(sizing?.usual)['mem']).toBeLessThan(70 * MIB);
+  });
+
+  test('is recorded from a report that is no sample', async () => {
+    const pod = service(SMALL);
+    await uses(pod, { cpus: 100, mib: 2 }, HOUR);
+    const used = { uid: pod.metadata.uid ?? '', cpuMillis: 100, memoryBytes: 2 * MIB };
+    book.observe('node-1', [{ ...used, peakBytes: 2 * MIB }]);
+    book.observe('node-1', [{ ...used, peakBytes: 150 * MIB }]);
+    expect(book.of('ServiceJob/apps/shop')?.peak['mem']).toBe(150 * MIB);
+  });
+
+  test('is forgotten a window after its instance has gone', async () => {
+    await uses(service(SMALL), { cpus: 100, mib: 2 }, HOUR);
+    await uses(instance({ ...SMALL, instance: 1 }), { cpus: 100, mib: 2 }, HOUR);
+    const [first, second] = [...all.api.all(PODS)] as [Pod, Pod];
+    await uses(first, { cpus: 100, mib: 2, peakMib: 150 }, HOUR);
+    await uses(second, { cpus: 100, mib: 2 }, 9 * HOUR);
+    expect(statusNow().sizing?.suggested).toMatchObject({ mem: '16Mi' });
+  });
+
+  test('may be missed where no kernel counts it, so no leader lowers memory there', async () => {
+    await uses(service(SMALL), { cpus: 100, mib: 2, peakMib: 'uncounted' }, 9 * HOUR);
+    const first = statusNow();
+    expect(first.oversized).toBeUndefined();
+    expect(first.sizing).toMatchObject({
+      confidence: 'Medium',
+      suggested: SMALL,
+      note: expect.stringContaining('only sampled'),
+    });
+    book = newBook();
+    expect(statusNow()).toEqual(first);
+  });
+
+  test('does not matter for the suggested CPU', async () => {
+    await uses(service(), { cpus: 100, peakMib: 'uncounted' }, 9 * HOUR);
+    const { sizing, oversized } = statusNow();
+    expect([sizing?.confidence, oversized]).toEqual(['High', 'True CpuUnused']);
+  });
+
+  test('is still known while an older node agent reports for a time', async () => {
+    const pod = service(SMALL);
+    await uses(pod, { cpus: 100, mib: 2, peakMib: 150 }, 8 * HOUR);
+    await uses(pod, { cpus: 100, mib: 2, peakMib: 'uncounted' }, 2 * HOUR);
+    expect(statusNow().sizing).toMatchObject({ confidence: 'High', suggested: { mem: '180Mi' } });
+  });
+});
 
 describe('a job that requests ten times its usage', () => {
   test('reports a smaller request that would suffice, and the resources this would save', async () => {
@@ -282,10 +357,19 @@ describe('(describe) the suggested request is never too low', () => {
     book.observe('node-1', [own], 63_000);
     expect(statusNow().oversized).toBe('False Fits');
   });
-  test('for a job that runs on revocable capacity', async () => {
-    await uses(service({}, { tier: 'revocable' }), { cpus: 10 }, 9 * HOUR);
+  test.each([
+    ['is BestEffort', {}],
+    ['borrows memory', { memory: '32Mi', [REVOCABLE_MEMORY]: `${2 ** 30}` }],
+  ])('for a borrower that %s', async (_what, requests) => {
+    await uses(borrower(requests), { cpus: 10 }, 9 * HOUR);
     expect(statusNow().sizing).toBeUndefined();
   });
+});
+
+test('a borrower of CPU gets a suggestion for its memory alone', async () => {
+  await uses(borrower({ cpu: '0', memory: '1Gi' }), { cpus: 900, mib: 100 }, 9 * HOUR);
+  const { sizing, oversized } = statusNow();
+  expect([sizing?.suggested, oversized]).toEqual([{ mem: '120Mi' }, 'True MemoryUnused']);
 });
 
 describe('unmeasured usage counts as unknown, not as low', () => {

@@ -28,6 +28,7 @@ import {
   sureSavesOf,
   usualOf,
 } from './measurements.ts';
+import { isSized } from './podSigns.ts';
 import {
   type Ceiling,
   fractionOf,
@@ -168,8 +169,7 @@ export class SizingBook {
       const { uid = '' } = pod.metadata;
       if (ceilings.has(uid)) continue;
       const task = chargedTaskOf(pod);
-      // Revocable tasks request no resources that could be freed for other tasks.
-      if (task?.jobKey === undefined || task.tier === 'revocable') continue;
+      if (task?.jobKey === undefined || !isSized(task)) continue;
       const used = usage.get(uid);
       const sample = { task, used, reading, nowMs: clock.nowMs() };
       if (pod.guest !== undefined) {

@@ -47,9 +47,10 @@ export function measuredOf(
 ): StoredUsage {
   return {
     measuredSeconds: Math.floor(measuredMsOf(history, periodMs) / 1000),
-    peaks: history.peaks.map(({ used, killedAtBytes }) => ({
+    peaks: history.peaks.map(({ used, killedAtBytes, isSampled }) => ({
       used: formatResources(used),
       ...(killedAtBytes === 0 ? {} : { killedAt: formatQuantity('mem', killedAtBytes) }),
+      ...(isSampled && { sampled: true }),
     })),
     ...(history.starts.length === 0
       ? {}
@@ -72,9 +73,10 @@ export function historyOf(stored: StoredUsage | undefined, periodMs: number): Us
 }
 
 const highsOf = ({ peaks, starts = [] }: StoredUsage): Highs => ({
-  peaks: peaks.map(({ used, killedAt }) => ({
+  peaks: peaks.map(({ used, killedAt, sampled }) => ({
     used: parseResources(used),
     killedAtBytes: parseQuantity('mem', killedAt ?? '0') ?? 0,
+    ...(sampled === true && { isSampled: true }),
   })),
   starts: starts.map(({ used }) => parseResources(used)),
 });

@@ -13,7 +13,7 @@ function borrowing(
   const usual = { tier: 'revocable', priority: 0, deleting: false, terminal: false } as const;
   const idle = { usedMillis: 0, usedBytes: 0, isGreedy: false, isEssential: false };
   return {
-    task: { key, createdAtMs: 0, ...usual, ...task } as BorrowingTask['task'],
+    task: { key, createdAtMs: 0, revocable: {}, ...usual, ...task } as BorrowingTask['task'],
     ...idle,
     ...use,
   };
@@ -43,6 +43,15 @@ test('under memory pressure, first evicts a task that uses more memory than it r
   const tasks = [borrowing('large', {}, { usedBytes: 50, usedMillis: 50 }), greedy];
   expect(chosen(MEMORY, tasks)).toEqual(['greedy', 'large']);
   expect(chosen(CPU, tasks)).toEqual(['large', 'greedy']);
+});
+
+test('under memory pressure, evicts a task that borrows memory before one that owns its memory', () => {
+  const tasks = [
+    borrowing('owns', { revocable: { cpus: 100 } }, { usedBytes: 50, usedMillis: 60 }),
+    borrowing('borrows', { revocable: { mem: 20 } }, { usedBytes: 10, usedMillis: 50 }),
+  ];
+  expect(chosen(MEMORY, tasks)).toEqual(['borrows', 'owns']);
+  expect(chosen(CPU, tasks)).toEqual(['owns', 'borrows']);
 });
 
 test('does not evict a nearly idle task for CPU, even if it has the lowest priority', () => {

@@ -1,3 +1,4 @@
+import { amountOf } from '../../../../common/model/resources.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The resource that a node still lacks after its node agent has throttled the revocable tasks. */
@@ -11,8 +12,8 @@ export interface BorrowingTask {
   readonly usedMillis: number;
   readonly usedBytes: number;
   /**
-   * True if the task uses more memory than it requested. This can happen because no memory limit
-   * enforces the request.
+   * True if the task uses more memory than it requested. This can happen if it is BestEffort, or
+   * if its limit is above its request.
    */
   readonly isGreedy: boolean;
   readonly isEssential: boolean;
@@ -33,7 +34,8 @@ const NOTICEABLE_MILLIS = 50;
 
 /**
  * Decides which revocable task on a node to evict. The tasks are ordered by these criteria:
- * 1. Under memory pressure only: tasks that use more memory than they requested.
+ * 1. Under memory pressure only: tasks that use more memory than they requested, and then tasks
+ *    that borrow memory. The others own the memory that they use.
  * 2. The lowest priority, and within it the spare tasks.
  * 3. The highest use of the scarce resource, so that few evictions are enough.
  * 4. The newest task.
@@ -53,8 +55,8 @@ export function decideRevocation(
   if (staying.length === 0 || waits) return undefined;
   const usedOf = (borrower: BorrowingTask): number =>
     need.kind === 'cpu' ? borrower.usedMillis : borrower.usedBytes;
-  const isFirst = ({ isGreedy }: BorrowingTask): number =>
-    Number(need.kind === 'memory' && isGreedy);
+  const blameOf = (borrower: BorrowingTask): number =>
+    need.kind === 'memory' ? blameForMemory(borrower) : 0;
   const minMillis = Math.min(
     NOTICEABLE_MILLIS,
     Math.max(...staying.map(({ usedMillis }) => usedMillis)) / 2,
@@ -64,7 +66,7 @@ export function decideRevocation(
   );
   const victims = candidates.toSorted(
     (a, b) =>
-      isFirst(b) - isFirst(a) ||
+      blameOf(b) - blameOf(a) ||
       a.task.priority - b.task.priority ||
       Number(a.isEssential) - Number(b.isEssential) ||
       usedOf(b) - usedOf(a) ||
@@ -72,6 +74,11 @@ export function decideRevocation(
       (a.task.key < b.task.key ? -1 : 1),
   );
   return { victims, why: whyOf(need) };
+}
+
+function blameForMemory({ task, isGreedy }: BorrowingTask): number {
+  if (isGreedy) return 2;
+  return amountOf(task.revocable, 'mem') > 0 ? 1 : 0;
 }
 
 function whyOf(need: RevocationNeed): string {

@@ -26,7 +26,7 @@ export interface Suggestion {
   readonly confidence: Confidence;
   /** The targets without which a lower request would be enough; at most one per resource. */
   readonly limitedBy: readonly ScalingTarget[];
-  /** Memory that would have been enough so far. Set if much more is requested and stays. */
+  /** Memory that would have been enough so far. Set if a saving that matters is withheld. */
   readonly memoryEstimateBytes: number | undefined;
 }
 
@@ -64,7 +64,8 @@ const LOWERABLE: Readonly<Record<Confidence, readonly SizedResource[]>> = {
  *
  * Guarantees:
  * - Lowers memory only after a whole window. A peak that was missed slows a task that lacks CPU,
- *   but kills one that lacks memory.
+ *   but kills one that lacks memory. For the same reason samples alone never lower it: the
+ *   confidence then stays Medium.
  * - Lowers one resource at a time, CPU first, because a heap that shrinks with its limit needs more
  *   CPU.
  * - At the measured usage, no autoscaler adds an instance because of a lowered request.
@@ -86,8 +87,14 @@ export function decideSuggestion(
   const lowerable = terms.confidence === undefined ? [] : LOWERABLE[confidence];
   const large = lowerable.find((name) => isLarge(asked, enough, name));
   const lowered = large ?? lowerable.find((name) => enough[name] < asked[name]);
+  if (lowered === 'mem' && peak.isSampled) {
+    const unsure = decideSuggestion(requested, highs, { ...terms, confidence: 'Medium' });
+    return unsure && { ...unsure, memoryEstimateBytes: enough.mem };
+  }
+  // A borrower neither requests CPU nor is it measured.
+  const hasCpu = asked.cpus > 0 || peak.used['cpus'] !== undefined;
   const suggested = resources({
-    ...max(asked, needed),
+    ...max(asked, hasCpu ? needed : { mem: needed.mem }),
     ...(lowered && { [lowered]: enough[lowered] }),
   });
   return {

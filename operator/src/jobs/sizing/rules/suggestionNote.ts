@@ -7,9 +7,14 @@ export function noteOf({
   limitedBy,
   memoryEstimateBytes,
   confidence,
+  peak,
 }: Suggestion): string | undefined {
   const notes = limitedBy.map(targetNote);
-  if (memoryEstimateBytes !== undefined) {
+  if (peak.isSampled && memoryEstimateBytes !== undefined) {
+    notes.push(
+      'memory is not lowered, because it is only sampled and a missed peak would kill an instance; to count peaks, upgrade the node agents, and nodes with cgroup v2 to Linux 5.19',
+    );
+  } else if (memoryEstimateBytes !== undefined) {
     const when =
       confidence === 'High'
         ? 'once the CPU request fits'

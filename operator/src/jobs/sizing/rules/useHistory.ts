@@ -7,6 +7,8 @@ export interface Peak {
   readonly used: Resources;
   /** Memory limit at which an instance was OOM-killed, or 0 if none was. */
   readonly killedAtBytes: number;
+  /** Set if memory is known from samples alone, which miss a short peak. */
+  readonly isSampled?: true;
 }
 
 /**
@@ -54,6 +56,8 @@ export const EMPTY_HISTORY: UseHistory = {
 export interface InstanceUse {
   /** Absent if usage was not measured. */
   readonly used?: Resources | undefined;
+  /** The highest memory usage in the instance's life. Absent if its node does not count it. */
+  readonly peakBytes?: number | undefined;
   readonly killedAtBytes?: number | undefined;
   /** True if the instance started long enough ago for its usage to be typical. */
   readonly isSteady: boolean;
@@ -64,14 +68,17 @@ export interface InstanceUse {
 /** The history with one more measurement. */
 export function withUse(
   history: UseHistory,
-  { used, killedAtBytes = 0, isSteady, isSample = true }: InstanceUse,
+  { used, peakBytes, killedAtBytes = 0, isSteady, isSample = true }: InstanceUse,
   { nowMs, periodMs }: { readonly nowMs: number; readonly periodMs: number },
 ): UseHistory {
   const [newest = NO_PEAK, ...older] = history.peaks;
-  const peak = peakOf(newest, isSteady ? used : undefined, killedAtBytes);
+  const highest = used && max(used, { mem: peakBytes ?? 0 });
+  const isSampled =
+    used === undefined ? newest.isSampled : peakBytes === undefined && !isCounted(newest);
+  const peak = peakOf(newest, isSteady ? highest : undefined, { killedAtBytes, isSampled });
   const peaks = peak === newest ? history.peaks : [peak, ...older];
-  if (used === undefined) return { ...history, peaks };
-  if (!isSteady) return { ...history, peaks, starts: withStart(history.starts, used) };
+  if (used === undefined || highest === undefined) return { ...history, peaks };
+  if (!isSteady) return { ...history, peaks, starts: withStart(history.starts, highest) };
   if (!isSample && history.cpus.weights.length > 0) return { ...history, peaks };
   return {
     ...history,
@@ -99,14 +106,26 @@ function higherOf(before: Resources, used: Resources): Resources {
     : before;
 }
 
-function peakOf(before: Peak, used: Resources = {}, killedAtBytes: number): Peak {
+function peakOf(
+  before: Peak,
+  used: Resources = {},
+  { killedAtBytes, isSampled = false }: { killedAtBytes: number; isSampled: boolean | undefined },
+): Peak {
   const highest = higherOf(before.used, used);
-  if (highest === before.used && killedAtBytes <= before.killedAtBytes) return before;
+  const isSame = highest === before.used && isSampled === (before.isSampled ?? false);
+  if (isSame && killedAtBytes <= before.killedAtBytes) return before;
   return {
     used: highest,
     killedAtBytes: Math.max(before.killedAtBytes, killedAtBytes),
+    ...(isSampled && { isSampled }),
   };
 }
+
+/**
+ * Whether a kernel counted the peak of at least one instance. That one stands for the others, so an
+ * old node or node agent among newer ones takes no suggestion away.
+ */
+const isCounted = ({ used, isSampled }: Peak): boolean => !isEmpty(used) && !isSampled;
 
 /** The history after `elapsedMs` more of measured time. */
 export function withTime(history: UseHistory, elapsedMs: number, periodMs: number): UseHistory {
@@ -171,6 +190,7 @@ export type Highs = Pick<UseHistory, 'peaks' | 'starts'>;
 export const highestOf = ({ peaks, starts }: Highs): Peak => ({
   used: [...peaks.map(({ used }) => used), ...starts].reduce(max, {}),
   killedAtBytes: Math.max(0, ...peaks.map(({ killedAtBytes }) => killedAtBytes)),
+  ...(peaks.some(({ isSampled }) => isSampled) && !peaks.some(isCounted) && { isSampled: true }),
 });
 
 /**
