@@ -2,10 +2,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { LABEL } from '../../../common/model/labels.ts';
 import { processNamesOf } from '../../../common/model/processes/runnerLayout.ts';
 import { formatRows } from '../../../common/model/processes/runnerLog.ts';
+import { add } from '../../../common/model/resources.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../common/schema/podRequests.ts';
+import { splitRevocable } from '../../../operator/src/tasks/taskView.ts';
 import type { HttpFrontOptions } from '../../support/fakeApi/httpFront.ts';
 import type { PodStep } from '../../support/kubelets/kubelets.ts';
 import type { WholeOperator } from '../../support/wholeOperator.ts';
@@ -44,7 +46,8 @@ export function reportUsage({ api, usage }: WholeOperator): void {
     const rng = createSeededRng(pod.metadata.labels?.[LABEL.job] ?? '');
     const wave = Math.sin(api.clock.nowMs() / 400_000 + rng.next() * 6);
     const part = 0.25 + rng.next() * 0.45;
-    const { cpus = 0, mem = 0 } = podRequests(pod);
+    const { resources, revocable } = splitRevocable(podRequests(pod));
+    const { cpus = 0, mem = 0 } = add(resources, revocable);
     return {
       uid: pod.metadata.uid ?? '',
       cpuMillis: Math.round(cpus * part * (1 + wave / 4)),
