@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob, Deployment } from './controllers.ts';
@@ -66,4 +66,40 @@ test('a service without a Pod gathers instead of an older Job of its role', asyn
   small.remove();
   await world.until(() => api.running.length === 1, 20);
   expect(large.created).toBe(1);
+});
+
+describe('a production Job that gathers beside the room of an expected child', () => {
+  const inGang = { 'mezzo.dev/gang': 'build' };
+
+  /** Of 6 CPUs, two small Jobs have 2, the parent has 1, and 1 is held for its child. `large` needs 5. */
+  async function start() {
+    const world = await GuestWorld.start({ nodes: [6] });
+    const small = await world.launch(BatchJob, 'web/small', 1, { tier, cpus: 1.5 });
+    const annotations = { ...inGang, 'mezzo.dev/children': '1' };
+    const parent = await world.launch(BatchJob, 'batch/parent', 1, { annotations });
+    const large = world.run(BatchJob, 'web/large', 1, { tier, cpus: 5 });
+    await world.pass(5);
+    const late = await world.launch(BatchJob, 'web/late', 1, { tier, cpus: 0.5 });
+    await world.until(() => gathers(world, 'web'), 60);
+    await world.pass(5);
+    const endSmallJobs = () => [small, late].map((job) => job.remove());
+    const createChild = () => world.run(BatchJob, 'batch/child', 1, { annotations: inGang });
+    return { world, parent, large, endSmallJobs, createChild };
+  }
+
+  test('leaves that room to the child while it cannot start itself', async () => {
+    const { world, large, endSmallJobs, createChild } = await start();
+    const child = createChild();
+    await world.until(() => child.running.length === 1, 10);
+    expect(gathers(world, 'web')).toBe(true);
+    endSmallJobs();
+    await world.until(() => large.running.length === 1, 20);
+  });
+
+  test('takes that room as soon as it is all that it lacks', async () => {
+    const { world, parent, large, endSmallJobs } = await start();
+    endSmallJobs();
+    await world.until(() => large.running.length === 1, 20);
+    expect(parent.created).toBe(1);
+  });
 });

@@ -120,7 +120,9 @@ export function choosePlaces(
       pool,
     ) > 0;
   const rivals = isGang ? alike : hasAgent ? [] : alike.slice(-1);
-  return { ...places, displaced: [...new Set([...here, ...rivals])] };
+  // A running gang keeps the room of its expected members until the group can start (`lostPlaces`).
+  const displaced = [...here, ...rivals].filter(({ open }) => !open.some(({ isIdle }) => isIdle));
+  return { ...places, displaced: [...new Set(displaced)] };
 }
 
 /** Returns how many more agents may gather room. Unstarted gangs are exempt from this limit. */

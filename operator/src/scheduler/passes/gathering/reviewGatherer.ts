@@ -23,8 +23,9 @@ export function reviewGatherer(
 ): Review {
   const { forecast, gathered } = state;
   const { record, group, pool } = gatherer;
-  const isWaiting = (place: JudgedPlace): boolean =>
-    place.group !== undefined && fits(place.group.resources, place.hold.resources);
+  const lost = gatherer.open.some(({ isIdle }) => isIdle) ? lostPlaces(state, gatherer) : [];
+  const isWaiting = ({ group: own, hold }: JudgedPlace): boolean =>
+    own !== undefined && fits(own.resources, hold.resources) && !lost.includes(hold);
   const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
   // `awaiting` lists the instances that wait for running tasks to end. The list is empty for a gang
   // in phase Starting, because such a gang waits only for terminating tasks.
@@ -65,6 +66,17 @@ export function reviewGatherer(
         ? checked.freeAtMs + START_MARGIN_MS
         : (timeOf(record.startsBy) ?? Number.POSITIVE_INFINITY),
   });
+}
+
+/**
+ * Returns the holds of expected members in whose room another workload can now start. Only one that
+ * began to gather after `gang` counts, because only more important work may begin on such an agent.
+ */
+function lostPlaces({ gathered }: GatheredState, gang: JudgedGatherer) {
+  const ready = gathered.gatherers
+    .filter(({ record }) => record.phase === 'Gathering' && record.since >= gang.record.since)
+    .flatMap(({ places, open }) => places.filter((place) => !open.includes(place)));
+  return gathered.takenOn(new Set(ready.map(({ hold }) => hold.agent)));
 }
 
 type Place = Pick<JudgedPlace, 'hold' | 'group'>;
