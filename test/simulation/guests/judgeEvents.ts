@@ -247,6 +247,12 @@ function mayRoleBe(
   return test(role?.spec) || (role !== undefined && facts.hasEdit(role, sinceMs));
 }
 
+/** A gang of guests backs off only after a member that showed an error has been stopped. */
+const hadStuckMember = ({ facts, guest }: Subject): boolean =>
+  facts
+    .podsOf(guest.owner ?? '')
+    .some(({ firstErrorMs, stopped }) => firstErrorMs !== undefined && stopped);
+
 /** The reasons for which a guest waits. The objects do not show whether those without a test are true. */
 const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | undefined } = {
   Pending: undefined,
@@ -284,6 +290,7 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
     const hasKey = (node: Node) => key === undefined || node.metadata.labels?.[key] !== undefined;
     return facts.nodes.every((node) => facts.hasEdit(node, sinceMs) || !hasKey(node));
   },
+  GangBackOff: hadStuckMember,
   NamespaceNotAllowed: undefined,
   InvalidSetting: undefined,
   QueueNotFound: undefined,
