@@ -8,6 +8,7 @@ import { type Amounts, type Job, type LivePod, waitingCount } from '../../untidy
 import { templateOf } from '../../untidy/observer.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, demandOf, roomFor } from './demands.ts';
+import { isPausedForDeadNodes } from './isPausedForDeadNodes.ts';
 import type { Verdict } from './judge.ts';
 import { historyOf, neverStarts, objectOf, openWindows, type Rest, recordOf } from './restScene.ts';
 
@@ -160,7 +161,11 @@ function faultOfService(rest: Rest, job: SharedJob): Verdict['fault'] {
   );
   // An extra instance is needed while a wanted instance is still old, or may be drained.
   if (-missing > (old.length > 1 || leaving.length > 0 ? 1 : 0)) return 'an extra instance remains';
-  const room = old.length > 0 && !hasFailedEverywhere(rest, job) && roomOfUpdate(rest, job, old);
+  const goesOn =
+    old.length > 0 &&
+    !hasFailedEverywhere(rest, job) &&
+    !isPausedForDeadNodes(rest.facts, objectOf(rest.facts, job) as ServiceJobObject);
+  const room = goesOn && roomOfUpdate(rest, job, old);
   return room && `an update does not use ${room}`;
 }
 

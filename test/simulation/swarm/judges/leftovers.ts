@@ -16,6 +16,7 @@ import { countFinished } from '../../safety/facts/demand.ts';
 import { type Facts, isOpen } from '../../safety/facts/facts.ts';
 import { isActive, type PodRecord } from '../../safety/facts/podRecord.ts';
 import type { JudgeOf } from '../run.ts';
+import { isPausedForDeadNodes } from './isPausedForDeadNodes.ts';
 
 /** Longer than the operator remembers a write whose outcome it does not know. */
 const PATIENCE_MS = 150_000;
@@ -75,8 +76,11 @@ function runsWrongImage(facts: Facts, job: ServiceJobObject): boolean {
   if (!image || active.every(({ pod }) => pod.spec.containers[0]?.image === image)) return false;
   const hasRoom =
     active.length === job.spec.instances && active.every((record) => leavesRoom(facts, record));
-  if (!hasRoom) facts.cases.note('leftovers', 'a new image may lack room');
-  return hasRoom;
+  const excuse =
+    (!hasRoom && 'a new image may lack room') ||
+    (isPausedForDeadNodes(facts, job) && 'nodes have died under the new image');
+  if (excuse) facts.cases.note('leftovers', excuse);
+  return !excuse;
 }
 
 function hasWrongResult(facts: Facts, job: AdhocJobObject): boolean {
