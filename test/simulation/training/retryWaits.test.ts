@@ -5,6 +5,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, type AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
+import { showsPassedRoom } from '../../../operator/src/scheduler/queue/retryWaits.ts';
 import type { ConfigChanges } from '../../support/testOperator.ts';
 import { job, PRODUCTION, quota, reclaiming, Trial } from '../../support/trial.ts';
 import { onHost } from '../guests/guestPlan.ts';
@@ -65,6 +66,7 @@ describe('a retry on a full cluster', () => {
       /1 agent is avoided, because a task of the job failed there; .*the retry waits for an agent on which the job has not failed, until \S+ at the latest, and evicts nothing meanwhile$/,
     );
     expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
+    expect(showsPassedRoom({ status: statusOf() })).toBe(true);
     const leftSeconds = (Date.parse(until) - trial.clock.nowMs()) / 1000;
     expect(Math.round((leftSeconds + 70) / 60)).toBe(60);
     await trial.play([], leftSeconds - 1);

@@ -25,7 +25,7 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { contextAlone, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
-import type { Demand, Workload } from '../workload.ts';
+import type { Demand } from '../workload.ts';
 
 export interface RetryWait {
   readonly avoided: readonly AgentId[];
@@ -104,7 +104,9 @@ export class RetryWaits {
     const { world, workloads, clock, allocation, holdsOf } = this.#options;
     const former = this.#entries.get(key)?.waits;
     const hadPassed = (pod: string): boolean =>
-      former?.size ? former.get(pod)?.state === 'passedRoom' : showsPassedRoom(workloads.get(key));
+      former?.size
+        ? former.get(pod)?.state === 'passedRoom'
+        : showsPassedRoom(workloads.get(key)?.object);
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
     const forgottenMs = new Map(failures.map(({ instance, untilMs }) => [instance, untilMs]));
     const retries = pending.filter(({ task }) => forgottenMs.has(task.instance) && mayWait(task));
@@ -197,11 +199,13 @@ export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): Ta
   }));
 }
 
+/** No field of the status has the state `passedRoom`, so these stored words must not change. */
 const PASSED_ROOM = ', and evicts nothing meanwhile';
 
-function showsPassedRoom(workload: Workload | undefined): boolean {
-  const object = workload?.object as { status?: { pending?: { summary: string } } } | undefined;
-  return object?.status?.pending?.summary.includes(PASSED_ROOM) === true;
+/** Reads from a workload's object what `describeRetryWait` has put into its status. */
+export function showsPassedRoom(object: object | undefined): boolean {
+  const { status } = (object ?? {}) as { status?: { pending?: { summary: string } } };
+  return status?.pending?.summary.includes(PASSED_ROOM) === true;
 }
 
 export const describeRetryWait = ({ untilMs, state }: RetryWait): string =>
