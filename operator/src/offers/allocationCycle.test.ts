@@ -3,13 +3,12 @@ import { agentId, frameworkId, offerId, rolePath, taskId } from '../../../common
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
-import { NO_METRICS, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { testLoop } from '../../../test/support/testLoop.ts';
 import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import type { Hold } from '../capacity/hold.ts';
-import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
-import { AllocationLoop } from './allocationLoop.ts';
+import type { AllocationLoop } from './allocationLoop.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 
 const FRAMEWORK = {
@@ -27,28 +26,15 @@ const LAUNCH = {
 
 /** Its cycles pause after every step. */
 function pausingLoop(
-  { world, kube }: OperatorWorld,
+  all: OperatorWorld,
   clock: FakeClock,
   holds: readonly Hold[] = [],
   launcher = new HandLauncher(),
 ): AllocationLoop {
-  const shared = { world, kube, clock, log: silentLog, signal: new AbortController().signal };
-  return new AllocationLoop({
-    ...shared,
-    frameworkReservations: createFrameworkReservations(shared),
+  return testLoop(all, clock, {
     launcher,
-    metrics: NO_METRICS,
-    epoch: () => 1,
-    mayAct: () => true,
     holds: () => [...holds],
-    reservations: () => new Map(),
-    inMaintenance: () => new Set(),
-    unavailable: () => new Map(),
-    onBackOff: () => undefined,
-    batchMs: 10,
     sliceMs: 0,
-    safetyNetMs: 5_000,
-    offerTimeoutMs: 60_000,
     allocate: { minAllocatable: [], mode: 'mezzo', fairnessExclude: [] },
   });
 }

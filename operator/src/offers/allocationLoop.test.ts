@@ -14,17 +14,16 @@ import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { AGENTS, QUOTAS, type QuotaObject, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
 import { NO_METRICS, nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { testLoop } from '../../../test/support/testLoop.ts';
 import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { matchesNode } from '../placement/podRules/nodeSelector.ts';
-import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { Launch } from '../tasks/launcher.ts';
-import { AllocationLoop } from './allocationLoop.ts';
+import type { AllocationLoop } from './allocationLoop.ts';
 import type { BackOff } from './offerBackOffs.ts';
 import type { LaunchRequest } from './types.ts';
 
@@ -66,11 +65,8 @@ beforeEach(() => {
   backOffs = [];
   counted = [];
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
-  loop = new AllocationLoop({
-    world: all.world,
+  loop = testLoop(all, clock, {
     launcher,
-    clock,
-    log: silentLog,
     metrics: {
       ...NO_METRICS,
       rescind: (reason) => counted.push(`rescind ${reason}`),
@@ -83,22 +79,10 @@ beforeEach(() => {
     epoch: () => 3,
     mayAct: () => mayAct,
     holds: () => holds,
-    frameworkReservations: createFrameworkReservations({
-      world: all.world,
-      kube: all.kube,
-      clock,
-      log: silentLog,
-      signal: new AbortController().signal,
-    }),
     reservations: () => reservations,
     inMaintenance: () => maintained,
     unavailable: () => away,
     onBackOff: (backOff) => backOffs.push(backOff),
-    batchMs: 10,
-    sliceMs: 8,
-    safetyNetMs: 5_000,
-    offerTimeoutMs: 60_000,
-    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
   });
   loop.start();
 });

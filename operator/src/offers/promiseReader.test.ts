@@ -2,14 +2,12 @@ import { expect, test } from '@jest/globals';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog as log } from '../../../test/support/frameworkHarness.ts';
-import { HandLauncher, Member } from '../../../test/support/loopFakes.ts';
-import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { Member } from '../../../test/support/loopFakes.ts';
+import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { testLoop } from '../../../test/support/testLoop.ts';
 import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
-import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
-import { AllocationLoop } from './allocationLoop.ts';
 
 const [id, role] = [frameworkId('f'), rolePath('web')];
 
@@ -17,31 +15,11 @@ const [id, role] = [frameworkId('f'), rolePath('web')];
 async function withTwoOffers() {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
-  const [{ world, kube }, { signal }] = [all, new AbortController()];
   const holds: Hold[] = [];
   const reservations = new Map<string, AgentReservation[]>();
   for (const name of ['node-1', 'node-2']) all.node(name, { cpu: '4', memory: '4Gi', pods: '10' });
   all.make(QUOTAS, 'web', { role, limits: { cpus: '8' } });
-  const loop = new AllocationLoop({
-    world,
-    launcher: new HandLauncher(),
-    clock,
-    log,
-    metrics: NO_METRICS,
-    epoch: () => 3,
-    mayAct: () => true,
-    holds: () => holds,
-    frameworkReservations: createFrameworkReservations({ world, kube, clock, log, signal }),
-    reservations: () => reservations,
-    inMaintenance: () => new Set(),
-    unavailable: () => new Map(),
-    onBackOff: () => undefined,
-    batchMs: 10,
-    sliceMs: 8,
-    safetyNetMs: 5_000,
-    offerTimeoutMs: 60_000,
-    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
-  });
+  const loop = testLoop(all, clock, { holds: () => holds, reservations: () => reservations });
   loop.start();
   const [member, capabilities] = [new Member(), { revocable: false, gpu: false }];
   loop.scheduling.register({ id, roles: [role], suppressedRoles: [], capabilities }, member);

@@ -17,10 +17,9 @@ import {
   RUNNING,
   taskPod,
 } from '../../../test/support/operatorWorld.ts';
+import { testLoop } from '../../../test/support/testLoop.ts';
 import type { HoldPurpose } from '../capacity/hold.ts';
-import { AllocationLoop } from '../offers/allocationLoop.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
-import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createLauncher } from '../tasks/launcher.ts';
 import { explainWaiting, type WaitingGroup } from './answers/explainWaiting.ts';
 import type { HoldSource } from './holds/holdBook.ts';
@@ -163,22 +162,7 @@ function startLeader(sliceMs?: number) {
     retentionMs: 60_000,
   });
   const holds = new Holds({ ...shared, launcher, allocation }, [bookings]);
-  const loop = new AllocationLoop({
-    ...shared,
-    launcher,
-    holds: () => holds.list(),
-    mayAct: () => true,
-    reservations: () => new Map(),
-    frameworkReservations: createFrameworkReservations(shared),
-    inMaintenance: () => new Set(),
-    unavailable: () => new Map(),
-    onBackOff: () => undefined,
-    batchMs: 10,
-    sliceMs: 8,
-    safetyNetMs: 5_000,
-    offerTimeoutMs: 60_000,
-    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
-  });
+  const loop = testLoop(all, clock, { launcher, holds: () => holds.list() });
   const scheduler = new WorkloadScheduler({
     jobUse: loop.state.pastUse().jobs,
     shareTree: () => ({ total: {}, nodesOf: () => [] }),

@@ -9,16 +9,16 @@ import { POOLS, QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { Member } from '../../../../test/support/loopFakes.ts';
-import { NO_METRICS, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { booksOf } from '../../../../test/support/shareBooks.ts';
+import { testLoop } from '../../../../test/support/testLoop.ts';
 import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
 import { type RoomSearch, Rooms } from '../../allocator/rooms.ts';
 import type { Hold } from '../../capacity/hold.ts';
-import { AllocationLoop } from '../../offers/allocationLoop.ts';
+import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import { Matcher } from '../../placement/matcher.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
-import { createFrameworkReservations } from '../../reservations/frameworkReservations.ts';
 import { createLauncher } from '../../tasks/launcher.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
@@ -81,26 +81,16 @@ function newLoop(): AllocationLoop {
     retentionMs: 60_000,
     prepare: (pod) => new Promise((done) => (replies ? replies.push(() => done(pod)) : done(pod))),
   });
-  return new AllocationLoop({
-    ...shared,
+  return testLoop(all, clock, {
     launcher: {
       ...launcher,
       launch: (launch, done) =>
         failure ? done({ kind: 'failed', failure }) : launcher.launch(launch, done),
     },
-    frameworkReservations: createFrameworkReservations(shared),
-    metrics: NO_METRICS,
     mayAct: () => mayAct,
     holds: () => holds,
-    reservations: () => new Map(),
-    inMaintenance: () => new Set(),
-    unavailable: () => new Map(),
-    onBackOff: () => undefined,
     batchMs: 0,
     sliceMs: 0,
-    safetyNetMs: 5_000,
-    offerTimeoutMs: 60_000,
-    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
   });
 }
 
