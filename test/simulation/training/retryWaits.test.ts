@@ -66,7 +66,7 @@ describe('a retry on a full cluster', () => {
       /1 agent is avoided, because a task of the job failed there; .*the retry waits for an agent on which the job has not failed, until \S+ at the latest, and evicts nothing meanwhile$/,
     );
     expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
-    expect(showsPassedRoom({ status: statusOf() })).toBe(true);
+    expect(showsPassedRoom({ object: { status: statusOf() } })).toBe(true);
     const leftSeconds = (Date.parse(until) - trial.clock.nowMs()) / 1000;
     expect(Math.round((leftSeconds + 70) / 60)).toBe(60);
     await trial.play([], leftSeconds - 1);

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { describeRetryWait, type RetryWait, showsPassedRoom } from './retryWaits.ts';
 
-const withSummary = (summary: string) => ({ status: { pending: { summary } } });
+const withSummary = (summary: string) => ({ object: { status: { pending: { summary } } } });
 
 test.each<[RetryWait['state'], boolean]>([
   ['backingOff', false],
@@ -22,5 +22,9 @@ test('the words stay the same, because an operator of another release may have s
 });
 
 test('a workload without a report has not passed room', () => {
-  expect([undefined, {}, { status: {} }].map(showsPassedRoom)).toEqual([false, false, false]);
+  expect([undefined, { object: {} }, { object: { status: {} } }].map(showsPassedRoom)).toEqual([
+    false,
+    false,
+    false,
+  ]);
 });

@@ -104,9 +104,7 @@ export class RetryWaits {
     const { world, workloads, clock, allocation, holdsOf } = this.#options;
     const former = this.#entries.get(key)?.waits;
     const hadPassed = (pod: string): boolean =>
-      former?.size
-        ? former.get(pod)?.state === 'passedRoom'
-        : showsPassedRoom(workloads.get(key)?.object);
+      former?.size ? former.get(pod)?.state === 'passedRoom' : showsPassedRoom(workloads.get(key));
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
     const forgottenMs = new Map(failures.map(({ instance, untilMs }) => [instance, untilMs]));
     const retries = pending.filter(({ task }) => forgottenMs.has(task.instance) && mayWait(task));
@@ -199,12 +197,11 @@ export function withRetryWait(group: TaskGroup, wait: RetryWait | undefined): Ta
   }));
 }
 
-/** No field of the status has the state `passedRoom`, so these stored words must not change. */
+/** A new leader finds the state `passedRoom` by these words in a status, so they must not change. */
 const PASSED_ROOM = ', and evicts nothing meanwhile';
 
-/** Reads from a workload's object what `describeRetryWait` has put into its status. */
-export function showsPassedRoom(object: object | undefined): boolean {
-  const { status } = (object ?? {}) as { status?: { pending?: { summary: string } } };
+export function showsPassedRoom(workload: { readonly object: object } | undefined): boolean {
+  const { status } = (workload?.object ?? {}) as { status?: { pending?: { summary: string } } };
   return status?.pending?.summary.includes(PASSED_ROOM) === true;
 }
 
