@@ -25,7 +25,7 @@ function request() {
   for (const endMs = usedMs() + WORK_MS; usedMs() < endMs; ) step();
   latencies.push(performance.now() - dueMs);
   dueMs += everyMs;
-  setTimeout(request, dueMs - performance.now() + 1);
+  setTimeout(request, Math.max(0, dueMs - performance.now()) + 1);
 }
 async function run(mode, seconds) {
   [steps, latencies] = [0, []];

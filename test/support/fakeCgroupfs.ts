@@ -17,6 +17,8 @@ export interface FakePod {
   demandMillis: number;
   /** The Pod's CPU limit, as set in its spec. */
   readonly limitMillis?: number;
+  /** Share of the time that its threads wait even on an idle machine, as when two wake on one CPU. */
+  ownWaitPermille?: number;
   /** CPUs that the kubelet's static CPU manager assigned to the Pod's container. */
   readonly pinnedCpus?: number;
 }
@@ -80,6 +82,8 @@ export class FakeCgroupfs implements CgroupFiles {
   #files = new MemoryHostFiles();
   #busyUsec = 10_000_000;
   #waitUsec = 0;
+  /** Idle time of each CPU. Pinned Pods have the first CPUs. */
+  readonly #idleUsec: number[] = [];
   #delayUsec = 0;
 
   constructor(options: FakeCgroupfsOptions) {
@@ -162,6 +166,12 @@ export class FakeCgroupfs implements CgroupFiles {
       most: group.reduce((sum, pod) => sum + mostOf(pod), 0),
     });
     const forGroups = shared(capacity, groups.map(clientOf));
+    const idleShare = 1 - forGroups.reduce((sum, millis) => sum + millis, 0) / capacity;
+    const pinnedShare = 1 - pinned.reduce((sum, pod) => sum + pod.demandMillis, 0) / (taken * 1000);
+    for (let cpu = 0; cpu < this.#options.cpus; cpu += 1) {
+      const share = Math.max(0, cpu < taken ? pinnedShare : idleShare);
+      this.#idleUsec[cpu] = (this.#idleUsec[cpu] ?? 0) + share * ms * 1000;
+    }
     for (const [index, group] of groups.entries()) {
       const parts = shared(
         forGroups[index] ?? 0,
@@ -252,7 +262,8 @@ export class FakeCgroupfs implements CgroupFiles {
   #spend(pod: LivePod, millis: number, ms: number): void {
     pod.usageUsec += millis * ms;
     this.#busyUsec += millis * ms;
-    const waitUsec = Math.min(1000, Math.max(0, pod.demandMillis - millis)) * ms;
+    const waitUsec =
+      Math.min(1000, Math.max(pod.ownWaitPermille ?? 0, pod.demandMillis - millis)) * ms;
     pod.waitUsec += waitUsec;
     this.#waitUsec += waitUsec / this.#options.cpus;
     this.#delayUsec += waitUsec;
@@ -289,6 +300,7 @@ export class FakeCgroupfs implements CgroupFiles {
       ),
     );
     files.write(procFiles(cpus, Math.floor(this.#busyUsec / 10_000)));
+    files.write({ '/proc/stat': this.#withIdleTimes(files.readText('/proc/stat') ?? '') });
     const availableKib = Math.floor(this.availableBytes / 1024);
     files.write({ '/proc/meminfo': `MemTotal: 8388608 kB\nMemAvailable: ${availableKib} kB\n` });
     files.write(this.#podsMemoryFiles());
@@ -306,11 +318,7 @@ export class FakeCgroupfs implements CgroupFiles {
     }
     for (const [index, pod] of pods.entries()) {
       const directory = this.#directoryOf(pod);
-      if (pod.pinnedCpus !== undefined) {
-        const root =
-          version === 1 ? directory.replace(`${MOUNT}/cpu/`, `${MOUNT}/cpuset/`) : directory;
-        files.write({ [`${root}/${CONTAINER}/cpuset.cpus`]: `0-${pod.pinnedCpus - 1}\n` });
-      }
+      files.write(this.#cpusetOf(pod));
       if (threadWaits) files.write(this.#processOf(pod, 100 + index));
       const stat = `usage_usec ${Math.floor(pod.usageUsec)}\nnr_throttled ${pod.timesThrottled}\n`;
       files.write({ [`${directory}/cpu.stat`]: stat });
@@ -347,6 +355,27 @@ export class FakeCgroupfs implements CgroupFiles {
       [`${prefix}.${usage}`]: `${heldBytes + cacheBytes}\n`,
       [`${prefix}.stat`]: `${cache} ${cacheBytes}\n`,
     };
+  }
+
+  #withIdleTimes(stat: string): string {
+    const ticksOf = (cpu: string): number =>
+      Math.floor((this.#idleUsec[Number(cpu)] ?? 0) / 10_000);
+    return stat.replaceAll(
+      /^cpu(\d+) 0 0 0 0/gm,
+      (_, cpu: string) => `cpu${cpu} 0 0 0 ${ticksOf(cpu)}`,
+    );
+  }
+
+  /** The static CPU manager gives a pinned Pod its own CPUs, and every other Pod the rest. */
+  #cpusetOf(pod: LivePod): { [path: string]: string } {
+    const taken = [...this.#pods.values()].reduce((sum, { pinnedCpus = 0 }) => sum + pinnedCpus, 0);
+    if (taken === 0) return {};
+    const list =
+      pod.pinnedCpus === undefined
+        ? `${taken}-${this.#options.cpus - 1}`
+        : `0-${pod.pinnedCpus - 1}`;
+    const root = this.#directoryOf(pod).replace(`${MOUNT}/cpu/`, `${MOUNT}/cpuset/`);
+    return { [`${root}/${CONTAINER}/cpuset.cpus`]: `${list}\n` };
   }
 
   #processOf(pod: LivePod, pid: number): { [path: string]: string } {

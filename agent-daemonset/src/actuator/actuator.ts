@@ -47,14 +47,14 @@ export type NotLending =
   | 'cannotLimit'
   /** Memory is low, so a new borrower would soon be evicted. */
   | 'memoryShort'
-  /** Borrowers are already limited. */
+  /** Borrowers are already limited to less than they have borrowed. */
   | 'ownersNeedCpu';
 
 export interface ActuatorTick {
   /** UIDs of the possible borrowers: all Pods that are not Guaranteed. */
   readonly others: readonly string[];
   readonly eviction: EvictionRequest | undefined;
-  /** Whether revocable Pods may be limited to less than they have borrowed. */
+  /** Whether revocable Pods are limited to less than they have borrowed. */
   readonly isLimiting: boolean;
   /** Undefined if lending is safe. */
   readonly notLending: NotLending | undefined;
@@ -185,12 +185,12 @@ export class Actuator {
       const notLending = role === 'standby' ? 'secondAgent' : 'noActuator';
       return { others, eviction: undefined, isLimiting: false, notLending };
     }
-    const { budgetMillis, sharing } = step.state;
     return {
       others,
       eviction: step.eviction,
-      isLimiting: budgetMillis !== undefined || (sharing.factor ?? 1) < 1,
-      notLending: this.#notLending(reading.reportsWaiting),
+      isLimiting: step.isShort,
+      notLending:
+        this.#notLending(reading.reportsWaiting) ?? (step.isShort ? 'ownersNeedCpu' : undefined),
     };
   }
 
@@ -289,6 +289,6 @@ export class Actuator {
     if (nowMs - (this.#unseenMs ?? nowMs) > MISSING_CGROUP_GRACE_MS) return 'noCgroups';
     if (nowMs - (this.#state.memoryShortMs ?? -Infinity) < LOW_MEMORY_PAUSE_MS)
       return 'memoryShort';
-    return this.#state.budgetMillis === undefined ? undefined : 'ownersNeedCpu';
+    return undefined;
   }
 }

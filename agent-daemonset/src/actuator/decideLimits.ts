@@ -1,6 +1,7 @@
+import { decideBudget } from './decideBudget.ts';
 import { decideEviction } from './decideEviction.ts';
 import { decideSharing, sizeOf } from './decideSharing.ts';
-import { averageLoads, type Interval, measure } from './measure.ts';
+import { averageLoads, measure } from './measure.ts';
 import { isMemoryShort, nextMemoryMark } from './memoryNeed.ts';
 import {
   type ActuatorConfig,
@@ -18,6 +19,8 @@ export interface ActuatorStep {
   readonly state: ActuatorState;
   /** CPU limit of each revocable Pod in millicores; undefined means no limit. */
   readonly limits: ReadonlyMap<string, number | undefined>;
+  /** Whether the borrowers are limited to less than they have borrowed, or to almost nothing. */
+  readonly isShort: boolean;
   readonly eviction: EvictionRequest | undefined;
 }
 
@@ -72,36 +75,49 @@ export function decideLimits(
   );
   const borrowedMs =
     (interval?.borrowedMillis ?? 0) >= ACTIVE_MILLIS ? reading.monotonicMs : known.borrowedMs;
-  // While borrowers use no CPU, they cannot be the reason why owners wait.
-  const pressed =
-    waiting.length > 0 &&
-    reading.monotonicMs - (borrowedMs ?? -Infinity) <= activeMsOf(known, pods.length);
-  const budgetMillis = nextBudget(known, reading, config, { interval, pressed, floor });
-  const changed = budgetMillis !== known.budgetMillis;
+  const sizes = pods.map(({ uid }) => sizeOf(borrowers, uid));
+  const sizeMillis = sizes.reduce((sum, size) => sum + size, 0);
+  const budget =
+    interval === undefined || !reading.reportsWaiting
+      ? known
+      : decideBudget(
+          known,
+          {
+            reading,
+            interval,
+            borrowers,
+            waiting,
+            areActive:
+              reading.monotonicMs - (borrowedMs ?? -Infinity) <= activeMsOf(known, pods.length),
+            floorMillis: floor,
+            smallestShare: pods.length === 0 ? 1 : Math.min(...sizes) / sizeMillis,
+          },
+          config,
+        );
+  const { budgetMillis } = budget;
   const little = Math.max(floor, (reading.capacityMillis * LOW_BUDGET_PERCENT) / 100);
   const isLow = budgetMillis !== undefined && budgetMillis <= little;
-  const isShort = isMemoryShort(known.memory, reading, config);
+  const lacksMemory = isMemoryShort(known.memory, reading, config);
   const next: ActuatorState = {
+    ...budget,
     // If two readings are too close together, keep the earlier as the baseline.
     before: interval === undefined && known.before !== undefined ? known.before : reading,
     memory: nextMemoryMark(known.memory, reading),
-    memoryShortMs: isShort ? reading.monotonicMs : known.memoryShortMs,
-    budgetMillis,
+    memoryShortMs: lacksMemory ? reading.monotonicMs : known.memoryShortMs,
     // A budget is divided by size anyway.
     sharing:
       budgetMillis === undefined
         ? decideSharing(known.sharing, reading, borrowers, config.calmMs)
         : NO_SHARING,
     borrowedMs,
-    calmSinceMs: pressed || changed ? reading.monotonicMs : known.calmSinceMs,
     lowSinceMs: isLow ? (known.lowSinceMs ?? reading.monotonicMs) : undefined,
     loads: isLow ? averageLoads(known.loads, interval) : new Map(),
     askedMs: known.askedMs,
   };
   const eviction = pods.some((pod) => borrowers.get(pod.uid)?.terminating === false)
     ? decideEviction(next, reading, config, {
-        isMemoryShort: isShort,
-        waiting: pressed ? waiting : [],
+        isMemoryShort: lacksMemory,
+        waiting: budget.wasPressed ? waiting : [],
         keptMillis: Math.min(floor, (reading.capacityMillis * FLOOR_PERCENT) / 100),
         podFloorMillis,
       })
@@ -109,6 +125,7 @@ export function decideLimits(
   return {
     state: eviction === undefined ? next : { ...next, askedMs: reading.monotonicMs },
     limits: limitsOf(pods, next, reading.capacityMillis, borrowers),
+    isShort: isLow || (budgetMillis ?? sizeMillis * (next.sharing.factor ?? 1)) < sizeMillis,
     eviction,
   };
 }
@@ -122,37 +139,13 @@ function adoptExistingLimits(
   const left = pods.flatMap(({ leftMillis }) => leftMillis ?? []);
   return {
     ...state,
-    calmSinceMs: reading.monotonicMs,
+    calmSince: reading,
     budgetMillis: left.length === 0 ? undefined : Math.min(...left) * pods.length,
   };
 }
 
 const activeMsOf = ({ budgetMillis = Infinity }: ActuatorState, pods: number): number =>
   budgetMillis < pods * MIN_SHORT_PERIOD_MILLIS ? LONG_ACTIVE_MS : ACTIVE_MS;
-
-function nextBudget(
-  state: ActuatorState,
-  { capacityMillis, monotonicMs, reportsWaiting }: NodeReading,
-  config: ActuatorConfig,
-  seen: {
-    readonly interval: Interval | undefined;
-    readonly pressed: boolean;
-    readonly floor: number;
-  },
-): number | undefined {
-  const { interval, pressed, floor } = seen;
-  const now = state.budgetMillis;
-  if (interval === undefined || !reportsWaiting) return now;
-  if (pressed) {
-    // Dividing by four at each reading reaches the minimum budget within a second, even on the
-    // largest machine.
-    const quarter = Math.floor(Math.min(interval.borrowedMillis, now ?? capacityMillis) / 4);
-    return Math.min(Math.max(floor, quarter), now ?? capacityMillis);
-  }
-  if (now === undefined || monotonicMs - state.calmSinceMs < config.calmMs) return now;
-  const grown = Math.max(now, floor) * 2;
-  return grown >= capacityMillis ? undefined : grown;
-}
 
 function floorOfPod(capacityMillis: number, pods: number): number {
   const share = Math.floor((capacityMillis * FLOOR_PERCENT) / 100 / Math.max(1, pods));

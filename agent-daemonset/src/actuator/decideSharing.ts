@@ -31,19 +31,20 @@ export function decideSharing(
   stepMs: number,
 ): Sharing {
   const { since, factor } = sharing;
-  if (reading.busyUsec === undefined) return NO_SHARING;
-  if (since?.busyUsec === undefined) return { since: reading, factor };
+  if (borrowers.size < 2) return NO_SHARING;
+  if (since === undefined) return { since: reading, factor };
   const interval =
     reading.monotonicMs - since.monotonicMs < stepMs
       ? undefined
       : measure(since, reading, borrowers);
   if (interval === undefined) return sharing;
+  if (interval.idle === undefined) return { since: reading, factor };
   const uses = [...interval.loads].map(([uid, { usedMillis }]) => ({
     usedMillis,
     sizeMillis: sizeOf(borrowers, uid),
   }));
-  const idleMillis = reading.capacityMillis - (reading.busyUsec - since.busyUsec) / interval.spanMs;
-  const marginMillis = (reading.capacityMillis * IDLE_PERCENT) / 100;
+  const { millis: idleMillis, ofMillis } = interval.idle;
+  const marginMillis = (ofMillis * IDLE_PERCENT) / 100;
   return {
     since: reading,
     factor: nextFactor(factor, uses, idleMillis - marginMillis, marginMillis),

@@ -16,6 +16,8 @@ export interface Owner {
 export interface Interval {
   readonly owners: readonly Owner[];
   readonly borrowedMillis: number;
+  /** How much of the CPUs on which borrowers may run was idle. Undefined if that is not known. */
+  readonly idle: { readonly millis: number; readonly ofMillis: number } | undefined;
   /** The borrowers that could be evicted, by uid. */
   readonly loads: ReadonlyMap<string, BorrowerLoad>;
   readonly spanMs: number;
@@ -57,7 +59,16 @@ export function measure(
       });
     }
   }
-  return { owners, borrowedMillis, loads, spanMs };
+  return { owners, borrowedMillis, idle: idleBetween(before, after, spanMs), loads, spanMs };
+}
+
+function idleBetween(
+  { idle: was }: NodeReading,
+  { idle: is }: NodeReading,
+  spanMs: number,
+): Interval['idle'] {
+  if (was === undefined || is?.cpus.join() !== was.cpus.join()) return undefined;
+  return { millis: (is.usec - was.usec) / spanMs, ofMillis: is.cpus.length * 1000 };
 }
 
 /** Time constant of the moving averages. A limited Pod runs in bursts, so one interval misleads. */

@@ -6,6 +6,7 @@ import { readMemoryForPods } from '../usage/memoryForPods.ts';
 import { readNodeCounters } from '../usage/nodeCounters.ts';
 import { pinnedCpus } from '../usage/pinnedCpus.ts';
 import { readPodCpu } from '../usage/podCounters.ts';
+import { readIdleTime } from './idleTime.ts';
 import { MachineWaits } from './machineWaits.ts';
 import { ThreadWaits } from './threadWaits.ts';
 import type { NodeReading, PodReading } from './types.ts';
@@ -90,17 +91,12 @@ export class NodeReader {
     return {
       monotonicMs,
       capacityMillis,
-      busyUsec: found.length < 2 ? undefined : this.#busyUsec(),
+      idle: borrowing[0] && readIdleTime(this.#files, this.#paths, layout, borrowing[0]),
       reportsWaiting: this.#hasPressure(layout) || this.#threads.isKnown(),
       memoryBytes: memory?.totalBytes,
       availableBytes: memory?.availableBytes,
       pods: [...found, ...this.#readOwners(layout, owners, { monotonicMs, capacityMillis })],
     };
-  }
-
-  #busyUsec(): number | undefined {
-    const { cpuUsageUsec, stolenUsec = 0 } = readNodeCounters(this.#files, this.#paths);
-    return cpuUsageUsec === undefined ? undefined : cpuUsageUsec + stolenUsec;
   }
 
   /**

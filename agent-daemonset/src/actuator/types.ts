@@ -18,15 +18,18 @@ export interface PodReading {
   readonly leftMillis?: number | undefined;
 }
 
+/** The CPUs on which borrowers may run, and the time for which these have been idle. */
+export interface IdleReading {
+  readonly cpus: readonly number[];
+  readonly usec: number;
+}
+
 export interface NodeReading {
   /** Time on the monotonic clock. The wall clock is not used because it can jump. */
   readonly monotonicMs: number;
   readonly capacityMillis: number;
-  /**
-   * Time for which the machine's CPUs were busy or stolen. It is read only while there are two
-   * borrowers or more.
-   */
-  readonly busyUsec?: number | undefined;
+  /** Undefined while there is no borrower. */
+  readonly idle?: IdleReading | undefined;
   /** Whether the kernel reports which Pods wait for a CPU. */
   readonly reportsWaiting: boolean;
   /** The memory that all Pods can have together. */
@@ -85,7 +88,12 @@ export interface ActuatorState {
   readonly sharing: Sharing;
   /** When the borrowers last used CPU. */
   readonly borrowedMs: number | undefined;
-  readonly calmSinceMs: number;
+  /** The last reading at which the borrowers were in an owner's way, or the budget was reviewed. */
+  readonly calmSince: NodeReading | undefined;
+  /** Whether an owner has waited since `calmSince`, for whatever reason. */
+  readonly hasOwnerWaited: boolean;
+  /** Whether the borrowers were in an owner's way at the last reading. */
+  readonly wasPressed: boolean;
   /** Time since which the budget has been near its minimum. */
   readonly lowSinceMs: number | undefined;
   /** Moving averages by Pod uid while the budget is low. Terminating Pods are omitted. */
@@ -100,7 +108,9 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
   budgetMillis: undefined,
   sharing: NO_SHARING,
   borrowedMs: undefined,
-  calmSinceMs: 0,
+  calmSince: undefined,
+  hasOwnerWaited: false,
+  wasPressed: false,
   lowSinceMs: undefined,
   loads: new Map(),
   askedMs: undefined,
@@ -108,11 +118,11 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
 
 export interface ActuatorConfig {
   /**
-   * If an owner's tasks wait for more than this share of the time, the owner gets CPU back from the
-   * borrowers.
+   * If an owner's tasks wait for more than this share of the time on a full machine, the owner gets
+   * CPU back from the borrowers.
    */
   readonly waitPermille: number;
-  /** The budget is doubled after no owner has waited for this long. */
+  /** The budget may grow after the borrowers have been in no owner's way for this long. */
   readonly calmMs: number;
   /**
    * How long the budget may stay low before a Pod is evicted: `owedMs` if borrowers hold CPU that

@@ -16,7 +16,7 @@ export interface NodeCounters {
 }
 
 /** /proc/stat counts in hundredths of a second on every architecture (USER_HZ). */
-const USEC_PER_TICK = 10_000;
+export const USEC_PER_TICK = 10_000;
 
 export function readNodeCounters(files: HostFiles, paths: HostPaths): NodeCounters {
   const stat = files.readText(`${paths.proc}/stat`) ?? '';

@@ -1,0 +1,86 @@
+import { type Interval, measure, type Owner } from './measure.ts';
+import type { ActuatorConfig, ActuatorState, Borrowers, NodeReading } from './types.ts';
+
+// The budget is the CPU that all borrowers may use together.
+//
+// Owners also wait where no borrower runs: two that each use a quarter of a CPU often wake on the same
+// one, and then wait for each other up to a quarter of the time. If each such wait limited the
+// borrowers, they would never get anything. So they are in an owner's way only if it waits while the
+// machine is full. They are then cut back to leave some room, and much further if that is not enough.
+
+/** The share of the CPUs that borrowers leave idle while owners wait now and then. */
+const ROOM_PERCENT = 10;
+/** An owner that waits for this share of the time gets CPU back, however much is idle. */
+const HEAVY_WAIT_PERMILLE = 300;
+
+export type Budget = Pick<
+  ActuatorState,
+  'budgetMillis' | 'calmSince' | 'hasOwnerWaited' | 'wasPressed'
+>;
+
+export interface BudgetFacts {
+  readonly reading: NodeReading;
+  /** The time since the last reading. */
+  readonly interval: Interval;
+  readonly borrowers: Borrowers;
+  /** The owners that waited during the interval. */
+  readonly waiting: readonly Owner[];
+  /** Whether borrowers have used CPU lately. Otherwise they cannot be why owners wait. */
+  readonly areActive: boolean;
+  readonly floorMillis: number;
+  /** The part of a budget that the smallest borrower gets. */
+  readonly smallestShare: number;
+}
+
+export function decideBudget(state: Budget, facts: BudgetFacts, config: ActuatorConfig): Budget {
+  const { reading, interval, waiting, areActive, floorMillis } = facts;
+  const now = state.budgetMillis;
+  const isHeavy = waiting.some(({ waitPermille = 0 }) => waitPermille >= HEAVY_WAIT_PERMILLE);
+  const { spareMillis, isFull } = roomIn(interval);
+  const fresh = { calmSince: reading, hasOwnerWaited: false };
+  if (areActive && (isHeavy || (waiting.length > 0 && isFull))) {
+    const usedMillis = Math.min(interval.borrowedMillis, now ?? Infinity);
+    // Dividing by four at each reading reaches the lowest budget within a second, even on the
+    // largest machine.
+    const cut = isHeavy || state.wasPressed ? 0 : usedMillis + spareMillis;
+    const budgetMillis = Math.min(
+      Math.max(floorMillis, Math.floor(usedMillis / 4), cut),
+      now ?? Infinity,
+    );
+    return { budgetMillis, calmSince: reading, hasOwnerWaited: true, wasPressed: true };
+  }
+  const { calmSince = reading } = state;
+  const hasOwnerWaited = state.hasOwnerWaited || waiting.length > 0;
+  if (now === undefined) return { budgetMillis: now, ...fresh, wasPressed: false };
+  if (reading.monotonicMs - calmSince.monotonicMs < config.calmMs)
+    return { budgetMillis: now, calmSince, hasOwnerWaited, wasPressed: false };
+  const calm = measure(calmSince, reading, facts.borrowers);
+  const budgetMillis = grown(Math.max(now, floorMillis), hasOwnerWaited ? calm : undefined, facts);
+  return { budgetMillis, ...fresh, wasPressed: false };
+}
+
+/**
+ * Doubles the budget, until it limits nothing. If owners have waited during `waited`, it grows only as
+ * far as the borrowers, using more in proportion, still leave the room.
+ */
+function grown(
+  budgetMillis: number,
+  waited: Interval | undefined,
+  { reading: { capacityMillis }, smallestShare }: BudgetFacts,
+): number | undefined {
+  if (waited?.idle === undefined)
+    return 2 * budgetMillis >= capacityMillis ? undefined : 2 * budgetMillis;
+  const growth = roomIn(waited).spareMillis / Math.max(1, waited.borrowedMillis);
+  const next = Math.floor(budgetMillis * (1 + Math.min(1, Math.max(0, growth))));
+  return next * smallestShare >= capacityMillis ? undefined : next;
+}
+
+/** `spareMillis` is the idle CPU beyond the room, and negative if less is idle. */
+function roomIn({ idle }: Interval): { readonly spareMillis: number; readonly isFull: boolean } {
+  if (idle === undefined) return { spareMillis: -Infinity, isFull: true };
+  const roomMillis = (idle.ofMillis * ROOM_PERCENT) / 100;
+  return {
+    spareMillis: Math.floor(idle.millis - roomMillis),
+    isFull: idle.millis < roomMillis / 2,
+  };
+}
