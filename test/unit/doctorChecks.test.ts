@@ -104,6 +104,13 @@ function podIn(namespace: string, spec: object, labels = {}) {
   return { pods: [podFactOf(changed as never, undefined) ?? []].flat() };
 }
 
+const REVOCABLE = { 'mezzo.dev/tier': 'revocable' };
+const borrowerUsing = (mem: string) => ({
+  pods: [pod({ borrower: 'withoutMemoryLimit' })],
+  taskUse: [{ namespace: 'shop', name: 'web-1', allocated: { mem: '32Mi' }, used: { mem } }],
+});
+const SCALED = { cpuScalers: [{ name: 'web', title: 'Deployment shop/web' }] };
+
 const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] = [
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
   ['NoLeader', { leaders: [] }],
@@ -128,6 +135,10 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['GateUntested', health({ selfChecks: { gate: 'inconclusive', certificates: {} } })],
   ['CertificateExpired', { gates: [{ name: 'blue-gate', isComplete: true, expiresMs: NOW_MS }] }],
   ['CertificateExpires', health({ selfChecks: { certificates: { api: NOW_MS + 1 } } })],
+  ['BorrowerAboveMemory', borrowerUsing('300Mi')],
+  ['BorrowerScalesOnUtilization', { ...SCALED, pods: [pod({ borrower: 'ordinary' })] }],
+  ['LimitRangeRefusesBorrowers', { refusedBorrowers: [{ title: 'Job shop/a', message: '' }] }],
+  ['RevocableButNotBorrowing', podIn('shop', {}, REVOCABLE)],
   ['NodeAgentSilent', agents('UsageNotReported')],
   ['NodeRejectsPods', agents('DevicesPaused')],
   ['JournalBehind', health({ journalBehindSeconds: 301 })],
@@ -302,6 +313,8 @@ test.each<[string, Partial<Facts>]>([
   ['a namespace that names *', lab({ annotations: { 'mezzo.dev/role': '*' } })],
   ['admission that is turned off', lab({ labels: { 'mezzo.dev/admit': 'false' } })],
   ['replicas that wait beyond the share', { work: [work(waiting(600))] }],
+  ['a borrower within its memory', borrowerUsing('30Mi')],
+  ['an autoscaler of Pods that do not borrow', SCALED],
   ['a short wait', { pods: [], work: [work(waiting(29))] }],
   [
     'a guarantee that is coming back',

@@ -1,5 +1,6 @@
 import { groupBy } from '../inventory/groupBy.ts';
 import { type Case, type Check, SEVERITIES, type Severity } from './check.ts';
+import { BORROWER_CHECKS } from './checks/borrowers.ts';
 import { INSTALLATION_CHECKS, NOT_INSTALLED, STRANDED_PODS } from './checks/installation.ts';
 import { NAMESPACE_CHECKS } from './checks/namespaces.ts';
 import { OTHER_PROGRAM_CHECKS } from './checks/otherPrograms.ts';
@@ -15,6 +16,7 @@ export const CHECKS = {
   Namespaces: NAMESPACE_CHECKS,
   Services: SERVICE_CHECKS,
   'Roles, quotas and waiting work': SHARING_CHECKS,
+  'Revocable work': BORROWER_CHECKS,
   'Autoscalers, schedulers and other controllers': OTHER_PROGRAM_CHECKS,
   "Kueue's queues": QUEUE_CHECKS,
   Security: SECURITY_CHECKS,

@@ -6,6 +6,7 @@ import type { Autoscaler } from '../inventory/gatherAutoscalers.ts';
 import type { Listed } from '../inventory/inventory.ts';
 import type { PodRecord } from '../inventory/podRecord.ts';
 import type { Condition, KubeObject } from '../objects.ts';
+import type { ResourceUsage } from '../top/use.ts';
 import type { Grant } from './rbac.ts';
 
 export type Metadata = KubeObject['metadata'];
@@ -80,6 +81,8 @@ export interface PodFact
   /** True for a guest that may be evicted for other roles. */
   readonly isPreemptible: boolean;
   readonly replica?: Replica | undefined;
+  /** Set for a Pod of tier revocable. Only Mezzo's own tasks count as `withoutMemoryLimit`. */
+  readonly borrower?: 'ordinary' | 'withoutMemoryLimit' | 'requestsCpu' | undefined;
 }
 
 /** A Deployment or StatefulSet that wants replicas and has no Pod. */
@@ -144,6 +147,12 @@ export interface Facts {
   readonly emptyOwners: readonly EmptyOwner[];
   /** The Pods that have the event DeletedWhileGated. */
   readonly abandoned: readonly Pick<PodFact, 'namespace' | 'name'>[];
+  /** What the tasks hold and use. Empty unless a borrower has no memory limit. */
+  readonly taskUse: readonly (ResourceUsage & Pick<PodFact, 'namespace' | 'name'>)[];
+  /** The HorizontalPodAutoscalers with a target of CPU utilization, and what they scale. Empty without borrowers. */
+  readonly cpuScalers: readonly { readonly name: string; readonly title: string }[];
+  /** The owners whose Pods a LimitRange has recently refused for a CPU request of 0. */
+  readonly refusedBorrowers: readonly { readonly title: string; readonly message: string }[];
   readonly autoscalers: Listed<Autoscaler>;
   readonly budgets: readonly DisruptionBudget[];
   readonly roles: readonly RoleObject[];

@@ -18,6 +18,7 @@ import {
 } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import { requestsAsked } from '../../../common/schema/podRequests.ts';
 import { podRecordOf } from '../inventory/podRecord.ts';
 import type { Case } from './check.ts';
 import type { PodFact, Replica } from './facts.ts';
@@ -56,11 +57,19 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     otherScheduler: hasOtherScheduler(pod) ? pod.spec.schedulerName : undefined,
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
     isPreemptible: !isTask && node !== undefined && home !== undefined && isPreemptible(pod, home),
+    borrower: tier === 'revocable' ? borrowerOf(pod, isTask) : undefined,
     replica:
       !isSystem && serves(pod)
         ? replicaOf(pod, titleOf(namespace, gangOwnerOf(pod) ?? owner))
         : undefined,
   };
+}
+
+function borrowerOf({ spec }: Pod, isTask: boolean): PodFact['borrower'] {
+  const { overhead: _overhead, ...own } = spec;
+  if (!isTask) return requestsAsked(own)['cpus'] ? 'requestsCpu' : 'ordinary';
+  const isUnlimited = spec.containers[0]?.resources?.limits?.['memory'] === '0';
+  return isUnlimited ? 'withoutMemoryLimit' : 'ordinary';
 }
 
 function serves(pod: Pod): boolean {

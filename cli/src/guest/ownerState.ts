@@ -14,6 +14,7 @@ import { resumingPatchOf } from '../../../common/schema/workloadKinds.ts';
 import type { JobCells } from '../job/show.ts';
 import type { KubeObject } from '../objects.ts';
 import { referenceTo } from '../reference.ts';
+import { LIMIT_RANGE_ADVICE, refusesBorrowers } from './limitRangeAdvice.ts';
 import { newestFirst, type Owner, type OwnerObject, ownersOf } from './owners.ts';
 
 /** The objects of the owner's namespace, as far as the user may read them. */
@@ -50,9 +51,10 @@ export function obstacleOf(object: OwnerObject): string | undefined {
   if (patch !== undefined)
     return `${kind} ${metadata.name} is suspended, so it creates no Pods; to resume it: kubectl patch ${referenceTo(object)} -n ${metadata.namespace} --type=merge -p '${JSON.stringify(patch)}'`;
   const failure = conditionIn(object, ['Failed', 'ReplicaFailure']);
+  const advice = refusesBorrowers(failure?.message) ? `. ${LIMIT_RANGE_ADVICE}` : '';
   return (
     failure &&
-    `${kind} ${metadata.name} reports ${failure.reason ?? failure.type}: ${failure.message ?? 'no details'}`
+    `${kind} ${metadata.name} reports ${failure.reason ?? failure.type}: ${failure.message ?? 'no details'}${advice}`
   );
 }
 

@@ -25,6 +25,7 @@ import { homeOf, OLD_OPERATOR, withOperator } from '../../operator/askOperator.t
 import type { Basics, Facts, Release, Snapshot, Work } from '../facts.ts';
 import { podFactOf, titleOf } from '../podFact.ts';
 import { homesOf } from '../tenants.ts';
+import { readBorrowers } from './gatherBorrowers.ts';
 import { gatherCrds } from './gatherCrds.ts';
 import { gatherEmptyOwners } from './gatherEmptyOwners.ts';
 import { gatherGrants } from './gatherGrants.ts';
@@ -92,6 +93,9 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     grants: releases.then(() => gatherGrants(list)),
     autoscalers: gatherAutoscalers(inventory),
     ...setUp,
+    ...readBorrowers(list, setUp.pods, () =>
+      statuses.then(() => askLeader(call, release, '/api/tasks')),
+    ),
     ...readQueues(list, setUp.namespaces, () =>
       statuses.then(() => askLeader(call, release, '/api/jobs')),
     ),
