@@ -3,6 +3,7 @@ import { NAMESPACE } from '../jobs.ts';
 import type { Books } from '../safety/check.ts';
 import { type Change, type JobPlan, resized } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
+import { borrowPolicy } from './borrowPolicy.ts';
 import { BatchJob, CustomOwner, Deployment, hostGuests, SparkApplication } from './controllers.ts';
 import { GATE } from './guestFacts.ts';
 import { judgeGuests, watchGuestWrites } from './guestOracles.ts';
@@ -31,6 +32,7 @@ export class StoryGuests {
     const { api } = books.facts;
     this.#api = api;
     this.scheduler = hostGuests(api, 5);
+    api.admissions.add(borrowPolicy);
     watchGuestWrites(books, (finding) => this.findings.push(finding));
   }
 

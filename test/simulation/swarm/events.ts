@@ -53,7 +53,7 @@ export const EVENTS: Table = {
   shortage: (run, { resource }) => reportShortage(run, resource),
   limitedJob: startLimitedJob,
   ownPod: startOwnPod,
-  lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),
+  lend: ({ nodeAgents }, { millis, actuators }) => nodeAgents.lend(millis, actuators),
   window: (run, { name, mode, nodes: agents, seconds: durationSeconds, deadlineSeconds }) => {
     const start = new Date(run.stage.clock.nowMs()).toISOString();
     act(run, {

@@ -8,10 +8,16 @@ import { isReady } from '../safety/facts/facts.ts';
 const LENT = 'mezzo.dev/revocable-cpu';
 const REPORT_EVERY_MS = 30_000;
 
+/** All other nodes have an actuator that can limit any borrower. */
+export interface Actuators {
+  readonly except: readonly string[];
+}
+
 /** The node agents' reports of idle CPU, and the kubelets that make the lent CPU allocatable. */
 export class NodeAgents {
   readonly #api: FakeApiServer;
   #millis: number | undefined;
+  #actuators: Actuators | undefined;
   #reportedMs: number | undefined;
 
   constructor(api: FakeApiServer) {
@@ -19,13 +25,17 @@ export class NodeAgents {
   }
 
   /** Reports this amount from now on. Without one, the reports end. */
-  lend(cpuMillis: number | undefined): void {
+  lend(cpuMillis: number | undefined, actuators = this.#actuators): void {
     this.#millis = cpuMillis;
+    this.#actuators = actuators;
     if (cpuMillis === undefined) return;
     this.#reportedMs = this.#api.clock.nowMs();
     const observedAt = new Date(this.#reportedMs).toISOString();
     const revocable = { cpuMillis, memoryBytes: 0, observedAt };
-    for (const { metadata } of this.#readyNodes) this.#patch(AGENTS, metadata.name, { revocable });
+    for (const { name } of this.#readyNodes.map(({ metadata }) => metadata)) {
+      const actuator = actuators && { limitsBorrowers: !actuators.except.includes(name) };
+      this.#patch(AGENTS, name, { revocable: { ...revocable, ...actuator } });
+    }
   }
 
   tick(): void {

@@ -25,7 +25,7 @@ const FIELDS: Record<FieldOf<Action>, 0> = {
   team: 0, tolerates: 0, nodeSelector: 0, pools: 0, hostPort: 0, near: 0, avoids: 0, spreads: 0, neverStops: 0,
   runSeconds: 0, stopSeconds: 0, role: 0, instances: 0, tier: 0, priority: 0, isAdhoc: 0, isGuest: 0, surges: 0,
   minAvailable: 0, onePer: 0, defect: 0, awaySeconds: 0, how: 0, hits: 0, seconds: 0, quietSeconds: 0, reboots: 0, image: 0, controller: 0,
-  namespace: 0, replicas: 0, podSpec: 0, what: 0, plan: 0, tasks: 0, framework: 0, app: 0, millis: 0, mode: 0, nodes: 0,
+  namespace: 0, replicas: 0, podSpec: 0, what: 0, plan: 0, tasks: 0, framework: 0, app: 0, millis: 0, actuators: 0, mode: 0, nodes: 0,
   deadlineSeconds: 0, closes: 0, moment: 0, afterMs: 0, event: 0, until: 0, jobs: 0, refusals: 0, killAfterMs: 0,
   staysWhole: 0, owner: 0, resource: 0,
 };

@@ -5,6 +5,7 @@ import type { Change, JobPlan } from '../untidy/changes.ts';
 import type { Night } from '../untidy/night.ts';
 import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
+import type { Actuators } from './nodeAgents.ts';
 
 export type Question = Pick<JobPlan, 'role' | 'cpus' | 'instances'>;
 
@@ -50,8 +51,8 @@ export type Event =
   | ({ readonly kind: 'limitedJob' } & LimitedJob)
   /** A Pod of Mezzo's chart. `tenantDoes` acts on it. */
   | ({ readonly kind: 'ownPod' } & OwnPod)
-  /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */
-  | { readonly kind: 'lend'; readonly millis?: number }
+  /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. `actuators` stay. */
+  | { readonly kind: 'lend'; readonly millis?: number; readonly actuators?: Actuators }
   | {
       readonly kind: 'window';
       readonly name: string;

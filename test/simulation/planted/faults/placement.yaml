@@ -248,3 +248,12 @@
   replacement: "supposing(extra.taskClass, 0,"
   scenario: sharing
   caughtBy: reclaim
+
+- name: borrowerStartsWithoutActuator
+  bug: a borrower with memory requests starts on a node that cannot limit it
+  file: placement/fitChecks.ts
+  text: group.needsActuator && !agent.limitsBorrowers
+  replacement: 'false'
+  scenario: swarm
+  seed: 59
+  caughtBy: 'capacity: a borrower starts'

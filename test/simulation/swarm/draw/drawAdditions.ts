@@ -190,6 +190,29 @@ const ownPods: Addition = (author, story) => {
   return { ...story, actions: story.actions.toSpliced(lastRestIn(story) + 1, 0, ...added) };
 };
 
+/** Most nodes get an actuator, and an ordinary Deployment borrows. Its memory request needs such a node. */
+const actuators: Addition = (author, story) => {
+  const from = story.actions.findIndex(({ kind }) => kind === 'lend');
+  const [lend, role] = [story.actions[from], anyRole(author, story)];
+  if (lend?.kind !== 'lend') return story;
+  const nodes = story.actions.flatMap((action) => (action.kind === 'node' ? action.name : []));
+  const except = nodes.filter(() => author.chance(0.4));
+  const equipped = {
+    ...story,
+    actions: story.actions.with(from, { ...lend, actuators: { except } }),
+  };
+  const size = { cpus: 0.5, instances: author.pick([1, 2, 3]), memGi: author.pick([1, 1, 2]) };
+  const guest: Action = {
+    kind: 'job',
+    name: 'ordinary',
+    role,
+    isGuest: true,
+    tier: 'revocable',
+    ...size,
+  };
+  return role === '*' ? equipped : inserting(author, equipped, [guest]);
+};
+
 const ADDITIONS = {
   defaultRole,
   perAgent,
@@ -203,6 +226,7 @@ const ADDITIONS = {
   longWait,
   runLimits,
   ownPods,
+  actuators,
 } satisfies { readonly [Name in Feature]?: Addition };
 
 /** The exact references know no addition, and a judge of past use needs its story as it is. */

@@ -11,7 +11,7 @@ export const LATE_FEATURES = {
 };
 
 /** Each of these additions has random numbers of its own, so a new one changes only the stories that get it. */
-export const SEPARATE_FEATURES = { runLimits: 0.08, ownPods: 0.1 };
+export const SEPARATE_FEATURES = { runLimits: 0.08, ownPods: 0.1, actuators: 0.6 };
 
 /** The chance with which each feature is on in a story of the scenario `swarm`. */
 // biome-ignore format: one row per subject

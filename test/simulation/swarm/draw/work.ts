@@ -195,7 +195,7 @@ export const drawFramework = (author: Author): Event[] => [
   },
 ];
 
-/** A revocable job cannot have a `podTemplate`, so it gets none of the fields that need one. */
+/** This borrower runs on any node, so it gets none of the fields that need a `podTemplate`. */
 export function drawBorrower(author: Author): Change[] {
   const job = drawJob(author, 'borrower', 0.5, { tier: 'revocable', isGuest: false });
   const {

@@ -23,6 +23,7 @@ import {
   hasFinished,
   isOperator,
   type PodRecord,
+  tierCharge,
   writtenGangSize,
 } from '../../safety/facts/podRecord.ts';
 import { readQuota } from '../../safety/facts/quotaRules.ts';
@@ -94,6 +95,9 @@ export const openWindows = ({ api }: Facts) =>
     }))
     .filter(({ leftMs }) => leftMs > 0);
 
+/** The CPUs of a revocable Pod are those that it borrows. */
+const sizeOf = (record: PodRecord) => ({ ...record.amounts, cpus: tierCharge(record, 'cpus') });
+
 /** The size of a guest is that of the newest Pod that waits, which matters in a rollout. */
 function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
   const history = historyOf(facts, job);
@@ -106,7 +110,8 @@ function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
       job.tier !== next.tier && { tier: next.tier, mayPreempt: false }),
     instances: wanted.length,
     finished: history.filter(hasFinished).length,
-    amounts: next?.amounts ?? job.amounts,
+    amounts: next ? sizeOf(next) : job.amounts,
+    ...(job.tier === 'revocable' && { sizes: wanted.map(sizeOf) }),
     gang: size ? { minCount: Number(size) } : undefined,
   };
 }
