@@ -2185,9 +2185,6 @@ spec:
                           message: >-
                             must have either template (the short form) or podTemplate (any Pod, as in a
                             Deployment)
-                        - rule: '!has(self.tier) || self.tier != ''revocable'' || !has(self.podTemplate)'
-                          message: must be left out when tier is revocable; use template
-                          fieldPath: .podTemplate
                         - rule: >-
                             !has(self.tier) || self.tier != 'revocable' || !has(self.template) || 'cpus' in
                             self.template.resources

@@ -29,7 +29,6 @@ interface PodObject {
   readonly spec: { readonly nodeName: string };
   readonly status: {
     readonly phase: string;
-    readonly qosClass?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
   };
 }
@@ -405,7 +404,7 @@ realNodesSuite('jobs on real kubelets', () => {
         3 * MINUTE,
       );
       const [pod] = await podsOf('borrow');
-      expect(pod?.status.qosClass).toBe('BestEffort');
+      expect(pod).toHaveProperty('spec.containers.0.resources.requests.cpu', '0');
       const magents = await reader.list<{ status: { hardware?: { cpu?: { threads: number } } } }>(
         AGENTS,
       );

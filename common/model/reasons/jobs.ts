@@ -130,7 +130,7 @@ export const JOB_REASONS = [
         'The API server forbids the Pod, for example by Pod Security. The message has its answer.',
       PodQuotaExceeded: 'A ResourceQuota of the namespace has no room. Raise it, or ask for less.',
       PodNotBestEffort:
-        'A default or webhook adds requests to a revocable Pod. Exempt such Pods, or use another tier.',
+        'A default or webhook adds a CPU request or a device to a revocable Pod. Exempt such Pods, or use another tier.',
       PodAlreadyExists: "Another Pod has the task's name. Delete or rename it.",
       PodUnavailable:
         'The Pod cannot be created for now, for example because a webhook is down. Mezzo tries again.',

@@ -37,18 +37,13 @@ export const hasOneTemplate = [
 ] as const;
 
 /**
- * CEL rules on `spec`: it has exactly one template, and revocable jobs may request only CPU and
- * memory.
+ * CEL rules on `spec`: it has exactly one template, and a revocable `template` may request only
+ * CPU and memory.
  */
 export const templateRules: readonly CelRule[] = [
   {
     rule: 'has(self.template) != has(self.podTemplate)',
     message: ONE_TEMPLATE,
-  },
-  {
-    rule: "!has(self.tier) || self.tier != 'revocable' || !has(self.podTemplate)",
-    message: 'must be left out when tier is revocable; use template',
-    fieldPath: '.podTemplate',
   },
   {
     rule:

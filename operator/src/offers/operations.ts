@@ -1,8 +1,10 @@
 import { type AgentId, type FrameworkId } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
-import { NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
+import { isEmpty, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { Inherited } from '../allocator/types.ts';
+import { limitsBorrowers } from '../capacity/agents.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { PodSlots } from '../capacity/podSlots.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
@@ -10,6 +12,7 @@ import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import { planOperation, type ReservationOperation } from '../reservations/planOperation.ts';
 import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservations/planVolume.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
+import { withBoundMemory } from '../tasks/boundMemory.ts';
 import type { Launch, LaunchResult } from '../tasks/launcher.ts';
 import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { AcceptedResources } from './acceptedResources.ts';
@@ -129,16 +132,28 @@ export class Operations {
     done: (result: LaunchResult) => void,
   ): void {
     const { priorityClasses, launcher, metrics, onDone } = this.#options;
+    // kube-scheduler does not know which nodes can limit a borrower.
+    const isLimited = this.#isLimitedBorrower(launch, agent);
     const isOnlyHere =
-      launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
+      launch.isOnlyHere === true ||
+      (isGated(launch.pod) && (isLimited || this.#hasMezzoOnlyRestrictions()));
+    const preferred = isLimited
+      ? (made: Pod) => withBoundMemory(made, launch.ownedMemory)
+      : undefined;
     const pod = placedPod({ ...launch, isOnlyHere }, agent, reserved, priorityClasses);
     const { task, added, impersonate, instead, withOverhead } = launch;
     const placed = { task, pod, added, inherits, judge, impersonate, instead, withOverhead };
-    launcher.launch(placed, (result) => {
+    launcher.launch({ ...placed, preferred }, (result) => {
       metrics.launch(result.kind);
       done(result);
       onDone();
     });
+  }
+
+  /** True if Mezzo creates the Pod of a borrower on an agent whose actuator can limit it in any shape. */
+  #isLimitedBorrower({ pod, revocable }: LaunchRequest, name: AgentId): boolean {
+    const { agents } = this.#options.world;
+    return !isEmpty(revocable) && !pod.guest && limitsBorrowers(agents.get({ name }));
   }
 
   /**

@@ -7,8 +7,8 @@
 import { amountOf, devicesIn } from '../../../common/model/resources.ts';
 import type { Container, Pod, ResourceRequirements } from '../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
-import { parseQuantity } from '../../../common/schema/quantity.ts';
-import { REVOCABLE_CPU, splitRevocable } from './taskView.ts';
+import { parseQuantity, resourcesFromKube } from '../../../common/schema/quantity.ts';
+import { DEFAULT_LENT_MILLIS, REVOCABLE_CPU, splitRevocable } from './taskView.ts';
 
 /** Kubernetes takes the limit for a missing request. */
 const cpuMillisOf = ({ requests, limits }: ResourceRequirements = {}): number =>
@@ -46,6 +46,26 @@ export function withMovedCpu(spec: Pod['spec']): Pod['spec'] {
   });
 }
 
+/**
+ * Like `withMovedCpu`, for a Pod that Mezzo creates. No admission moves its requests later, so every
+ * container names `cpu: 0`, which keeps the default of a LimitRange out. A Pod without any CPU
+ * request borrows as much as such a guest does.
+ */
+export function asBorrowingTask(written: Pod['spec']): Pod['spec'] {
+  const spec = withMovedCpu(written);
+  const first = requestsLentCpu(spec) ? undefined : spec.containers[0];
+  return mapContainers(spec, (container) => {
+    const { requests, limits } = container.resources ?? {};
+    const lent = container === first && { [REVOCABLE_CPU]: String(DEFAULT_LENT_MILLIS) };
+    const resources = {
+      ...container.resources,
+      requests: { ...requests, cpu: '0', ...lent },
+      ...(lent && { limits: { ...limits, ...lent } }),
+    };
+    return { ...container, resources };
+  });
+}
+
 const mapContainers = (spec: Pod['spec'], map: (container: Container) => Container) => ({
   ...spec,
   ...(spec.initContainers && { initContainers: spec.initContainers.map(map) }),
@@ -54,6 +74,15 @@ const mapContainers = (spec: Pod['spec'], map: (container: Container) => Contain
 
 export const requestsLentCpu = (spec: Pod['spec']): boolean =>
   amountOf(requestsAsked(spec), REVOCABLE_CPU) > 0;
+
+/**
+ * True for a borrower that only an actuator can limit, because it is not BestEffort: it has a request
+ * or a limit of CPU or memory. Source: Kubernetes `pkg/apis/core/helper/qos`.
+ */
+export const needsActuator = (spec: Pod['spec']): boolean =>
+  [spec, ...spec.containers, ...(spec.initContainers ?? [])]
+    .flatMap(({ resources }) => [resources?.requests, resources?.limits].map(resourcesFromKube))
+    .some((amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') > 0);
 
 /** What keeps a Pod from borrowing. `names` are its containers, or its devices. */
 export type BorrowingObstacle =
@@ -78,7 +107,7 @@ export function borrowingObstacleOf(spec: Pod['spec']): BorrowingObstacle | unde
 export function describeObstacle(obstacle: BorrowingObstacle, whyRequests: string): string {
   switch (obstacle.kind) {
     case 'devices':
-      return `a Pod with devices cannot borrow, and this one has ${obstacle.names.join(', ')}; choose another tier in its template`;
+      return `a Pod with devices cannot borrow, and this one has ${obstacle.names.join(', ')}; choose another tier`;
     case 'podLevelCpu':
       return 'only the CPU requests of containers can move to lent CPU, but the Pod requests CPU in spec.resources, which Kubernetes also fills in if that has limits; set resources only on the containers, or choose another tier';
     case 'cpuRequests':

@@ -250,6 +250,7 @@ test('a revocable task is BestEffort: it requests only revocable CPU, and record
   const group = {
     tier: 'revocable' as const,
     resources: { mem: 2 ** 29 },
+    unrequested: { mem: 2 ** 29 },
     revocable: { cpus: 250 },
   };
   const pod = build({ resources: { cpus: '250m', mem: '512Mi' } }, {}, group);

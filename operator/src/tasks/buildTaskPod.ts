@@ -239,8 +239,8 @@ export function groupLabels({
 }
 
 /** Records the resources that the task holds although its Pod does not request them. */
-function unrequestedAnnotation(group: PendingTask['group']): { [key: string]: string } {
-  const plain = isEmpty(group.revocable) ? group.devices : group.resources;
+function unrequestedAnnotation(group: TaskGroup): { [key: string]: string } {
+  const plain = group.devices ?? group.unrequested;
   return plain === undefined
     ? {}
     : { [ANNOTATION.resources]: JSON.stringify(formatResources(plain)) };
@@ -255,7 +255,7 @@ export const OWNS_NOTHING = {
 /**
  * Returns container resources with requests equal to limits. A revocable task requests only the
  * extended resources that its node publishes. It is therefore BestEffort, and gets only capacity
- * that other Pods leave unused.
+ * that other Pods leave unused. Its launch may still add its memory: see `withBoundMemory`.
  */
 export function containerResources(
   plain: Resources,

@@ -11,7 +11,7 @@ const NO_RATIO =
   'cpu max limit to request ratio per Container is 2, but no request is specified or request is 0';
 const TOO_MUCH = 'maximum cpu usage per Container is 2, but limit is 4';
 const BORROWS =
-  '; revocable tasks ask for 0 CPU and 0 memory: remove min and maxLimitRequestRatio from the LimitRange, or run the job in another namespace';
+  '; revocable tasks ask for 0 CPU, and may ask for 0 memory: remove min and maxLimitRequestRatio from the LimitRange, or run the job in another namespace';
 
 test.each<[Tier, string, string]>([
   ['revocable', `${FORBIDDEN}${NO_CPU}`, `${REFUSES}${NO_CPU}${BORROWS}`],
@@ -61,7 +61,7 @@ test.each<[Tier, string, string]>([
 });
 
 test.each([
-  [NO_CPU, 'revocable tasks, and the containers that fetch task URIs, ask for 0 CPU and 0 memory'],
+  [NO_CPU, 'revocable tasks, and the containers that fetch task URIs, ask for 0 CPU'],
   [TOO_MUCH, 'ask for other amounts'],
 ])('explains a LimitRange rejection to a framework: %s', (why, remedy) => {
   expect(limitRangeFault(`${FORBIDDEN}${why}`)).toContain(`${REFUSES}${why}; ${remedy}`);

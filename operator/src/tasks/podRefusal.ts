@@ -10,7 +10,7 @@ const LIMITS =
 
 const OTHER_AMOUNTS = 'ask for other amounts, or change the LimitRange';
 const ASKS_NOTHING =
-  'ask for 0 CPU and 0 memory: remove min and maxLimitRequestRatio from the LimitRange';
+  'ask for 0 CPU, and may ask for 0 memory: remove min and maxLimitRequestRatio from the LimitRange';
 
 /**
  * Matches the error for a container that mounts an undeclared volume. Source: Kubernetes
@@ -39,7 +39,7 @@ export function podRefusal(message: string, tier?: Tier): string {
     return `containers mount volume ${volume}, which is missing from spec.podTemplate.spec.volumes; add it there, or remove its volumeMounts`;
   const why = LIMITS.exec(message)?.groups?.['why'];
   if (why === undefined) return quotaRefusal(message) ?? otherRefusal(message);
-  return tier === 'revocable'
+  return tier === 'revocable' && why.includes('request is 0')
     ? limitsText(why, `revocable tasks ${ASKS_NOTHING}, or run the job in another namespace`)
     : limitsText(why, OTHER_AMOUNTS);
 }

@@ -1,7 +1,9 @@
+import { memoize } from '../../../common/model/memo.ts';
 import { invariant } from '../../../common/model/result.ts';
 import type { PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { wrongTypeIn } from '../../../common/schema/podShape.ts';
+import { asBorrowingTask } from './borrowerShape.ts';
 import { POD_TEMPLATE_HASH } from './jobOfPod.ts';
 import { podOfShortTemplate } from './shortTemplate.ts';
 
@@ -42,6 +44,14 @@ export function readTemplate({ template, podTemplate, tier }: JobTemplateFields)
   return converted;
 }
 
+/** Returns the spec of a job's Pods. The CPU requests of a revocable podTemplate have moved. */
+export function taskSpecOf(fields: JobTemplateFields): PodTemplateSpec['spec'] {
+  const { spec } = podTemplateOf(fields);
+  return fields.podTemplate && fields.tier === 'revocable' ? borrowing(spec) : spec;
+}
+
+const borrowing = memoize(asBorrowingTask);
+
 /**
  * Returns the job's Pod template. A podTemplate also gets the `pod-template-hash` label, as in a
  * Deployment.
@@ -50,7 +60,7 @@ export function hashedTemplateOf(fields: JobTemplateFields, hash: string): PodTe
   const pod = podTemplateOf(fields);
   if (fields.podTemplate === undefined) return pod;
   const labels = { ...pod.metadata?.labels, [POD_TEMPLATE_HASH]: hash };
-  return { ...pod, metadata: { ...pod.metadata, labels } };
+  return { metadata: { ...pod.metadata, labels }, spec: taskSpecOf(fields) };
 }
 
 /**

@@ -81,7 +81,7 @@ test('a revocable task stays BestEffort in a namespace with resource defaults', 
   expect(status).toMatchObject({ qosClass: 'BestEffort' });
 });
 
-test('a revocable job starts no Pods if they would not be BestEffort, and reports why', async () => {
+test('a revocable job starts no Pods if a webhook adds a CPU request, and reports why', async () => {
   const template = {
     image: container.image,
     labels: { app: 'meshed' },

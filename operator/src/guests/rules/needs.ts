@@ -16,8 +16,8 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { poolListOf } from '../../placement/guestRules.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
-import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';
 import { type AdmittedAs, admittedAsOf } from '../../tasks/admittedAs.ts';
+import { needsActuator } from '../../tasks/borrowerShape.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
@@ -59,7 +59,7 @@ function readNeeds(pod: GuestPod): Needs {
     priority,
     resources,
     revocable,
-    ...(tier === 'revocable' && !isBestEffort(pod) && { needsActuator: true }),
+    ...(tier === 'revocable' && needsActuator(pod.spec) && { needsActuator: true }),
     spread: isService(pod),
     ...(constraints.length > 0 && { constraints }),
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),

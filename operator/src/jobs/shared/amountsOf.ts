@@ -3,18 +3,24 @@ import { add } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { addedRequests, requestsAsked } from '../../../../common/schema/podRequests.ts';
-import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { needsActuator } from '../../tasks/borrowerShape.ts';
+import { taskSpecOf } from '../../tasks/podTemplateOf.ts';
 import { needsOf } from '../../tasks/shortTemplate.ts';
+import { splitRevocable } from '../../tasks/taskView.ts';
 
 /** Returns what one task needs. `admitted` is its Pod after a dry run. */
 export function amountsOf(
   spec: JobObject['spec'],
   admitted: Pod['spec'] | undefined,
-): Pick<TaskGroup, 'resources' | 'revocable'> {
-  const written = podTemplateOf(spec).spec;
-  if (spec.template === undefined || spec.tier !== 'revocable')
-    return { resources: requestsAsked(admitted ?? written), revocable: {} };
-  // The Pod of a revocable task does not request the resources that the task owns.
+): Pick<TaskGroup, 'resources' | 'revocable' | 'unrequested' | 'needsActuator'> {
+  const written = taskSpecOf(spec);
+  const created = admitted ?? written;
+  if (spec.tier !== 'revocable') return { resources: requestsAsked(created), revocable: {} };
+  const actuator = needsActuator(created) && { needsActuator: true };
+  if (spec.template === undefined)
+    return { ...splitRevocable(requestsAsked(created)), ...actuator };
+  // The Pod of a revocable `template` does not request the resources that the task owns.
   const { resources, revocable } = needsOf(spec.template, spec.tier);
-  return { resources: add(resources, addedRequests(written, admitted ?? written)), revocable };
+  const added = addedRequests(written, created);
+  return { resources: add(resources, added), unrequested: resources, revocable, ...actuator };
 }

@@ -77,15 +77,15 @@ test.each<[KubeErrorCode, boolean]>([
 );
 
 test.each([
-  ['revocable', 'BestEffort', 'admitted'],
-  ['revocable', 'Burstable', 'refused'],
-  ['production', 'Burstable', 'admitted'],
+  ['revocable', { memory: '64Mi' }, 'admitted'],
+  ['revocable', { cpu: '100m' }, 'refused'],
+  ['production', { cpu: '100m' }, 'admitted'],
 ])(
-  'for a %s job whose Pods would have the QoS class %s, the template is %s',
-  async (tier, qosClass, kind) => {
+  'for a %s job whose Pods would get a sidecar that requests %j, the template is %s',
+  async (tier, requests, kind) => {
     const create = async (_ref: object, object: object): Promise<object> => ({
       ...object,
-      status: { qosClass },
+      spec: { containers: [{ name: 'mesh', image: 'mesh', resources: { requests } }] },
     });
     const clock = new FakeClock();
     const trials = new PodTrials({ kube: { create } as unknown as KubeApi, clock });
@@ -94,7 +94,9 @@ test.each([
     const trial = await trials.of('apps', 'a', () => pod);
     expect(trial.kind).toBe(kind);
     if (trial.kind === 'refused')
-      expect(trial.fault.message).toContain('adds CPU or memory requests to the Pod');
+      expect(trial.fault.message).toContain(
+        'container mesh still requests cpu; a default or webhook',
+      );
   },
 );
 

@@ -6,6 +6,7 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
+import { borrowingObstacleOf, describeObstacle } from '../../tasks/borrowerShape.ts';
 import { type Cached, DryRunCache } from '../../tasks/dryRunCache.ts';
 import { type DryRun, dryRunPod } from '../../tasks/dryRunPod.ts';
 import { DRY_RUN_USES } from '../../tasks/dryRunTimes.ts';
@@ -50,13 +51,9 @@ export function refusalBy(trial: Trial | undefined): JobFault | undefined {
 /** `unavailable` means that a webhook or a service account is missing. */
 type Answer = Trial | { readonly kind: 'unavailable'; readonly fault: JobFault };
 
-/**
- * The QoS class whose Pods get only otherwise idle CPU. Pods of any other class would compete with
- * the tasks that own the CPU.
- */
-const BEST_EFFORT = 'BestEffort';
-const NOT_BEST_EFFORT =
-  'a default or webhook of the namespace adds CPU or memory requests to the Pod, such as those of a sidecar, but a revocable task must have none: exclude Pods with the label mezzo.dev/tier=revocable, or use another tier';
+/** Mezzo has moved the requests of the template, so only admission can have added one. */
+const WHY_REQUESTS =
+  'a default or webhook of the namespace adds that request, for example with a sidecar: exclude Pods with the label mezzo.dev/tier=revocable from it, or use another tier';
 
 /** Scheduling groups are refused because Mezzo would start the group's Pods one by one. */
 const NO_GROUPS =
@@ -123,10 +120,12 @@ function decideAnswer(pod: Pod, answer: DryRun): Answer {
   if (answer.kind === 'unsupported') return { kind: 'undecided', isSizeUnknown: true };
   const tier = pod.metadata.labels?.[LABEL.tier] === 'revocable' ? 'revocable' : undefined;
   if (answer.kind === 'admitted') {
-    const { spec, status: { qosClass = BEST_EFFORT } = {} } = answer.pod;
+    const { spec } = answer.pod;
     if (spec.schedulingGroup !== undefined) return refused('PodInvalid', NO_GROUPS);
-    const competes = tier === 'revocable' && qosClass !== BEST_EFFORT;
-    return competes ? refused('PodNotBestEffort', NOT_BEST_EFFORT) : answer;
+    const obstacle = tier && borrowingObstacleOf(spec);
+    return obstacle
+      ? refused('PodNotBestEffort', describeObstacle(obstacle, WHY_REQUESTS))
+      : answer;
   }
   const { code, failure } = answer;
   if (code === 'forbidden' || code === 'invalid' || code === 'badRequest')

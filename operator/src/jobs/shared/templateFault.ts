@@ -8,7 +8,8 @@ import {
   hasGpuConflict,
   parseQuantity,
 } from '../../../../common/schema/quantity.ts';
-import { type JobTemplateFields, readTemplate } from '../../tasks/podTemplateOf.ts';
+import { borrowingObstacleOf, describeObstacle } from '../../tasks/borrowerShape.ts';
+import { type JobTemplateFields, podTemplateOf, readTemplate } from '../../tasks/podTemplateOf.ts';
 
 /** Returns a fault in a template that the API server's validation did not catch. */
 export function templateFault(fields: JobTemplateFields): JobFault | undefined {
@@ -69,7 +70,14 @@ function podTemplateFault(fields: JobTemplateFields): JobFault | undefined {
     unreadable(`${where}.resources.limits`, spec.resources?.limits),
     unreadable(`${where}.overhead`, spec.overhead),
   ];
-  return faults.find((fault) => fault !== undefined);
+  return faults.find((fault) => fault !== undefined) ?? borrowingFault(fields);
+}
+
+function borrowingFault(fields: JobTemplateFields): JobFault | undefined {
+  const obstacle = fields.tier === 'revocable' && borrowingObstacleOf(podTemplateOf(fields).spec);
+  // The requests of the containers will move.
+  if (!obstacle || obstacle.kind === 'cpuRequests') return undefined;
+  return { reason: 'PodInvalid', message: `spec.podTemplate: ${describeObstacle(obstacle, '')}` };
 }
 
 function containerFault(list: string, container: Container): JobFault | undefined {

@@ -116,7 +116,7 @@ function limitsOf(spec: Pod['spec']): Resources {
 }
 
 /** True if the Pod has neither requests nor limits of CPU or memory. */
-export const isBestEffort = ({ spec }: Pod): boolean =>
+const isBestEffort = ({ spec }: Pod): boolean =>
   [requestsAsked(spec), limitsOf(spec)].every(
     (amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') === 0,
   );

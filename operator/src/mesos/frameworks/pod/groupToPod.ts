@@ -1,5 +1,5 @@
 import { taskId } from '../../../../../common/model/ids.ts';
-import { add, isEmpty, NO_RESOURCES } from '../../../../../common/model/resources.ts';
+import { add, amountOf, isEmpty, NO_RESOURCES } from '../../../../../common/model/resources.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
@@ -60,7 +60,14 @@ export function taskGroupToPod(
     spec: specOf(infos, all, context),
   };
   const volumes = [...new Set(all.flatMap((member) => member.persistent))];
-  return ok({ task, pod, ...amounts, ...(volumes.length === 0 ? {} : { volumes }) });
+  const ownedMemory = all.map((member) => amountOf(member.amounts.resources, 'mem'));
+  return ok({
+    task,
+    pod,
+    ...amounts,
+    ...(volumes.length > 0 && { volumes }),
+    ...(!isEmpty(amounts.revocable) && { ownedMemory }),
+  });
 }
 
 const namesAt = (index: number) => ({

@@ -1,5 +1,3 @@
-# expect: spec.podTemplate: Invalid value
-# expect: must be left out when tier is revocable; use template
 apiVersion: mezzo.dev/v1alpha1
 kind: ServiceJob
 metadata:

@@ -1,0 +1,100 @@
+import { describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../common/model/labels.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { kubeError } from '../../sandbox/fakeApi/errors.ts';
+import { GuestWorld } from './guests/guestWorld.ts';
+
+const LENT = 'mezzo.dev/revocable-cpu';
+const BORROWS = { tier: 'revocable', cpus: 0.5, memGi: 1 } as const;
+const ORDINARY = { cpu: '0', memory: '1Gi', [LENT]: '500' };
+const BEST_EFFORT = { ...ORDINARY, memory: '0' };
+
+async function lending(limitsBorrowers: boolean) {
+  const world = await GuestWorld.start({ nodes: [4] });
+  await world.lend('node-1', 2000, { limitsBorrowers });
+  return world;
+}
+
+const shapeOf = ({ metadata, spec }: Pod) => ({
+  ...spec.containers[0]?.resources,
+  annotated: metadata.annotations?.[ANNOTATION.resources],
+});
+
+describe('the task of a revocable template', () => {
+  test.each([
+    ['with', true, { requests: ORDINARY, limits: ORDINARY, annotated: undefined }],
+    ['without', false, { requests: BEST_EFFORT, limits: BEST_EFFORT, annotated: '{"mem":"1Gi"}' }],
+  ])('has the shape for a node %s an actuator', async (_what, limitsBorrowers, shape) => {
+    const world = await lending(limitsBorrowers);
+    await world.serve('scan', 'batch', 1, BORROWS);
+    expect(world.runningTasks('scan').map(shapeOf)).toEqual([shape]);
+  });
+
+  test('goes on when the actuator comes, and counts as much as one of the new shape', async () => {
+    const world = await lending(false);
+    world.quota('batch', { limits: { mem: '2Gi' } });
+    await world.serve('scan', 'batch', 1, BORROWS);
+    const [old] = world.runningTasks('scan');
+    await world.lend('node-1', 2000, { limitsBorrowers: true });
+    world.edit(SERVICE_JOBS, 'scan', { instances: 3 });
+    await world.pass(20);
+    const tasks = world.runningTasks('scan');
+    expect(tasks.map((pod) => shapeOf(pod).limits)).toEqual([BEST_EFFORT, ORDINARY]);
+    expect(tasks[0]?.metadata.uid).toBe(old?.metadata.uid);
+  });
+
+  test.each([
+    ['a ResourceQuota', 'quotaExceeded', 'exceeded quota: q, requested: requests.memory=1Gi'],
+    ['a LimitRange', 'forbidden', 'maximum memory usage per Container is 512Mi, but limit is 1Gi'],
+  ] as const)('stays BestEffort if %s refuses its memory', async (_what, code, message) => {
+    const world = await lending(true);
+    world.api.admissions.add((object, { ref }) => {
+      if (ref.plural === PODS.plural && shapeOf(object as Pod).limits?.['memory'] === '1Gi')
+        throw kubeError(code, message);
+      return object;
+    });
+    await world.serve('scan', 'batch', 2, BORROWS);
+    expect(world.runningTasks('scan').map((pod) => shapeOf(pod).limits)).toEqual([
+      BEST_EFFORT,
+      BEST_EFFORT,
+    ]);
+  });
+});
+
+describe('a revocable podTemplate', () => {
+  const run = (world: GuestWorld, resources: object, instances = 1) => {
+    const containers = [{ name: 'main', image: 'app:1', resources }];
+    const podTemplate = { metadata: { labels: { app: 'scan' } }, spec: { containers } };
+    world.make(SERVICE_JOBS, 'scan', { role: 'batch', tier: 'revocable', instances, podTemplate });
+  };
+
+  test('waits for an actuator, and then borrows its CPU request', async () => {
+    const world = await lending(false);
+    await world.deploy('web/shop', 4);
+    run(world, { requests: { cpu: '500m', memory: '1Gi' } }, 5);
+    await world.until(() => /no working actuator/.test(world.why('scan') ?? ''));
+    await world.lend('node-1', 2000, { limitsBorrowers: true });
+    await world.pass(10);
+    const shape = { requests: ORDINARY, limits: { [LENT]: '500' }, annotated: undefined };
+    expect(world.runningTasks('scan').map(shapeOf)).toEqual([shape, shape, shape, shape]);
+  });
+
+  test('without requests borrows 100m on any node', async () => {
+    const world = await lending(false);
+    run(world, {});
+    await world.until(() => world.runningTasks('scan').length === 1);
+    expect(world.runningTasks('scan').map(shapeOf)).toMatchObject([{ limits: { [LENT]: '100' } }]);
+  });
+
+  test('with a device is refused', async () => {
+    const world = await lending(true);
+    run(world, { limits: { cpu: '1', 'nvidia.com/gpu': '1' } });
+    await world.pass(3);
+    expect(world.conditionOf(SERVICE_JOBS, 'scan')).toMatchObject({
+      reason: 'PodInvalid',
+      message: expect.stringContaining('a Pod with devices cannot borrow'),
+    });
+  });
+});
