@@ -37,6 +37,20 @@ tests:
     capabilities: {apiVersions: [admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy]}
     asserts:
       - hasDocuments: {count: 0}
+  - it: moves the CPU requests of revocable Pods with the actuator
+    template: templates/guests/gate-webhook.yaml
+    set: {agent.actuator.enabled: true}
+    asserts:
+      - {documentIndex: 2, equal: {path: 'webhooks[2].name', value: borrow.mezzo.dev}}
+  - it: moves no request without the actuator
+    template: templates/guests/gate-webhook.yaml
+    asserts:
+      - {documentIndex: 2, lengthEqual: {path: webhooks, count: 2}}
+  - it: moves no request without the node agent
+    template: templates/guests/gate-webhook.yaml
+    set: {agent: {enabled: false, actuator: {enabled: true}}}
+    asserts:
+      - {documentIndex: 2, lengthEqual: {path: webhooks, count: 2}}
   - it: installs nothing without a gate and a deadline
     set: {guests: {gate: none, releaseAfterSeconds: never}}
     asserts:
