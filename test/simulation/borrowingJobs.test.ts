@@ -4,6 +4,7 @@ import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../../sandbox/fakeApi/errors.ts';
+import { PretendFramework } from '../support/pretendFramework.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
 
 const LENT = 'mezzo.dev/revocable-cpu';
@@ -61,6 +62,24 @@ describe('the task of a revocable template', () => {
       BEST_EFFORT,
     ]);
   });
+});
+
+class Borrower extends PretendFramework {
+  protected override isRevocable = true;
+  protected override readonly capabilities = ['MULTI_ROLE', 'REVOCABLE_RESOURCES'];
+  protected override otherResources = { mem: 1024 };
+}
+
+test("a framework's tasks get the ordinary shape too, and each is charged once", async () => {
+  const world = await lending(true);
+  world.quota('batch', { limits: { mem: '2Gi' } });
+  const framework = Object.assign(new Borrower(world.clock, 'batch'), { cpus: 0.5, wanted: 1 });
+  await framework.subscribe(world.leader.operator);
+  await world.until(() => world.live.length === 1);
+  framework.wanted = 2;
+  await world.pass(20);
+  const shape = { requests: ORDINARY, limits: ORDINARY, annotated: undefined };
+  expect(world.live.map(shapeOf)).toEqual([shape, shape]);
 });
 
 describe('a revocable podTemplate', () => {

@@ -85,7 +85,7 @@ export const needsActuator = (spec: Pod['spec']): boolean =>
     .some((amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') > 0);
 
 /** What keeps a Pod from borrowing. `names` are its containers, or its devices. */
-export type BorrowingObstacle =
+type BorrowingObstacle =
   | { readonly kind: 'podLevelCpu' }
   | { readonly kind: 'devices' | 'cpuRequests'; readonly names: readonly string[] };
 
