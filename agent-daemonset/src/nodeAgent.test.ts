@@ -249,7 +249,7 @@ describe('NodeAgent', () => {
       uid: GUARANTEED_UID,
       cpuMillis: 100,
       memoryBytes: 70 * 2 ** 20,
-      peakBytes: 98 * 2 ** 20,
+      peakBytes: 97 * 2 ** 20,
     });
     scene.stop.abort();
   });

@@ -3,6 +3,6 @@ export interface PodUsage {
   readonly uid: string;
   readonly cpuMillis: number;
   readonly memoryBytes: number;
-  /** The highest `memoryBytes` in the Pod's life. Absent if its node does not count peaks. */
+  /** The highest memory usage in the Pod's life, without cache. Absent if its node counts none. */
   readonly peakBytes?: number | undefined;
 }

@@ -6,10 +6,10 @@ import type { CgroupLayout } from './cgroupLayout.ts';
 export interface MemoryCounters {
   /** Usage without the caches that the kernel drops when memory is needed. */
   readonly heldBytes: number;
-  /** Usage without the inactive page cache, as the kubelet counts it. */
+  /** Usage without only the inactive page cache, as the kubelet counts it. */
   readonly workingSetBytes: number;
-  /** Page cache that was not used again, or not for a long time. */
-  readonly inactiveCacheBytes: number;
+  /** All caches that the kernel can drop, active or not. */
+  readonly cacheBytes: number;
   /**
    * The highest usage since the cgroup was created, with all page cache. Undefined if the kernel has
    * no such counter (cgroup v2 before Linux 5.19).
@@ -58,7 +58,7 @@ export function readMemoryCounters(
   return {
     heldBytes: Math.max(0, usageBytes - cacheBytes),
     workingSetBytes: Math.max(0, usageBytes - inactiveCacheBytes),
-    inactiveCacheBytes,
+    cacheBytes,
     peakBytes,
   };
 }

@@ -12,8 +12,8 @@ import { UsageSampler } from './usageSampler.ts';
 
 const MIB = 2 ** 20;
 
-/** A Pod that holds 20 MiB: the kernel's count of its peak and its inactive page cache, in MiB. */
-type Reading = readonly [counted: number | undefined, cache: number];
+/** A Pod that holds 20 MiB: the kernel's count of its peak and its page cache, in MiB. */
+type Reading = readonly [counted: number | undefined, inactive: number, active?: number];
 
 describe.each([
   [1, v1Files],
@@ -24,12 +24,13 @@ describe.each([
     const paths = { proc: '/proc', sys: '/sys' };
     const options = { paths, cgroupRoot: '/', nodeUsage: 'machine' } as const;
     const sampler = new UsageSampler(files, new FakeClock(), options);
-    return readings.map(([counted, cache]) => {
+    return readings.map(([counted, inactive, active = 0]) => {
       const fixtures = somePods().map(
         (pod): PodFixture => ({
           ...pod,
-          memoryBytes: (20 + cache) * MIB,
-          inactiveFileBytes: cache * MIB,
+          memoryBytes: (20 + inactive + active) * MIB,
+          inactiveFileBytes: inactive * MIB,
+          activeFileBytes: active * MIB,
           ...(counted !== undefined && { peakBytes: counted * MIB }),
         }),
       );
@@ -46,6 +47,7 @@ describe.each([
     ['includes what happened before the first sample', [[150, 0]], [150]],
     ['excludes files that it has read', [[20, 0], [220, 200], [400, 380]], [20, 20, 20]],
     ['excludes them after they have left the cache', [[400, 380], [400, 0]], [20, 20]],
+    ['excludes files that it read twice, and then deleted', [[400, 0, 380], [400, 0]], [20, 20]],
     ['includes what it took on top of its cache', [[120, 100], [250, 100]], [20, 150]],
     ['is not hidden by cache that it had earlier', [[400, 380], [400, 0], [500, 0]], [20, 20, 500]],
     ['falls when cache explains a count from before the first sample', [[400, 0], [400, 380]], [400, 20]],

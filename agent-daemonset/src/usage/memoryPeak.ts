@@ -1,9 +1,9 @@
 import type { MemoryCounters } from './memoryCounters.ts';
 
-/** The kernel's count of a Pod's highest memory usage, and the part of it that was not needed. */
+/** The kernel's count of a Pod's highest memory usage, and the part of it that was cache. */
 export interface MemoryPeak {
   readonly countedBytes: number;
-  /** The most inactive page cache that the Pod has had since the count last rose. */
+  /** The most cache that the Pod has had since the count last rose. */
   readonly cacheBytes: number;
 }
 
@@ -14,7 +14,7 @@ export interface MemoryPeak {
  * reads large files it is the Pod's limit. The kernel does not record how much of a peak was cache,
  * so the readings must tell. Take a Pod that holds 20 MiB:
  *
- * | it then                             | counted | cache | peak working set |
+ * | it then                             | counted | cache | peak held        |
  * |-------------------------------------|---------|-------|------------------|
  * | takes 130 MiB more for a moment     | 150     | 0     | 150              |
  * | or reads a file of 380 MiB          | 400     | 380   | 20               |
@@ -32,10 +32,13 @@ export function nextMemoryPeak(
   const earlierBytes = before?.countedBytes === counters.peakBytes ? before.cacheBytes : 0;
   return {
     countedBytes: counters.peakBytes,
-    cacheBytes: Math.max(earlierBytes, counters.inactiveCacheBytes),
+    cacheBytes: Math.max(earlierBytes, counters.cacheBytes),
   };
 }
 
-/** The highest working set in the Pod's life. */
-export const peakWorkingSetOf = ({ countedBytes, cacheBytes }: MemoryPeak): number =>
+/**
+ * The most memory that the Pod has held in its life. Active cache is left to the samples, which are
+ * forgotten after a week: here, a file that was read twice would count for as long as the Pod runs.
+ */
+export const peakHeldOf = ({ countedBytes, cacheBytes }: MemoryPeak): number =>
   Math.max(0, countedBytes - cacheBytes);

@@ -13,7 +13,7 @@ export interface PodUsage {
   readonly startMillis?: number | undefined;
   /** The working set: usage without the inactive page cache. */
   readonly memoryBytes: number | undefined;
-  /** The highest working set in the Pod's life. Absent if the kernel counts no peak. */
+  /** The highest usage in the Pod's life, without any cache. Absent if the kernel counts none. */
   readonly peakBytes?: number;
   readonly cpuPressurePermille: number | undefined;
   /** Millicores pinned exclusively to this Pod. Absent if there are none. */

@@ -4,7 +4,7 @@ import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { type CgroupLayout, findCgroupLayout, listPodCgroups } from './cgroupLayout.ts';
 import { type CpuReading, cpuMillisBetween } from './cpuRate.ts';
-import { type MemoryPeak, nextMemoryPeak, peakWorkingSetOf } from './memoryPeak.ts';
+import { type MemoryPeak, nextMemoryPeak, peakHeldOf } from './memoryPeak.ts';
 import { readNodeCounters } from './nodeCounters.ts';
 import { pinnedCpus } from './pinnedCpus.ts';
 import { readPodCounters, readPodCpu, readRootCounters } from './podCounters.ts';
@@ -128,7 +128,7 @@ export class UsageSampler {
       cpuMillis: cpuMillisBetween(before?.cpu, reading, capacityMillis),
       startMillis: this.#startMillis(cgroup.uid, reading, capacityMillis),
       memoryBytes: counters.memory?.workingSetBytes,
-      ...(peak && { peakBytes: peakWorkingSetOf(peak) }),
+      ...(peak && { peakBytes: peakHeldOf(peak) }),
       cpuPressurePermille: counters.cpuPressurePermille,
       ...(pinned > 0 && { pinnedMillis: pinned * 1000 }),
     };

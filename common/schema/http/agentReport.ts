@@ -26,8 +26,8 @@ const PodUsage = z.strictObject({
   cpuMillis: CpuMillis,
   memoryBytes: MemoryBytes,
   /**
-   * The highest `memoryBytes` in the Pod's life, from the kernel's counter. Absent if the kernel
-   * has none, and in the reports of node agents up to 0.5.0.
+   * The highest memory usage in the Pod's life, without any cache, from the kernel's counter.
+   * Absent if the kernel has none, and in the reports of node agents up to 0.5.0.
    */
   peakBytes: MemoryBytes.optional(),
 });
