@@ -172,6 +172,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
     previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
   };
   const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput, jobs };
+  const revoker = new Revoker({ world, kube, clock, log, recorder, usage, workloads });
   const sliceMs = config.workSliceMs;
   return {
     ...allocating,
@@ -198,7 +199,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
         updateWebhooks: config.updateWebhooks,
       }),
       ...guestControllers(options, { ...parts, ...allocating, standIns }, podSets, workloads),
-      ...platformControllers(options, parts, shares, bindings),
+      ...platformControllers(options, { ...parts, revoker }, shares, bindings),
       noticeController(options),
       interruptedEvictions({ world, kube, clock }),
       createGuestSizingStore({ guests: sizing.guests, kube, log, namespace: config.namespace }),
@@ -208,7 +209,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
       ...(placeholders ? [placeholders] : []),
     ],
     audit: wireAudit(options, loop),
-    revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
+    revoker,
     feed: new Feed({ ...options, allocation, shares, sizing, demands }),
     ...wireWhatIf({ world, kube, clock, allocation, preemption, sliceMs, ...podSettings }),
   };
@@ -369,7 +370,8 @@ function platformControllers(
     launcher,
     suspects,
     viewInput,
-  }: Pick<ControllerSet, 'allocation' | 'launcher' | 'suspects' | 'viewInput'>,
+    revoker,
+  }: Pick<ControllerSet, 'allocation' | 'launcher' | 'suspects' | 'viewInput' | 'revoker'>,
   shares: NonNullable<ViewInput['shares']>,
   bindings: AssumedBindings,
 ): readonly Controller[] {
@@ -382,6 +384,7 @@ function platformControllers(
       figuresOf: (node) => allocation.agent(node),
       isLaunching: () => launcher.waiting() > 0,
       suspectChanges: suspects.changes,
+      evictUnlimited: (node) => revoker.evictUnlimited(node),
       lostAfterMs: config.lostAfterMs,
       labelNodes: config.labelNodes,
       usage: config.expectsReports ? usage : undefined,

@@ -74,6 +74,7 @@ export const OTHER_CODES: readonly ReasonSection[] = [
       ReclaimGuarantee: 'Another role took back its guarantee.',
       ReclaimFairShare: 'Another role took back its fair share.',
       OwnerNeedsCpu: 'The owners of lent CPU needed it.',
+      NodeLacksActuator: 'For 2 minutes no actuator could limit a borrower that is not BestEffort.',
       NodeLacksMemory: 'The node of a revocable task was short of memory.',
       KubeSchedulerPriority: 'kube-scheduler preempted the Pod by its PriorityClass.',
       NoVictims: 'Room was held without an eviction.',

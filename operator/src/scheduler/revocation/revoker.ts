@@ -17,6 +17,7 @@ import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
+import { isBestEffort } from '../queue/decideQuotaRoom.ts';
 import { recordLoss } from '../records/recordLoss.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import { ownerTermsOf } from '../workload.ts';
@@ -28,11 +29,18 @@ export interface RevokerOptions extends Omit<SchedulerTools, 'metrics'> {
 
 type Need = NonNullable<LendingReport['need']>;
 interface Cause {
-  /** The job or Pod that gets the resource back. */
+  /** The job or Pod that gets the resource back, or else the agent. */
   readonly by: string;
-  readonly need: Need;
+  readonly lack: keyof typeof LACKS;
   readonly why: string;
 }
+
+/** What a node can lack: the rule in the victim's status, and the words in a message. */
+const LACKS = {
+  cpu: { rule: 'OwnerNeedsCpu', words: 'CPU' },
+  memory: { rule: 'NodeLacksMemory', words: 'memory' },
+  actuator: { rule: 'NodeLacksActuator', words: 'an actuator' },
+} as const;
 
 /**
  * Grace period for evictions under memory pressure. It is short, because the kernel kills processes
@@ -72,6 +80,19 @@ export class Revoker {
         terminating: deleting,
         cpuMillis: amountOf(revocable, 'cpus'),
       }));
+  }
+
+  /** Evicts the borrowers that only an actuator keeps from slowing the owners: all but BestEffort Pods. */
+  evictUnlimited(node: string): void {
+    const why = `revoked: for 2 minutes no actuator has been able to limit the CPU of borrowers on ${node}; see the condition Lending of that Agent, and agent.actuator.enabled in the chart's values`;
+    const cause = { by: `Agent/${node}`, lack: 'actuator', why } as const;
+    const tasks = this.#tasksOn(node).filter(({ pod }) => !isBestEffort(pod));
+    this.#begin('eviction of unlimited borrowers', node, () =>
+      tryEach(tasks, async (task) => {
+        const refusal = await this.#evictWithRetry(task, cause);
+        if (refusal !== undefined) this.#reportRefusal(task, cause, refusal);
+      }),
+    );
   }
 
   /**
@@ -150,15 +171,16 @@ export class Revoker {
     const revocation = decideRevocation(needOfOwner, borrowers);
     if (revocation === undefined) return;
     const { victims, why } = revocation;
+    const cause = { by: owner ?? `Agent/${node}`, lack: need.kind, why };
     let firstBlocked: string | undefined;
     for (const { task } of victims) {
-      const refusal = await this.#evictWithRetry(task, { by: owner ?? `Agent/${node}`, need, why });
+      const refusal = await this.#evictWithRetry(task, cause);
       if (refusal === undefined) {
         log.info('revocable task evicted', { node, pod: task.key, why });
         return;
       }
       log.info('eviction of revocable task refused', { node, pod: task.key, refusal });
-      firstBlocked ??= this.#reportRefusal(task, need, refusal);
+      firstBlocked ??= this.#reportRefusal(task, cause, refusal);
     }
     const agent = world.agents.get({ name: node });
     if (agent !== undefined && firstBlocked !== undefined)
@@ -169,12 +191,11 @@ export class Revoker {
    * Emits an event on the borrower's job or Pod that names the obstacle, and returns its text. The
    * message of the API server does not name a PodDisruptionBudget.
    */
-  #reportRefusal({ pod, key, jobKey, agent }: TaskView, need: Need, refusal: string): string {
+  #reportRefusal({ pod, key, jobKey, agent }: TaskView, { lack }: Cause, refusal: string): string {
     const { world, workloads, recorder } = this.#options;
     const limit = new Budgets(world.budgets.list(), new Map()).limitOf(pod);
     const cause = limit?.left === 0 ? limit.cause : refusalCause(pod, refusal);
-    const resource = need.kind === 'cpu' ? 'CPU' : 'memory';
-    const note = `the eviction of borrower ${key} from ${agent}, which lacks ${resource}, is blocked ${cause}`;
+    const note = `the eviction of borrower ${key} from ${agent}, which lacks ${LACKS[lack].words}, is blocked ${cause}`;
     const job = pod.guest || jobKey === undefined ? undefined : workloads.get(jobKey)?.object;
     recorder.event(job ?? pod, 'Warning', 'RevocationBlocked', note);
     return note;
@@ -201,13 +222,13 @@ export class Revoker {
   }
 
   /** Returns why the task was not evicted; undefined if it was. */
-  async #evict(task: TaskView, { by, need, why }: Cause): Promise<string | undefined> {
+  async #evict(task: TaskView, { by, lack, why }: Cause): Promise<string | undefined> {
     const { kube, clock } = this.#options;
     const nowMs = clock.nowMs();
     const record = {
       id: `revoked.${task.pod.metadata.uid}`,
       by,
-      rule: need.kind === 'cpu' ? 'OwnerNeedsCpu' : 'NodeLacksMemory',
+      rule: LACKS[lack].rule,
       at: isoTime(nowMs),
       message: why,
     };
@@ -217,7 +238,7 @@ export class Revoker {
       intent: 'preempt',
       why,
       nowMs,
-      ...(need.kind === 'memory' ? { graceSeconds: Math.min(own, MEMORY_GRACE_SECONDS) } : {}),
+      ...(lack === 'memory' ? { graceSeconds: Math.min(own, MEMORY_GRACE_SECONDS) } : {}),
       onAllowed: () => recordLoss(this.#options, { task, record, event }),
     });
     return outcome.kind === 'blocked' ? outcome.message : undefined;
