@@ -25,6 +25,10 @@ const FLAGS = {
     default: 1280,
     help: "The operator's heap limit: half of a container's memory.",
   },
+  'journal-apart': {
+    type: SWITCH,
+    help: "Keep the journal outside the operator's process, as the chart does.",
+  },
   beside: { type: text('COMMIT'), help: 'Run the operator of this commit too, in turns.' },
   turns: { type: COUNT, default: 1, help: 'Runs of each operator and size.' },
   'skip-tenth': { type: SWITCH, help: 'Run only the full size.' },

@@ -39,6 +39,8 @@ export interface OperatorPlace {
   readonly heapMb: number;
   /** If set, the lease has its default length. */
   readonly overload?: boolean;
+  /** Flags that name a journal server. Without them, the operator keeps the journal in a file. */
+  readonly journalFlags?: { readonly [flag: string]: string } | undefined;
 }
 
 /** How long dead Pods stay. With the default of two minutes, the warm-up would last as long. */
@@ -61,7 +63,7 @@ export class OperatorProcess {
   #warnings = 0;
   #isCounting = true;
 
-  constructor({ folder, server, port, heapMb, overload }: OperatorPlace) {
+  constructor({ folder, server, port, heapMb, overload, journalFlags }: OperatorPlace) {
     const kubeconfig = join(folder, 'kubeconfig');
     writeFileSync(kubeconfig, JSON.stringify(kubeconfigOf(server)));
     const pems = { 'ca.crt': TLS.ca, 'tls.crt': TLS.cert, 'tls.key': TLS.key };
@@ -78,6 +80,7 @@ export class OperatorProcess {
       ...(!overload && { 'lease-seconds': 300 }),
       reclaim: 'FairShare',
       journal: join(folder, `journal-${port}.db`),
+      ...journalFlags,
     };
     const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, `${value}`]);
     const probe = [

@@ -9,6 +9,7 @@ import { round } from '../statistics.ts';
 import { ApiFront } from './apiFront.ts';
 import type { Sample, Window } from './figures.ts';
 import { agentName } from './fullCluster.ts';
+import { startJournalStore } from './journalStore.ts';
 import { Load, ROUND_MS } from './load.ts';
 import { type OperatorPlace, OperatorProcess, RETENTION_MS } from './operatorProcess.ts';
 import { seed } from './seed.ts';
@@ -20,6 +21,7 @@ export interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb' | 'overloa
   readonly rounds: number;
   readonly profile: string | undefined;
   readonly skipRestart: boolean;
+  readonly journalApart: boolean;
   readonly bare: boolean;
   readonly mesosReads: boolean;
 }
@@ -44,7 +46,8 @@ export async function startUnderLoad(size: Size) {
   const seeded = seed(api, agents, size.pools);
   const front = new ApiFront(api);
   const [port = 0] = await freePorts(1);
-  const place = { ...size, server: await front.listen(), port };
+  const store = size.journalApart ? await startJournalStore(size.folder, port) : undefined;
+  const place = { ...size, server: await front.listen(), port, journalFlags: store?.flags };
   const load = new Load(api, seeded, place.port);
   for (let at = 0; at < agents; at += 1) load.heartbeat(agentName(at));
   step('starting the operator');
@@ -68,7 +71,7 @@ export async function startUnderLoad(size: Size) {
   const isSteady = () => size.bare || (load.feedDelay.hasBegun && load.tasks.isReleasing);
   await until("the feed's snapshot and the release of dead Pods", load, isSteady);
   step('measuring');
-  return { size, front, place, load, operator, step };
+  return { size, front, store, place, load, operator, step };
 }
 
 /** Returns the seconds until `isDone`. If that takes too long, notes a fault instead. */
@@ -125,7 +128,8 @@ export async function stopOperator({ operator, load, step }: Run) {
   return { liveHeapMb, warnings, faults };
 }
 
-export function endRun({ load, front }: Run): void {
+export function endRun({ load, front, store }: Run): void {
+  void store?.close();
   load.stop();
   front.close();
 }

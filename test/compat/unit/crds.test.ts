@@ -205,6 +205,8 @@ const PER_AGENT_RULES = [
 ];
 
 const SINCE_ALL_RELEASES: Findings = {
+  'agents.mezzo.dev: spec.overcommit.maxRevocableCpuPercent: default was 50 and is 60':
+    'the API server has stored the former default in every existing Agent',
   ...Object.fromEntries(PER_AGENT_RULES.map((rule) => [rule, 'it concerns only a new field'])),
   'frameworks.mezzo.dev: spec: there is a new rule, !has(self.templates) || has(self.principal)':
     'it concerns only a new field',

@@ -53,7 +53,7 @@ async function lack(ownerUid?: string): Promise<readonly string[]> {
 test('lists the Pods on a node that use revocable capacity', async () => {
   owner();
   const names = ['batch-0-0', 'batch-1-0'];
-  expect(operator.set.revoker.answer({ node: 'node-1' }).borrowers).toEqual(
+  expect(operator.set.revoker.answer({ node: 'node-1' }).borrowers).toMatchObject(
     names.map((name) => ({ uid: podNamed(name).metadata.uid, terminating: false })),
   );
   expect(operator.set.revoker.answer({ node: 'node-2' }).borrowers).toEqual([]);

@@ -14,10 +14,10 @@ import { Budgets, refusalCause } from '../../placement/preemption/budgets.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
+import { needsActuator } from '../../tasks/borrowerShape.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
-import { isBestEffort } from '../queue/decideQuotaRoom.ts';
 import { recordLoss } from '../records/recordLoss.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import { ownerTermsOf } from '../workload.ts';
@@ -86,7 +86,7 @@ export class Revoker {
   evictUnlimited(node: string): void {
     const why = `revoked: for 2 minutes no actuator has been able to limit the CPU of borrowers on ${node}; see the condition Lending of that Agent, and agent.actuator.enabled in the chart's values`;
     const cause = { by: `Agent/${node}`, lack: 'actuator', why } as const;
-    const tasks = this.#tasksOn(node).filter(({ pod }) => !isBestEffort(pod));
+    const tasks = this.#tasksOn(node).filter(({ pod }) => needsActuator(pod.spec));
     this.#begin('eviction of unlimited borrowers', node, () =>
       tryEach(tasks, async (task) => {
         const refusal = await this.#evictWithRetry(task, cause);
