@@ -97,13 +97,13 @@ const SHAKE_PROM_CLIENT = {
 };
 
 /**
- * Replaces the characters of comment lines that are not ASCII; esbuild escapes only those of code.
+ * Replaces the characters of comments that are not ASCII; esbuild escapes only those of code.
  * One such character makes Node hold the whole source at two bytes per character.
  */
 async function narrowComments(path) {
   const source = await readFile(path, 'utf8');
   const narrow = (line) => line.replace(/\P{ASCII}/gu, '?');
-  await writeFile(path, source.replace(/^ *(?:\/\/|\/?\*+) .*/gm, narrow));
+  await writeFile(path, source.replace(/(?:^ *(?:\/\/|\/?\*+)| \/\/) .*/gm, narrow));
 }
 
 /**

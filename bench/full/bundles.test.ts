@@ -10,6 +10,8 @@ test('finds every place in the operator at which it counts', async () => {
     await bundleOperator(folder);
     const bundle = await readFile(join(folder, 'operator.mjs'), 'utf8');
     expect(missingScans(bundle)).toEqual([]);
+    // One other character would double the memory that Node needs for the source.
+    expect(/\P{ASCII}.*/u.exec(bundle)?.[0]).toBeUndefined();
     expect(bundle.match(/benchScans\.rooms/g)).toHaveLength(1);
     expect(bundle.match(/benchMetrics\.set/g)).toHaveLength(1);
     expect(bundle.match(/benchReconciles =/g)).toHaveLength(1);
