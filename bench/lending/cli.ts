@@ -13,7 +13,7 @@ const FLAGS = {
     help: 'Percentage of the node that the owners request. They use a quarter of it.',
   },
   borrowers: { type: integer(1, 100), default: 4, help: 'Number of Pods of the borrowing Job.' },
-  runs: { type: COUNT, default: 3, help: 'Number of rounds, each alone and beside the borrowers.' },
+  runs: { type: COUNT, default: 2, help: 'Number of rounds, each alone and beside the borrowers.' },
   seconds: { type: integer(3, 60), default: 10, help: 'Duration of each run.' },
   'operator-down': { type: SWITCH, help: 'Kill the operator just before the owners get busy.' },
 } as const;

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LendingNode } from '../../test/support/lendingNode.ts';
 import { median, round } from '../statistics.ts';
 import { OWNERS, type Owner } from './manifests.ts';
-import { NODE_MILLIS, type OwnerRuns, Tenants } from './tenants.ts';
+import type { OwnerRun } from './ownerProgram.ts';
+import { NODE_MILLIS, Tenants, USED } from './tenants.ts';
 
 export interface LendingPlan {
   /** Share of the node that the owners request. */
@@ -10,22 +11,23 @@ export interface LendingPlan {
   readonly borrowers: number;
   /** Duration of each run. */
   readonly seconds: number;
-  /** Number of rounds. Each has a steady and a busy run alone, and both beside the borrowers. */
+  /** Number of rounds. Each measures both owners alone, and beside the borrowers. */
   readonly runs: number;
   /** The operator is killed before each busy run beside the borrowers, and started again after it. */
   readonly isOperatorDown: boolean;
 }
 
-interface Round {
-  readonly steady: OwnerRuns;
+/** An owner at its usual work, and then busy, while the other owner goes on as usual. */
+interface Turn {
+  readonly steady: OwnerRun;
   readonly usedPercent: number;
-  readonly busy: OwnerRuns;
+  readonly busy: OwnerRun;
   readonly limitedAfterMs: number | null;
 }
 
-/** Time for resumed borrowers to lose the limits of the last busy run, which double every 2 seconds. */
-const SETTLE_MS = 14_000;
-const CHECK_MS = 50;
+/** Time for the borrowers to lose the limits of the last busy run, which double every 2 seconds. */
+const SETTLE_MS = 12_000;
+const CHECK_MS = 100;
 
 export async function measureLending(
   node: LendingNode,
@@ -33,62 +35,80 @@ export async function measureLending(
   say: (line: string) => void,
 ): Promise<object> {
   const tenants = await Tenants.on(node, plan.requestedPercent, plan.borrowers);
-  const [alone, beside]: [Round[], Round[]] = [[], []];
+  const turns = OWNERS.map((owner) => ({ owner, alone: [] as Turn[], beside: [] as Turn[] }));
   for (let run = 1; run <= plan.runs; run += 1) {
     await tenants.signalBorrowers('SIGSTOP');
-    alone.push(await oneRound(tenants, plan.seconds));
+    for (const { owner, alone } of turns) alone.push(await oneTurn(tenants, owner, plan));
     await tenants.signalBorrowers('SIGCONT');
-    await sleep(SETTLE_MS);
-    const last = await oneRound(tenants, plan.seconds, plan.isOperatorDown ? node : undefined);
-    beside.push(last);
-    say(`round ${run}: ${round(last.usedPercent, 0)} % of the node used beside borrowers`);
+    for (const { owner, beside } of turns) {
+      await sleep(SETTLE_MS);
+      const turn = await oneTurn(tenants, owner, plan, plan.isOperatorDown ? node : undefined);
+      beside.push(turn);
+      say(
+        `round ${run}, ${owner}: ${round(turn.usedPercent, 0)} % of the node used beside borrowers`,
+      );
+    }
   }
-  const usedPercent = (rounds: readonly Round[]): number =>
-    round(median(rounds.map((each) => each.usedPercent)), 0);
+  const usedPercent = (side: 'alone' | 'beside'): number => {
+    const all = turns.flatMap((each) => each[side]);
+    return round(all.reduce((sum, turn) => sum + turn.usedPercent, 0) / all.length, 0);
+  };
   return {
-    usedPercent: { alone: usedPercent(alone), beside: usedPercent(beside) },
-    ...Object.fromEntries(OWNERS.map((owner) => [owner, figuresOf(owner, alone, beside)])),
-    limitedAfterMs: beside.map(({ limitedAfterMs }) => limitedAfterMs),
+    usedPercent: { alone: usedPercent('alone'), beside: usedPercent('beside') },
+    ...Object.fromEntries(
+      turns.map(({ owner, alone, beside }) => [owner, figuresOf(alone, beside)]),
+    ),
   };
 }
 
-function figuresOf(owner: Owner, alone: readonly Round[], beside: readonly Round[]): object {
-  const steps = (rounds: readonly Round[]): number =>
-    median(rounds.map(({ busy }) => busy[owner].steps));
-  const cpu = (rounds: readonly Round[]): number =>
-    median(rounds.map(({ busy }) => busy[owner].cpuMillis.reduce((sum, each) => sum + each, 0)));
-  const p99Ms = (rounds: readonly Round[]): number =>
-    round(median(rounds.map(({ steady }) => steady[owner].p99Ms)), 1);
+function figuresOf(alone: readonly Turn[], beside: readonly Turn[]): object {
+  const ratioOf = (figure: (run: OwnerRun) => number): number =>
+    round(
+      median(beside.map(({ busy }) => figure(busy))) /
+        median(alone.map(({ busy }) => figure(busy))),
+      3,
+    );
+  const p99Ms = (turns: readonly Turn[]): number =>
+    round(median(turns.map(({ steady }) => steady.p99Ms)), 1);
   const inHalf = (half: number): number =>
-    median(beside.map(({ busy }) => busy[owner].cpuMillis[half] ?? 0));
+    round(median(beside.map(({ busy }) => busy.cpuMillis[half] ?? 0)), 0);
   return {
-    throughput: round(steps(beside) / steps(alone), 3),
-    cpuTime: round(cpu(beside) / cpu(alone), 3),
+    throughput: ratioOf(({ steps }) => steps),
+    cpuTime: ratioOf(({ cpuMillis }) => cpuMillis.reduce((sum, each) => sum + each, 0)),
     firstCpuMillis: [0, 1, 2, 3, 4, 5].map(inHalf),
+    limitedAfterMs: beside.map(({ limitedAfterMs }) => limitedAfterMs),
     p99Ms: { alone: p99Ms(alone), beside: p99Ms(beside) },
   };
 }
 
-/** A steady run and then a busy one. If `killOn` is given, its operator is dead during the latter. */
-async function oneRound(tenants: Tenants, seconds: number, killOn?: LendingNode): Promise<Round> {
+/** If `killOn` is given, its operator is dead while the owner is busy. */
+async function oneTurn(
+  tenants: Tenants,
+  owner: Owner,
+  plan: LendingPlan,
+  killOn?: LendingNode,
+): Promise<Turn> {
   const [fromMs, fromUsec] = [performance.now(), tenants.usedUsec()];
-  const steady = await tenants.run('steady', seconds);
+  const steady = await tenants.run(owner, 'steady', plan.seconds);
   const usedMillis = (tenants.usedUsec() - fromUsec) / (performance.now() - fromMs);
   await killOn?.killOperator();
-  const working = tenants.run('busy', seconds);
-  const [busy, limitedAfterMs] = await Promise.all([working, timeToLimit(tenants, seconds)]);
+  const [busy, limitedAfterMs] = await Promise.all([
+    tenants.run(owner, 'busy', plan.seconds),
+    timeToLimit(tenants, plan),
+  ]);
   await killOn?.reviveOperator();
   return { steady, usedPercent: (100 * usedMillis) / NODE_MILLIS, busy, limitedAfterMs };
 }
 
 /**
- * Measures how long it takes until the borrowers are limited to a quarter of the node, or less.
- * Returns null if that does not happen within the run.
+ * Measures how long it takes until the borrowers' limits leave the busy owner its request, and the other
+ * what it uses. Returns null if that does not happen within the run.
  */
-async function timeToLimit(tenants: Tenants, seconds: number): Promise<number | null> {
+async function timeToLimit(tenants: Tenants, plan: LendingPlan): Promise<number | null> {
+  const leftMillis = NODE_MILLIS * (1 - (plan.requestedPercent / 100 + USED) / OWNERS.length);
   const fromMs = performance.now();
-  while (performance.now() - fromMs < seconds * 1000) {
-    if (tenants.limitMillis() <= NODE_MILLIS / 4) return Math.round(performance.now() - fromMs);
+  while (performance.now() - fromMs < plan.seconds * 1000) {
+    if (tenants.limitMillis() <= leftMillis) return Math.round(performance.now() - fromMs);
     await sleep(CHECK_MS);
   }
   return null;

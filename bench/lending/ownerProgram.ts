@@ -19,8 +19,10 @@ export const OWNER_PROGRAM = `
 const WORK_MS = 5;
 const everyMs = WORK_MS / Number(process.argv[1]);
 const usedMs = () => { const { user, system } = process.cpuUsage(); return (user + system) / 1000; };
-let [sink, steps, latencies, dueMs] = [1, 0, [], performance.now()];
-const step = () => { for (let i = 0; i < 50000; i += 1) sink = (sink * 31 + i) | 0; steps += 1; };
+let [steps, latencies, dueMs] = [0, [], performance.now()];
+// Native code, whose speed does not depend on what the compiler has optimized so far.
+const [{ hash }, block] = [require('node:crypto'), Buffer.alloc(65536)];
+const step = () => { hash('md5', block); steps += 1; };
 function request() {
   for (const endMs = usedMs() + WORK_MS; usedMs() < endMs; ) step();
   latencies.push(performance.now() - dueMs);

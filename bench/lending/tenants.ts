@@ -19,13 +19,11 @@ import { OWNER_PORT, type OwnerRun } from './ownerProgram.ts';
 
 export const NODE_MILLIS = availableParallelism() * 1000;
 /** What the owners use together, and what the borrowers request together, as shares of the node. */
-const USED = 0.25;
+export const USED = 0.25;
 const BORROWED = 0.4;
 const PATIENCE = { timeoutMs: 900_000, pollMs: 1000 };
 
 const files = createNodeHostFiles();
-
-export type OwnerRuns = Record<Owner, OwnerRun>;
 
 /** The benchmark's workloads: a Guaranteed and a Burstable owner, and a Job that borrows. */
 export class Tenants {
@@ -56,13 +54,11 @@ export class Tenants {
     return new Tenants(node, owners, await ready(node, 'borrower', pods));
   }
 
-  /** Lets both owners run in the same way at the same time. */
-  async run(mode: 'steady' | 'busy', seconds: number): Promise<OwnerRuns> {
-    const runs = this.#owners.map(async ({ metadata, status }) => {
-      const answer = await fetch(`http://${status?.podIP}:${OWNER_PORT}/${mode}/${seconds}`);
-      return [metadata.name, await answer.json()];
-    });
-    return Object.fromEntries(await Promise.all(runs)) as OwnerRuns;
+  /** Watches an owner at its usual work, or lets it work as fast as it can. */
+  async run(owner: Owner, mode: 'steady' | 'busy', seconds: number): Promise<OwnerRun> {
+    const address = this.#owners.find(({ metadata }) => metadata.name === owner)?.status?.podIP;
+    const answer = await fetch(`http://${address}:${OWNER_PORT}/${mode}/${seconds}`);
+    return (await answer.json()) as OwnerRun;
   }
 
   /** CPU time of all the node's Pods so far. */

@@ -6,12 +6,15 @@ import type { ActuatorConfig, ActuatorState, Borrowers, NodeReading } from './ty
 // Owners also wait where no borrower runs: two that each use a quarter of a CPU often wake on the same
 // one, and then wait for each other up to a quarter of the time. If each such wait limited the
 // borrowers, they would never get anything. So they are in an owner's way only if it waits while the
-// machine is full. They are then cut back to leave some room, and much further if that is not enough.
+// machine is full, or if it has work all the time and does not get what it requested. They are then
+// cut back to leave some room, and much further if that is not enough.
 
 /** The share of the CPUs that borrowers leave idle while owners wait now and then. */
 const ROOM_PERCENT = 10;
-/** An owner that waits for this share of the time gets CPU back, however much is idle. */
-const HEAVY_WAIT_PERMILLE = 300;
+/** A Pod that runs or waits for this share of the time always has work. */
+const BUSY_PERMILLE = 900;
+/** What the borrowers keep of their use, at most, when an owner first starves beside idle CPU. */
+const FIRST_CUT = 0.8;
 
 export type Budget = Pick<
   ActuatorState,
@@ -35,14 +38,20 @@ export interface BudgetFacts {
 export function decideBudget(state: Budget, facts: BudgetFacts, config: ActuatorConfig): Budget {
   const { reading, interval, waiting, areActive, floorMillis } = facts;
   const now = state.budgetMillis;
-  const isHeavy = waiting.some(({ waitPermille = 0 }) => waitPermille >= HEAVY_WAIT_PERMILLE);
-  const { spareMillis, isFull } = roomIn(interval);
+  // Writing a limit refills the Pod's quota, so borrowers use a little more just after a cut.
+  const refillMillis =
+    state.wasPressed && now !== undefined
+      ? Math.min(Math.max(0, interval.borrowedMillis - now), now / 4)
+      : 0;
+  const { spareMillis, isFull } = roomIn(interval, refillMillis);
   const fresh = { calmSince: reading, hasOwnerWaited: false };
-  if (areActive && (isHeavy || (waiting.length > 0 && isFull))) {
+  if (areActive && waiting.some((owner) => isFull || isStarved(owner))) {
     const usedMillis = Math.min(interval.borrowedMillis, now ?? Infinity);
     // Dividing by four at each reading reaches the lowest budget within a second, even on the
     // largest machine.
-    const cut = isHeavy || state.wasPressed ? 0 : usedMillis + spareMillis;
+    const cut = state.wasPressed
+      ? 0
+      : Math.min(usedMillis + spareMillis, isFull ? Infinity : Math.floor(usedMillis * FIRST_CUT));
     const budgetMillis = Math.min(
       Math.max(floorMillis, Math.floor(usedMillis / 4), cut),
       now ?? Infinity,
@@ -58,6 +67,9 @@ export function decideBudget(state: Budget, facts: BudgetFacts, config: Actuator
   const budgetMillis = grown(Math.max(now, floorMillis), hasOwnerWaited ? calm : undefined, facts);
   return { budgetMillis, ...fresh, wasPressed: false };
 }
+
+const isStarved = ({ usedMillis, requestMillis, waitPermille = 0 }: Owner): boolean =>
+  usedMillis < requestMillis && usedMillis + waitPermille >= BUSY_PERMILLE;
 
 /**
  * Doubles the budget, until it limits nothing. If owners have waited during `waited`, it grows only as
@@ -76,11 +88,12 @@ function grown(
 }
 
 /** `spareMillis` is the idle CPU beyond the room, and negative if less is idle. */
-function roomIn({ idle }: Interval): { readonly spareMillis: number; readonly isFull: boolean } {
+function roomIn(
+  { idle }: Interval,
+  asIdleMillis = 0,
+): { readonly spareMillis: number; readonly isFull: boolean } {
   if (idle === undefined) return { spareMillis: -Infinity, isFull: true };
   const roomMillis = (idle.ofMillis * ROOM_PERCENT) / 100;
-  return {
-    spareMillis: Math.floor(idle.millis - roomMillis),
-    isFull: idle.millis < roomMillis / 2,
-  };
+  const spareMillis = Math.floor(idle.millis + asIdleMillis - roomMillis);
+  return { spareMillis, isFull: spareMillis < -roomMillis / 2 };
 }

@@ -132,31 +132,38 @@ describe.each([1, 2] as const)('on cgroup v%i', (version) => {
 
   test('beside owners that wait for each other, borrowers leave a tenth idle and use the rest', async () => {
     const { node, uses } = nodeWith(version, [{ sizeMillis: 400 }, { sizeMillis: 400 }]);
-    Object.assign(node.owner, { demandMillis: 1000, ownWaitPermille: 100 });
+    Object.assign(node.owner, { demandMillis: 600, ownWaitPermille: 100 });
     expect(await node.pass(10_000)).toBeUndefined();
-    expect(sumOf(await uses()) / 2600).toBeCloseTo(1, 1);
+    expect(sumOf(await uses()) / 3000).toBeCloseTo(1, 1);
     node.owner.demandMillis = 4000;
     await node.pass(2000);
     expect(await node.useOf(OWNER, 1000)).toBeGreaterThanOrEqual(3900);
-    node.owner.demandMillis = 1000;
+    node.owner.demandMillis = 600;
     await node.pass(20_000);
-    expect(sumOf(await uses()) / 2600).toBeCloseTo(1, 1);
+    expect(sumOf(await uses()) / 3000).toBeCloseTo(1, 1);
+  });
+
+  test('an owner that always has work and waits gets CPU back although some is idle', async () => {
+    const { node, uses } = nodeWith(version, [{ demandMillis: 1000 }]);
+    Object.assign(node.owner, { demandMillis: 800, ownWaitPermille: 200 });
+    await node.pass(2000);
+    expect(sumOf(await uses())).toBeLessThan(100);
   });
 
   test('an idle borrower does not keep the others from the rest either', async () => {
     const { node, uses } = nodeWith(version, [{ sizeMillis: 1000, demandMillis: 0 }, {}]);
-    Object.assign(node.owner, { demandMillis: 1000, ownWaitPermille: 100 });
+    Object.assign(node.owner, { demandMillis: 600, ownWaitPermille: 100 });
     await node.pass(14_000);
-    expect(sumOf(await uses()) / 2600).toBeCloseTo(1, 1);
+    expect(sumOf(await uses()) / 3000).toBeCloseTo(1, 1);
   });
 
   test('idle CPUs that are pinned do not hide that an owner waits on the others', async () => {
     const { node, uses } = nodeWith(version, [{}]);
     const pinned = { qos: 'guaranteed', requestMillis: 2000, pinnedCpus: 2 } as const;
     node.files.add({ uid: FOREIGN, ...pinned, demandMillis: 0 });
-    Object.assign(node.owner, { demandMillis: 1000, ownWaitPermille: 100 });
+    Object.assign(node.owner, { demandMillis: 600, ownWaitPermille: 100 });
     await node.pass(4000);
-    expect(sumOf(await uses()) / 800).toBeCloseTo(1, 1);
+    expect(sumOf(await uses()) / 1200).toBeCloseTo(1, 1);
   });
 
   test('a limited budget is divided by size too', async () => {
