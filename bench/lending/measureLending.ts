@@ -21,6 +21,7 @@ export interface LendingPlan {
 interface Turn {
   readonly steady: OwnerRun;
   readonly usedPercent: number;
+  readonly machinePercent: number;
   readonly busy: OwnerRun;
   readonly limitedAfterMs: number | null;
 }
@@ -49,12 +50,16 @@ export async function measureLending(
       );
     }
   }
-  const usedPercent = (side: 'alone' | 'beside'): number => {
+  const meanOf = (side: 'alone' | 'beside', figure: 'usedPercent' | 'machinePercent'): number => {
     const all = turns.flatMap((each) => each[side]);
-    return round(all.reduce((sum, turn) => sum + turn.usedPercent, 0) / all.length, 0);
+    return round(all.reduce((sum, turn) => sum + turn[figure], 0) / all.length, 0);
   };
   return {
-    usedPercent: { alone: usedPercent('alone'), beside: usedPercent('beside') },
+    usedPercent: { alone: meanOf('alone', 'usedPercent'), beside: meanOf('beside', 'usedPercent') },
+    machinePercent: {
+      alone: meanOf('alone', 'machinePercent'),
+      beside: meanOf('beside', 'machinePercent'),
+    },
     ...Object.fromEntries(
       turns.map(({ owner, alone, beside }) => [owner, figuresOf(alone, beside)]),
     ),
@@ -90,14 +95,22 @@ async function oneTurn(
 ): Promise<Turn> {
   const [fromMs, fromUsec] = [performance.now(), tenants.usedUsec()];
   const steady = await tenants.run(owner, 'steady', plan.seconds);
-  const usedMillis = (tenants.usedUsec() - fromUsec) / (performance.now() - fromMs);
+  const [spanMs, toUsec] = [performance.now() - fromMs, tenants.usedUsec()];
+  const percentOf = (what: keyof typeof toUsec): number =>
+    (100 * (toUsec[what] - fromUsec[what])) / spanMs / NODE_MILLIS;
   await killOn?.killOperator();
   const [busy, limitedAfterMs] = await Promise.all([
     tenants.run(owner, 'busy', plan.seconds),
     timeToLimit(tenants, plan),
   ]);
   await killOn?.reviveOperator();
-  return { steady, usedPercent: (100 * usedMillis) / NODE_MILLIS, busy, limitedAfterMs };
+  return {
+    steady,
+    usedPercent: percentOf('pods'),
+    machinePercent: percentOf('machine'),
+    busy,
+    limitedAfterMs,
+  };
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   listPodCgroups,
   type PodCgroup,
 } from '../../agent-daemonset/src/usage/cgroupLayout.ts';
+import { readNodeCounters } from '../../agent-daemonset/src/usage/nodeCounters.ts';
 import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -61,9 +62,12 @@ export class Tenants {
     return (await answer.json()) as OwnerRun;
   }
 
-  /** CPU time of all the node's Pods so far. */
-  usedUsec(): number {
-    return readPodCpu(files, this.#layout, { path: this.#layout.kubepods }).cpuUsageUsec ?? 0;
+  /** CPU time so far: of all the node's Pods, and of the whole machine with the control plane. */
+  usedUsec(): { readonly pods: number; readonly machine: number } {
+    return {
+      pods: readPodCpu(files, this.#layout, { path: this.#layout.kubepods }).cpuUsageUsec ?? 0,
+      machine: readNodeCounters(files, { proc: '/proc', sys: '/sys' }).cpuUsageUsec ?? 0,
+    };
   }
 
   /** The sum of the actuator's limits on the borrowers; infinite if one has none. */
