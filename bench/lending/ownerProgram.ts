@@ -23,8 +23,13 @@ let [steps, latencies, dueMs] = [0, [], performance.now()];
 // Native code, whose speed does not depend on what the compiler has optimized so far.
 const [{ hash }, block] = [require('node:crypto'), Buffer.alloc(65536)];
 const step = () => { hash('md5', block); steps += 1; };
+// Some kernels count CPU time in ticks of 10 ms, so a request is measured once, over many of them.
+const startMs = usedMs();
+for (let count = 0; count < 2000; count += 1) step();
+const stepsPerRequest = (2000 * WORK_MS) / (usedMs() - startMs);
+dueMs = performance.now();
 function request() {
-  for (const endMs = usedMs() + WORK_MS; usedMs() < endMs; ) step();
+  for (let count = 0; count < stepsPerRequest; count += 1) step();
   latencies.push(performance.now() - dueMs);
   dueMs += everyMs;
   setTimeout(request, Math.max(0, dueMs - performance.now()) + 1);
