@@ -50,6 +50,9 @@ export class Tenants {
     for (const name of OWNERS)
       await cluster.apply(JSON.stringify(ownerPod(name, requested / 2, used / 2)));
     const owners = await ready(node, 'owner', OWNERS.length);
+    // On a small machine the owners' start is a large rise, for which the node agent would keep room for hours.
+    await node.killAgent();
+    await node.startAgent();
     const job = borrowingJob(pods, Math.floor((NODE_MILLIS * BORROWED) / pods));
     await cluster.apply(JSON.stringify(job));
     return new Tenants(node, owners, await ready(node, 'borrower', pods));
