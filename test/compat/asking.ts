@@ -89,13 +89,18 @@ export function jsonFields(value: unknown, path = ''): readonly string[] {
 const metricNames = (text: string): readonly string[] =>
   [...text.matchAll(/^# TYPE (\S+ \S+)$/gm)].map(([, name = '']) => name);
 
+/** Its answer has a body only if there is something to say. Every released node agent reads one, or skips it. */
+const USAGE_REPORT = 'POST /agent/v1/report';
+
 /** What readers of the released answers miss in today's, one line each. */
 export function answerLosses(released: Answers, today: Answers): readonly string[] {
   return Object.entries(released).flatMap(([request, was]) => {
     const is = today[request];
     if (is === undefined) return [`${request}: nobody asked`];
     if (is.status !== was.status) return [`${request}: was ${was.status} and is ${is.status}`];
-    if (is.type !== was.type) return [`${request}: was ${was.type} and is ${is.type}`];
+    const hasGainedBody = request === USAGE_REPORT && was.type === 'none';
+    if (is.type !== was.type && !hasGainedBody)
+      return [`${request}: was ${was.type} and is ${is.type}`];
     return was.fields
       .filter((field) => !is.fields.includes(field))
       .map((field) => `${request}: there is no ${field}`);
