@@ -16,7 +16,7 @@ import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
 import { MemoryLender } from './estimator/memoryLender.ts';
 import { startAgentServer } from './http/agentServer.ts';
 import { NodeAgent } from './nodeAgent.ts';
-import { Backoff } from './report/backoff.ts';
+import { Backoff, LONGEST_OPERATOR_DELAY_MS } from './report/backoff.ts';
 import { StatusPublisher } from './report/statusPublisher.ts';
 import { UsageReporter } from './report/usageReporter.ts';
 import { AgentMetrics } from './telemetry/metrics.ts';
@@ -128,7 +128,7 @@ function createAgent(
       node,
       sender,
       log,
-      backoff: new Backoff(clock, rng),
+      backoff: new Backoff(clock, rng, LONGEST_OPERATOR_DELAY_MS),
       onOutcome: (outcome) => metrics.report(outcome),
       onAnswer: (answer) => agent.learn(answer),
     });

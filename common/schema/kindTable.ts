@@ -329,7 +329,13 @@ export const KIND_TABLE = [
       ...amounts('Capacity', '.status.capacity', 'that Mezzo may offer on this agent'),
       ...amounts('Allocated', '.status.allocated', 'allocated to tasks here'),
       count('Tasks', '.status.tasks', 'Live tasks here.'),
-      wide(count('Revocable mCPU', '.status.revocable.cpuMillis', 'Milli-CPUs that may be lent.')),
+      wide(
+        count(
+          'Revocable mCPU',
+          '.status.revocable.cpuMillis',
+          'Idle milli-CPUs. The node lends them as far as spec.overcommit allows.',
+        ),
+      ),
       wide(
         text(
           'Lending',

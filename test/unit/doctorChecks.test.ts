@@ -140,6 +140,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['LimitRangeRefusesBorrowers', { refusedBorrowers: [{ title: 'Job shop/a', message: '' }] }],
   ['RevocableButNotBorrowing', podIn('shop', {}, REVOCABLE)],
   ['NodeAgentSilent', agents('UsageNotReported')],
+  ['ActuatorFails', agents('NoActuator')],
   ['NodeRejectsPods', agents('DevicesPaused')],
   ['JournalBehind', health({ journalBehindSeconds: 301 })],
   ['WatchStale', health({ watches: { pods: 421 } })],

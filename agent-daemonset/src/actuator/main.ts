@@ -9,7 +9,7 @@ import { HttpReportSender } from '../adapters/httpReportSender.ts';
 import { createJsonLogger } from '../adapters/jsonLogger.ts';
 import { createNodeCgroupFiles } from '../adapters/nodeCgroupFiles.ts';
 import { createNodeHostFiles } from '../adapters/nodeHostFiles.ts';
-import { Backoff } from '../report/backoff.ts';
+import { Backoff, LONGEST_OPERATOR_DELAY_MS } from '../report/backoff.ts';
 import { Actuator } from './actuator.ts';
 import { BorrowerFile, type StateFile } from './borrowerFile.ts';
 import { ACTUATOR_COMMAND, type ActuatorFlags, parseFlags } from './flags.ts';
@@ -69,7 +69,11 @@ async function run(flags: ActuatorFlags): Promise<number> {
     sender,
     clock,
     log,
-    backoff: new Backoff(clock, createSeededRng(`${node} ${clock.nowMs()}`)),
+    backoff: new Backoff(
+      clock,
+      createSeededRng(`${node} ${clock.nowMs()}`),
+      LONGEST_OPERATOR_DELAY_MS,
+    ),
     learn: (borrowers) => {
       actuator.learn(borrowers);
       borrowerFile.save(borrowers);

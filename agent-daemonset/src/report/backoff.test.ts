@@ -37,3 +37,10 @@ test('a longer delay requested by the server is honoured, up to a minute', () =>
   expect(backoff.failed(20_000)).toBe(20_000);
   expect(backoff.failed(3_600_000)).toBe(60_000);
 });
+
+test('keeps to a shorter longest delay, unless the server asks for more', () => {
+  const backoff = new Backoff(new FakeClock(), fullJitter, 10_000);
+  const delays = Array.from({ length: 20 }, () => backoff.failed(undefined));
+  expect(Math.max(...delays)).toBeLessThanOrEqual(10_000);
+  expect(backoff.failed(30_000)).toBe(30_000);
+});

@@ -174,7 +174,7 @@ export interface Facts {
     readonly namespace: string;
     readonly name: string;
   }[];
-  /** The conditions `Ready` and `DevicesReady` of agents that are false. */
+  /** The conditions `Ready`, `DevicesReady` and `Lending` of agents that are false. */
   readonly agents: readonly { readonly name: string; readonly ready: Condition }[];
 }
 

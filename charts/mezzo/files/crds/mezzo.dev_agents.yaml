@@ -54,7 +54,7 @@ spec:
           jsonPath: .status.tasks
         - name: Revocable mCPU
           type: integer
-          description: Milli-CPUs that may be lent.
+          description: Idle milli-CPUs. The node lends them as far as spec.overcommit allows.
           jsonPath: .status.revocable.cpuMillis
           priority: 1
         - name: Lending

@@ -245,6 +245,25 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
         })),
   }),
   check({
+    name: 'ActuatorFails',
+    severity: 'warning',
+    problem:
+      'The actuators of nodes do not work. These nodes lend nothing, and their borrowers may be evicted.',
+    remedy:
+      'Do what the message of each node says. The container `actuator` of the node agent has the log.',
+    needs: ['statuses', 'agents'],
+    find: ({ agents, release }) =>
+      agents
+        .filter(({ ready }) =>
+          ['NoActuator', 'NoCgroups', 'NoSignal', 'CannotLimit'].includes(ready.reason),
+        )
+        .map(({ name, ready }) => ({
+          where: name,
+          detail: ready.message,
+          command: `kubectl get pods -n ${release.namespace} -l app.kubernetes.io/component=agent -o wide`,
+        })),
+  }),
+  check({
     name: 'NodeRejectsPods',
     severity: 'warning',
     problem: 'Nodes have rejected several Pods in a row, so their devices get no tasks for now.',

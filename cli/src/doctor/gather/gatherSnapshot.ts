@@ -169,7 +169,10 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
     ),
     agents: list(AGENTS, {}, ({ metadata: { name }, status }: AgentObject) =>
       status?.conditions
-        ?.filter((each) => ['Ready', 'DevicesReady'].includes(each.type) && each.status === 'False')
+        ?.filter(
+          (each) =>
+            ['Ready', 'DevicesReady', 'Lending'].includes(each.type) && each.status === 'False',
+        )
         .map((ready) => ({ name, ready })),
     ).then((lists) => lists.flat()),
   };
