@@ -118,6 +118,14 @@ test("sidecars and overhead come out of the task's resources, so tasks can fill 
   );
 });
 
+test('a template takes a container that says nothing, and a command with only variables', async () => {
+  apply({ containers: [{ ...MAIN, command: ['work'] }] });
+  const container = { type: 'MESOS', network_infos: [{ name: 'pods' }] };
+  const command = { environment: { variables: [{ name: 'ITEM', value: '7' }] } };
+  expect(await launch([[{ container, command }]])).toBe('');
+  expect(world.live[0]?.spec.containers).toMatchObject([{ image: 'worker:1', command: ['work'] }]);
+});
+
 const EXECUTOR = {
   executor_id: { value: 'e' },
   resources: scalars({ cpus: 0.1, mem: 32, disk: 1 }),
@@ -139,6 +147,7 @@ test.each<[says: string, template: object, task: object]>([
   ['needs kube-scheduler', { resourceClaims: [{ name: 'gpu' }] }, {}],
   ['tolerations must be a list', { tolerations: 'all' }, {}],
   ['imagePullSecrets must be a list', { imagePullSecrets: 'key' }, {}],
+  ['remove container.hostname', {}, { container: { type: 'MESOS', hostname: 'own' } }],
   ['container: must not be set', {}, { container: { type: 'DOCKER', docker: { image: 'own' } } }],
   [
     'custom executors',

@@ -83,7 +83,7 @@ export const ContainerInfo = z.object({
   mesos: z.object({ image: Image.optional() }).optional(),
   network_infos: listOf(NetworkInfo),
   linux_info: LinuxInfo.optional(),
-  rlimit_info: Present.optional(),
+  rlimit_info: z.object({ rlimits: listOf(Present) }).optional(),
   tty_info: Present.optional(),
 });
 export type ContainerInfo = z.infer<typeof ContainerInfo>;

@@ -298,7 +298,7 @@ export class Launches {
             { ...step.info, executor },
             { accepted, context, name },
           );
-        const template = templateNameOf(step.info);
+        const template = templateNameOf(step.info, context);
         const made =
           template === undefined
             ? taskToPod(step.info, context)

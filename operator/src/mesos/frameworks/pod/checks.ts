@@ -100,7 +100,8 @@ function negative(timing: Timing, field: string, name: keyof Timing): string | u
 
 /** Source of the rules: Mesos `src/common/validation.cpp`, `validateHealthCheck`. */
 function healthHandler(health: HealthCheck): Translated<Handler> {
-  switch (health.type) {
+  // Frameworks from before Mesos 1.0 send no type.
+  switch (health.type ?? impliedType(health)) {
     case undefined:
       return refuse('health_check.type: must be COMMAND, HTTP or TCP');
     case 'COMMAND':
@@ -116,6 +117,11 @@ function healthHandler(health: HealthCheck): Translated<Handler> {
         ? refuse('health_check.tcp: must be set for a TCP health check')
         : tcpHandler(health.tcp.port, 'health_check.tcp.port');
   }
+}
+
+function impliedType({ command, http }: HealthCheck): HealthCheck['type'] {
+  if ((command === undefined) === (http === undefined)) return undefined;
+  return command === undefined ? 'HTTP' : 'COMMAND';
 }
 
 function checkHandler(check: CheckInfo): Translated<Handler> {
@@ -161,7 +167,7 @@ function httpHandler(
   },
   field: string,
 ): Translated<Handler> {
-  const { port, path = '/', scheme = 'http' } = http;
+  const [port, path, scheme] = [http.port, http.path || '/', http.scheme || 'http'];
   if (!isPort(port)) return refuse(`${field}.port: ${port} is not a valid port`);
   if (!path.startsWith('/')) return refuse(`${field}.path: '${path}' must start with '/'`);
   if (scheme !== 'http' && scheme !== 'https')

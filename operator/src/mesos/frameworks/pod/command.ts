@@ -21,20 +21,17 @@ export function commandOf(
   command: CommandInfo,
   image: ImageChoice,
 ): Translated<Pick<Container, 'command' | 'args'>> {
-  const { value, shell } = command;
+  const { value = '', shell } = command;
   const argv = command.arguments.map(literal);
-  if (shell !== false) {
-    if (value === undefined || value === '')
-      return refuse('command.value: must be set for a shell command');
-    return ok({ command: ['/bin/sh', '-c', literal(value)] });
+  if (value === '') {
+    if (image.own) return ok(argv.length === 0 ? {} : { args: argv });
+    return refuse(
+      shell === false
+        ? 'command.value: must be set when the task has neither a shell command nor an image'
+        : 'command.value: must be set for a shell command',
+    );
   }
-  if (value === undefined) {
-    if (!image.own)
-      return refuse(
-        'command.value: must be set when the task has neither a shell command nor an image',
-      );
-    return ok(argv.length === 0 ? {} : { args: argv });
-  }
+  if (shell !== false) return ok({ command: ['/bin/sh', '-c', literal(value)] });
   if (image.docker) return ok({ args: [literal(value), ...argv] });
   return ok({ command: [literal(value)], ...(argv.length > 1 ? { args: argv.slice(1) } : {}) });
 }

@@ -88,10 +88,27 @@ export function extrasOf(
     mounts: shm > 0 ? [{ name: shmName, mountPath: '/dev/shm' }] : [],
     pod: {
       ...parameters.value.pod,
-      ...(container?.hostname === undefined ? {} : { hostname: container.hostname }),
+      ...(container?.hostname ? { hostname: container.hostname } : {}),
       ...(hostNetwork ? { hostNetwork } : {}),
     },
   });
+}
+
+/**
+ * Names the first field in which a task describes its container, as a template does. Spark and Flink
+ * send a `container` with every task, which often has only a type and the name of a network.
+ */
+export function ownContainerField({ container }: TaskInfo): string | undefined {
+  if (container === undefined) return undefined;
+  const { linux_info: linux } = container;
+  const isSet = {
+    docker: container.docker !== undefined,
+    'mesos.image': container.mesos?.image !== undefined,
+    volumes: container.volumes.length > 0,
+    hostname: Boolean(container.hostname),
+    linux_info: capabilitiesOf(linux).length > 0 || (linux?.shm_size ?? 0) > 0,
+  };
+  return Object.entries(isSet).find(([, set]) => set)?.[0];
 }
 
 function capabilitiesOf(linux: LinuxInfo | undefined): readonly string[] {
@@ -147,21 +164,18 @@ function containerFault(container: ContainerInfo, context: PodContext): string |
   }
   if (docker?.network === 'NONE')
     return 'container.docker.network: NONE is refused; every Pod has a network. Leave the field unset, or use BRIDGE or USER';
-  if (container.hostname !== undefined && !DNS_LABEL.test(container.hostname))
+  if (container.hostname && !DNS_LABEL.test(container.hostname))
     return `container.hostname: '${container.hostname}' is not a DNS label`;
-  if (container.rlimit_info !== undefined)
+  if ((container.rlimit_info?.rlimits.length ?? 0) > 0)
     return 'container.rlimit_info: not supported by Kubernetes; set limits in the command (ulimit)';
   return networkFault(container) ?? linuxFault(linux);
 }
 
+/** A network of any name is the Pod's network: it gives the task an address of its own. */
 function networkFault({ network_infos }: ContainerInfo): string | undefined {
-  for (const [index, network] of network_infos.entries()) {
-    const field = `container.network_infos[${index}]`;
-    if (network.name !== undefined && network.name !== '')
-      return `${field}.name: named networks are not supported; tasks use the network of the cluster`;
-    if (network.ip_addresses.some((address) => address.ip_address !== undefined))
-      return `${field}.ip_addresses: requesting an address is not supported`;
-  }
+  for (const [index, network] of network_infos.entries())
+    if (network.ip_addresses.some((address) => address.ip_address))
+      return `container.network_infos[${index}].ip_addresses: requesting an address is not supported`;
   return undefined;
 }
 
@@ -171,7 +185,7 @@ function linuxFault(linux: LinuxInfo | undefined): string | undefined {
     return `${field}.share_pid_namespace: refused; a task sees its own processes only`;
   if (linux?.ipc_mode === 'SHARE_PARENT')
     return `${field}.ipc_mode: SHARE_PARENT is refused; leave it unset or PRIVATE`;
-  if (linux?.seccomp !== undefined)
+  if (linux?.seccomp?.unconfined === true || linux?.seccomp?.profile_name)
     return `${field}.seccomp: refused; tasks run with the runtime's default profile`;
   return undefined;
 }

@@ -59,6 +59,8 @@ const READERS: { readonly [key: string]: Reader } = {
       ? refuse('must be host:address')
       : ok({ pod: { hostAliases: [{ ip: address.join(':'), hostnames: [host] }] } });
   },
+  // Marathon labels every Docker container with its task's id. The task cannot see such a label.
+  label: () => ok({}),
   // All capabilities are dropped anyway.
   'cap-drop': () => ok({}),
   'cap-add': (value) => ok({ addCapabilities: [value.toUpperCase().replace(/^CAP_/, '')] }),
@@ -69,6 +71,7 @@ const ALIASES: { readonly [key: string]: string } = {
   w: 'workdir',
   u: 'user',
   h: 'hostname',
+  l: 'label',
   'dns-opt': 'dns-option',
 };
 
@@ -98,8 +101,6 @@ const MESOS_EQUIVALENTS: { readonly [key: string]: string } = {
   memory: 'limits',
   m: 'limits',
   cpus: 'limits',
-  label: 'labels',
-  l: 'labels',
 };
 
 export function parameterEffects(

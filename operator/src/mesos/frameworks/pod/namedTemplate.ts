@@ -10,20 +10,27 @@ import { isLeftToScheduler } from '../../../jobs/shared/leftToScheduler.ts';
 import { templateFault } from '../../../jobs/shared/templateFault.ts';
 import { readPlacement } from '../../../placement/podRules/placementOf.ts';
 import { podTemplateOf } from '../../../tasks/podTemplateOf.ts';
+import { templateFor } from '../../../tasks/templateFor.ts';
+import { ownContainerField } from './containerInfo.ts';
 import { DIVIDED } from './divideResources.ts';
 import type { PodContext, Translated } from './podContext.ts';
 
 export type NamedTemplate = NonNullable<FrameworkObject['spec']['templates']>[number];
 
-/** Returns the name of the template that a task or an executor picks. */
-export function templateNameOf({ labels }: Pick<TaskInfo, 'labels'>): string | undefined {
-  const label = labels?.labels.findLast(({ key }) => key === LABEL.template);
-  return label && (label.value ?? '');
-}
+/** Returns the name in the label of a task or an executor. An empty label names nothing. */
+const labelOf = ({ labels }: Pick<TaskInfo, 'labels'>): string | undefined =>
+  labels?.labels.findLast(({ key }) => key === LABEL.template)?.value || undefined;
+
+/** Returns the name of the template of a task that has a Pod to itself. */
+export const templateNameOf = (info: TaskInfo, { templates }: PodContext): string | undefined =>
+  templateFor(templates, {
+    template: labelOf(info),
+    hasOwnContainer: ownContainerField(info) !== undefined,
+  });
 
 /** Refuses a template for a Pod that several tasks share. */
 export const sharedPodFault = (info: TaskInfo): string | undefined =>
-  (templateNameOf(info) ?? templateNameOf(info.executor ?? {})) === undefined
+  (labelOf(info) ?? labelOf(info.executor ?? {})) === undefined
     ? undefined
     : `labels: ${LABEL.template} is not supported for task groups and custom executors; use LAUNCH without an executor`;
 

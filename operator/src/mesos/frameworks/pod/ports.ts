@@ -100,7 +100,7 @@ function mappedPort(
     return refuse(`${field}.host_port: ${host_port} is not among the task's 'ports' resources`);
   if (container_port < 1 || container_port > MAX_PORT_NUMBER)
     return refuse(`${field}.container_port: ${container_port} is not a valid port`);
-  const upper = (protocol ?? 'tcp').toUpperCase();
+  const upper = (protocol || 'tcp').toUpperCase();
   if (!PROTOCOLS.has(upper))
     return refuse(`${field}.protocol: must be tcp, udp or sctp, not '${protocol}'`);
   return ok({ containerPort: container_port, hostPort: host_port, protocol: upper });

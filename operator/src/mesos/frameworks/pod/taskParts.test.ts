@@ -388,7 +388,6 @@ describe('volumes', () => {
 
   const at = (more: object): object => ({ mode: 'RW', container_path: '/data', ...more });
   test.each([
-    ['a volume without a source', at({}), /volumes\[0\]: exactly one of/],
     ['two things', at({ host_path: 'a', image: {} }), /exactly one of/],
     ['an image', at({ image: {} }), /volumes\[0\]\.image/],
     ['both paths relative', { container_path: 'a', host_path: 'b' }, /both relative/],

@@ -176,6 +176,60 @@ describe('other translated fields', () => {
   });
 });
 
+describe('what real frameworks send', () => {
+  const mesos = (more: object) => ({ container: { type: 'MESOS', ...more } });
+  const health = (check: object) => ({ health_check: check });
+  const fetched = (more: object) => ({
+    command: { value: 'x', uris: [{ value: 'http://files/a', ...more }] },
+  });
+  const entrypoint = { ...docker('x'), command: { shell: false } };
+
+  test.each<[what: string, sent: object, plain: object]>([
+    ['the empty container of Spark and Flink', mesos({ mesos: {}, volumes: [] }), {}],
+    ["Spark's named network", mesos({ network_infos: [{ name: 'pods', labels: {} }] }), {}],
+    ['an empty address', mesos({ network_infos: [{ ip_addresses: [{ ip_address: '' }] }] }), {}],
+    ['an empty host name', mesos({ hostname: '' }), {}],
+    ['no rlimits', mesos({ rlimit_info: {} }), {}],
+    ['default seccomp', mesos({ linux_info: { seccomp: { unconfined: false } } }), {}],
+    [
+      "Marathon's Docker label",
+      docker('x', { parameters: [{ key: 'label', value: 'MESOS_TASK_ID=a' }] }),
+      docker('x'),
+    ],
+    ["Chronos's empty command", { ...entrypoint, command: { value: '', shell: true } }, entrypoint],
+    ['an empty program', { ...entrypoint, command: { value: '', shell: false } }, entrypoint],
+    [
+      'a health check without a type, path or scheme',
+      health({ http: { port: 80, path: '', scheme: '' } }),
+      health({ type: 'HTTP', http: { port: 80 } }),
+    ],
+    [
+      'a health command without a type',
+      health({ command: { value: 'true' } }),
+      health({ type: 'COMMAND', command: { value: 'true' } }),
+    ],
+  ])('%s changes nothing', (_what, sent, plain) => {
+    expect(podOf(sent)).toEqual(podOf(plain));
+  });
+
+  test('an empty output_file changes nothing', () => {
+    const context = { ...CONTEXT, fetcher: { image: 'fetcher', maxBytes: 1 } };
+    const [sent, plain] = [{ output_file: '' }, {}].map((more) =>
+      taskToPod(TaskInfo.parse(taskInfo('t', fetched(more))), context),
+    );
+    expect(sent).toEqual({ ...plain, ok: true });
+  });
+
+  test('a volume with only a path is an empty folder', () => {
+    const { spec } = podOf(mesos({ volumes: [{ container_path: '/scratch', host_path: '' }] }));
+    expect(spec.volumes).toContainEqual({ name: 'sandbox-0', emptyDir: {} });
+    expect(spec.containers[0]?.volumeMounts).toContainEqual({
+      name: 'sandbox-0',
+      mountPath: '/scratch',
+    });
+  });
+});
+
 describe('errors name the invalid field', () => {
   test.each([
     ['no command', { command: null }, /command and executor/],
@@ -210,12 +264,16 @@ describe('errors name the invalid field', () => {
       { max_completion_time: { nanoseconds: -1 } },
       /max_completion_time/,
     ],
-    ['rlimits', { container: { rlimit_info: {} } }, /rlimit_info/],
+    [
+      'rlimits',
+      { container: { rlimit_info: { rlimits: [{ type: 'RLMT_CORE' }] } } },
+      /rlimit_info/,
+    ],
     ['no network', docker('x', { network: 'NONE' }), /docker\.network/],
     [
-      'a named network',
-      { container: { network_infos: [{ name: 'dcos' }] } },
-      /network_infos\[0\]\.name/,
+      'a fixed address',
+      { container: { network_infos: [{ ip_addresses: [{ ip_address: '10.0.0.1' }] }] } },
+      /network_infos\[0\]\.ip_addresses/,
     ],
     ['a host name with a dot', { container: { hostname: 'a.b' } }, /container\.hostname/],
     [

@@ -5,6 +5,7 @@ import type { Container, Pod } from '../../../../../common/schema/kubeObjects.ts
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { requestsAsked } from '../../../../../common/schema/podRequests.ts';
 import { OWNS_NOTHING, withOthers } from '../../../tasks/buildTaskPod.ts';
+import { ownContainerField } from './containerInfo.ts';
 import { divideResources } from './divideResources.ts';
 import { findTemplate } from './namedTemplate.ts';
 import type { PodContext, Translated } from './podContext.ts';
@@ -14,7 +15,7 @@ import { type TranslatedTask, taskToPod } from './taskToPod.ts';
 const AS_IN_TEMPLATE = { shell: false, arguments: [], uris: [] };
 
 /**
- * Builds the Pod of a task that names a template of its Framework.
+ * Builds the Pod of a task that gets a template of its Framework.
  * Guarantees: the image and all privileges come from the template. The resources, and the fields
  * that say whose Pod it is, come from the task.
  * Errors: the same as for `taskToPod`.
@@ -26,8 +27,11 @@ export function templateToPod(
 ): Translated<TranslatedTask> {
   const template = findTemplate(name, context);
   if (!template.ok) return template;
-  if (info.container !== undefined)
-    return refuse(`container: must not be set, because template '${name}' describes the container`);
+  const field = ownContainerField(info);
+  if (field !== undefined)
+    return refuse(
+      `container: must not be set, because template '${name}' describes the container; remove container.${field}`,
+    );
   const made = taskToPod(
     { ...info, command: info.command ?? AS_IN_TEMPLATE },
     { ...context, hasEntrypoint: true },

@@ -32,10 +32,8 @@ export function fetcherOf(
     );
   if (uris.length > MAX_URIS) return refuse(`command.uris: more than ${MAX_URIS}`);
   const items: FetchItem[] = [];
-  for (const [
-    index,
-    { value: uri, output_file: outputFile, extract, executable },
-  ] of uris.entries()) {
+  for (const [index, { value: uri, output_file, extract, executable }] of uris.entries()) {
+    const outputFile = output_file || undefined;
     const item = fetchItemOf({ uri, outputFile, extract, executable }, fetcher.allowedHosts);
     if (!item.ok)
       return refuse(

@@ -22,8 +22,8 @@ export interface SandboxNames {
 const MAX_VOLUMES = 64;
 
 /**
- * Translates the volumes in a ContainerInfo: sandbox folders, Secret entries and host paths. Host
- * paths are allowed only if the principal has permission to mount them.
+ * Translates the volumes in a ContainerInfo: empty folders, sandbox folders, Secret entries and host
+ * paths. Host paths are allowed only if the principal has permission to mount them.
  * Source of the rules: Mesos `src/common/validation.cpp`, `validateVolume`;
  * `src/docker/docker.cpp`.
  */
@@ -69,12 +69,15 @@ interface VolumeContext {
 }
 
 function contentOf(volume: Volume, field: string, around: VolumeContext): Translated<Content> {
-  const given = [volume.host_path, volume.image, volume.source];
-  if (given.filter((value) => value !== undefined).length !== 1)
+  const given = [volume.host_path, volume.image, volume.source].filter(Boolean);
+  // Spark and Chronos can send only a path, for which Docker makes an empty folder.
+  if (given.length === 0)
+    return ok({ volume: { name: around.name, emptyDir: {} }, mount: { name: around.name } });
+  if (given.length > 1)
     return refuse(`${field}: exactly one of host_path, image and source must be set`);
   if (volume.image !== undefined)
     return refuse(`${field}.image: images as volumes are not supported`);
-  if (volume.host_path !== undefined) {
+  if (volume.host_path) {
     if (volume.host_path.startsWith('/'))
       return hostContent(volume.host_path, `${field}.host_path`, around);
     if (!volume.container_path.startsWith('/'))
