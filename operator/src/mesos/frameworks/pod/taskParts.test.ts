@@ -301,6 +301,18 @@ describe('URIs', () => {
     expect(refusalOf(uris(uri))).toMatch(message);
   });
 
+  test('a task may have as many URIs as the fetcher can be given, as Flink needs one for each of its files', () => {
+    const jars = (count: number): object =>
+      uris(
+        ...Array.from({ length: count }, (_, index) => ({
+          value: `http://10.0.0.1:40000/${'0'.repeat(36)}/flink/lib/connector-${index}.jar`,
+          output_file: `flink/lib/connector-${index}.jar`,
+        })),
+      );
+    expect(refusalOf(jars(500))).toBe('accepted');
+    expect(refusalOf(jars(1_000))).toMatch(/^command\.uris: .* 1000 files .* more than 127 KiB/);
+  });
+
   test('no container of a revocable task requests CPU or memory, so the Pod stays BestEffort', () => {
     const resources = [
       { name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, revocable: {} },

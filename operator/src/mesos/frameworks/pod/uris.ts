@@ -1,4 +1,4 @@
-import { type FetchItem, fetchItemOf, MAX_URIS } from '../../../../../common/model/fetchItem.ts';
+import { type FetchItem, fetchItemOf } from '../../../../../common/model/fetchItem.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container, ResourceRequirements } from '../../../../../common/schema/kubeObjects.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
@@ -13,6 +13,8 @@ interface FetcherPlace {
 }
 
 const MESOS_FIELDS = { uri: '.value', outputFile: '.output_file', extract: '' } as const;
+/** The fetcher gets its list in one variable, and Linux starts no program with one of 128 KiB. */
+const MAX_LIST_KIB = 127;
 
 /**
  * Returns the init container that downloads a task's URIs into the sandbox; undefined if the task
@@ -30,7 +32,6 @@ export function fetcherOf(
     return refuse(
       'command.uris: fetching is not configured; start the operator with a fetcher image',
     );
-  if (uris.length > MAX_URIS) return refuse(`command.uris: more than ${MAX_URIS}`);
   const items: FetchItem[] = [];
   for (const [index, { value: uri, output_file, extract, executable }] of uris.entries()) {
     const outputFile = output_file || undefined;
@@ -41,6 +42,10 @@ export function fetcherOf(
       );
     items.push(item.value);
   }
-  const container = fetcherContainer(place.container, place.sandbox, place.resources);
-  return ok({ ...container, ...fetcherProgram(items, fetcher) });
+  const program = fetcherProgram(items, fetcher);
+  if (new TextEncoder().encode(program.env?.[0]?.value).length > MAX_LIST_KIB * 1024)
+    return refuse(
+      `command.uris: the list of these ${uris.length} files takes more than ${MAX_LIST_KIB} KiB; put them into an archive or into the image`,
+    );
+  return ok({ ...fetcherContainer(place.container, place.sandbox, place.resources), ...program });
 }
