@@ -14,6 +14,8 @@ export const PROGRAMS = 'local-cluster/programs';
 export const CLUSTER_FILES = [
   'charts/mezzo',
   'cli/releases',
+  'client/jvm/declarations',
+  'client/jvm/src',
   'crds',
   'gitops',
   'local-cluster/assets/debian/packages.sha256',

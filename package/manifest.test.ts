@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { CLUSTER_FILES, publishedManifest } from './manifest.mjs';
 
@@ -58,4 +58,12 @@ test('all workspaces use the same version of each dependency', () => {
   );
   const last = new Map(named);
   expect(named.filter(([name, version]) => last.get(name) !== version)).toEqual([]);
+});
+
+test('the package has every Java source of the JVM driver', () => {
+  const { files } = publishedManifest(checkout);
+  const sources = globSync('client/jvm/**/*.java');
+  expect(sources).toContain('client/jvm/src/org/apache/mesos/MesosSchedulerDriver.java');
+  const isPacked = (source: string) => files.some((folder) => source.startsWith(`${folder}/`));
+  expect(sources.filter((source) => !isPacked(source))).toEqual([]);
 });

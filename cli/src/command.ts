@@ -41,6 +41,8 @@ export interface CommandEntry {
   readonly options?: readonly OptionEntry[];
   /** Further values of `--output`, for which the command formats its `text` itself. */
   readonly formats?: readonly string[];
+  /** Whether `--output` names a file that the command writes, instead of a format. */
+  readonly outputIsFile?: boolean;
   /**
    * Whether this command runs when the user types only the group name. For example, `role` runs
    * `role tree`.

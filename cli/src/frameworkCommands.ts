@@ -1,3 +1,4 @@
+import { BUILD_DRIVER_COMMAND } from './buildDriver.ts';
 import type { CommandEntry } from './command.ts';
 import { WHY_COMMAND } from './frameworkWhy.ts';
 import { listing } from './listing.ts';
@@ -37,6 +38,7 @@ export const FRAMEWORK_COMMANDS: readonly CommandEntry[] = [
     })),
   },
   WHY_COMMAND,
+  BUILD_DRIVER_COMMAND,
   {
     usage: 'offers',
     does: 'shows the resources in outstanding offers, by agent',

@@ -72,7 +72,8 @@ const groupOf = (parent: Command, name: string, does = ''): Command =>
   parent.commands.find((command) => command.name() === name) ??
   parent.command(name).description(does);
 
-function outputOf({ output }: Options, { formats = [] }: CommandEntry): Format {
+function outputOf({ output }: Options, { formats = [], outputIsFile }: CommandEntry): Format {
+  if (outputIsFile === true) return undefined;
   if (output === undefined || output === 'json' || output === 'yaml') return output;
   const known = [...formats, 'wide'];
   if (known.includes(String(output))) return undefined;
