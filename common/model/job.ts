@@ -106,8 +106,10 @@ export interface TaskGroup {
     readonly framework: FrameworkId;
     readonly constraints: RoleConstraints | undefined;
     readonly seesGpus: boolean;
-    /** True if the framework has not requested the tasks. */
+    /** True if no REQUEST lists the tasks. They may not exist, so nothing shows them as waiting. */
     readonly isAssumed: boolean;
+    /** True if their size is not stated either. Such tasks evict only spare, borrowed ones. */
+    readonly isGuess: boolean;
   };
   /** Set for the successor of one task that an update stops. */
   readonly replaces?: Replaced | undefined;

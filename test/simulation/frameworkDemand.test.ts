@@ -266,7 +266,7 @@ describe('on a full cluster', () => {
     await pass(2);
     framework.call({ type: 'REVIVE' });
     await pass(150);
-    expect([running('a'), victims.size]).toEqual([1, 1 + 2 + 4]);
+    expect([running('a'), victims.size]).toEqual([1, 1 + 4]);
   });
 
   test("the Pod of a framework's reclaimed task gets an event", async () => {

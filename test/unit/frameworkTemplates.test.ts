@@ -159,6 +159,23 @@ test.each<[says: string, template: object, task: object]>([
   expect(await launch([[task]])).toMatch(new RegExp(`^TASK_ERROR: .*${says}`));
 });
 
+test.each([
+  [{ name: 'worker', default: true }, 'worker:1'],
+  [{ name: 'worker', default: false }, 'plain:1'],
+  [{ name: 'default' }, 'plain:1'],
+])('with the template %j, a task without the label runs %s', async (named, image) => {
+  const templates = [{ ...named, podTemplate: { spec: { containers: [MAIN] } } }];
+  apply({}, { principal: 'alice', podTemplate: { image: 'plain:1' }, templates });
+  const own = { type: 'DOCKER', docker: { image: 'own:1' } };
+  const tasks = [undefined, { type: 'MESOS' }, own].map((container) => ({
+    labels: undefined,
+    container,
+  }));
+  expect(await launch([tasks])).toBe('');
+  const images = world.live.map(({ spec }) => spec.containers[0]?.image ?? '');
+  expect(images.toSorted()).toEqual([image, image, 'own:1'].toSorted());
+});
+
 test('a task group cannot use a template', async () => {
   apply({});
   const executor = { ...EXECUTOR, type: 'DEFAULT' };

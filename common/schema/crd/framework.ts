@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
 import { Allowance, InheritedRole } from './allowance.ts';
-import { ResourceAmounts } from './amounts.ts';
+import { agentAmounts, ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { count, dnsLabel, objectName, RolePathField, seconds, text, time } from './fields.ts';
 import { FrameworkReclaim } from './frameworkReclaim.ts';
@@ -65,6 +65,10 @@ const TaskDefaults = z
 const NamedTemplate = z
   .object({
     name: dnsLabel('Name of the template.'),
+    default: z
+      .boolean()
+      .optional()
+      .describe('If true, tasks that name no template and no container of their own get this one.'),
     podTemplate: PodTemplate.describe('The Pod, as in a job. The task runs in its only container.'),
   })
   .meta(
@@ -117,6 +121,9 @@ export const FrameworkSpec = z
       .describe(
         'Tier of the tasks that are launched from now on; production when left out. Preemptible tasks may use lent guarantees, and may be preempted or reclaimed.',
       ),
+    taskSize: agentAmounts(
+      'Resources of one task, for a program that sends no REQUEST. While it asks for offers, Mezzo makes room of this size for it, and does not guess.',
+    ).optional(),
     podTemplate: TaskDefaults.optional(),
     templates: z
       .array(NamedTemplate)
@@ -126,6 +133,12 @@ export const FrameworkSpec = z
         kube({
           description: 'Pod templates. A task picks one with its label mezzo.dev/template.',
           list: { keys: ['name'] },
+          rules: [
+            {
+              rule: 'self.filter(t, has(t.default) && t.default).size() <= 1',
+              message: 'may have only one template with default: true',
+            },
+          ],
         }),
       ),
   })

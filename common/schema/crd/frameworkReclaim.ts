@@ -6,11 +6,37 @@ import { count, text, time } from './fields.ts';
 import { BurstRecord, GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
 
+export const MAX_SEARCHED_POOLS = 64;
+
+const SizeSearch = z
+  .object({
+    frameworkId: text(255, 'Framework that left the room unused. One with a new id starts over.'),
+    taskSize: ResourceAmounts.optional().describe('Its `spec.taskSize`. A change starts over.'),
+    unused: z
+      .array(
+        z.object({
+          pool: text(253, 'Pool of the node.'),
+          resources: ResourceAmounts.describe('Size of the room.'),
+        }),
+      )
+      .max(MAX_SEARCHED_POOLS)
+      .meta(
+        kube({
+          description: 'The largest room in each pool that stayed unused after the back-off.',
+          list: 'atomic',
+        }),
+      ),
+  })
+  .describe(
+    'Set if no REQUEST asked for the room. After the back-off, each size is tried only once more, until the framework launches a task or calls REVIVE.',
+  );
+
 export const ReclaimBackOff = z.object({
   role: text(253, 'Role in which no room is made for the framework.'),
   attempts: count('Consecutive attempts after which most of the room stayed unused.'),
   since: time('When the last attempt ended.'),
   until: time('When the back-off ends. A REVIVE call shortens it to a sixteenth.'),
+  search: SizeSearch.optional(),
 });
 
 /** Earlier releases cannot read a Framework with more entries in `preemptions`. */

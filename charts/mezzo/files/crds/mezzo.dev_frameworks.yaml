@@ -162,6 +162,81 @@ spec:
                   enum:
                     - production
                     - preemptible
+                taskSize:
+                  description: >-
+                    Resources of one task, for a program that sends no REQUEST. While it asks for offers,
+                    Mezzo makes room of this size for it, and does not guess.
+                  type: object
+                  minProperties: 1
+                  maxProperties: 16
+                  additionalProperties:
+                    minimum: 0
+                    maximum: 9007199254740991
+                    minLength: 1
+                    maxLength: 32
+                    description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
+                    x-kubernetes-int-or-string: true
+                  x-kubernetes-validations:
+                    - rule: >-
+                        self.all(k, [self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                      message: each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                      messageExpression: >-
+                        '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                        512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
+                    - rule: '''cpus'' in self || ''mem'' in self'
+                      message: 'must name cpus or mem, as in {cpus: 500m, mem: 256Mi}'
+                    - rule: >-
+                        self.all(k, [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).isGreaterThan(quantity('0'))))
+                      message: amounts must be greater than zero; omit a resource that is not needed
+                    - rule: >-
+                        self.all(k, k in ['cpus', 'mem', 'disk'] || [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).isInteger()))
+                      message: gpus and extended resources must be whole numbers
+                    - rule: >-
+                        self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
+                        k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
+                      message: >-
+                        resource names must be cpus, mem, disk, gpus or an extended resource such as
+                        example.com/fpga; write cpus for cpu, mem for memory, disk for ephemeral-storage
+                    - rule: >-
+                        self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1G')) <= 0))
+                      message: an extended resource must be at most 1G (one billion); check the unit
+                    - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
+                      message: >-
+                        mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
+                        instead
+                    - rule: >-
+                        !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('100000')) <= 0)
+                      message: cpus must be at most 100000; check the unit
+                    - rule: >-
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Pi')) <= 0)
+                      message: mem must be at most 1Pi; check the unit
+                    - rule: >-
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Pi')) <= 0)
+                      message: disk must be at most 1Pi; check the unit
+                    - rule: >-
+                        !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('10000')) <= 0)
+                      message: gpus must be at most 10000; check the unit
+                    - rule: >-
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                        [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
+                      message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
+                    - rule: >-
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                        [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
+                      message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                 podTemplate:
                   description: Defaults for the framework's tasks.
                   type: object
@@ -255,6 +330,9 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                             message: must consist of lower-case letters, digits and dashes
+                      default:
+                        description: If true, tasks that name no template and no container of their own get this one.
+                        type: boolean
                       podTemplate:
                         description: The Pod, as in a job. The task runs in its only container.
                         type: object
@@ -639,6 +717,9 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                  x-kubernetes-validations:
+                    - rule: self.filter(t, has(t.default) && t.default).size() <= 1
+                      message: 'may have only one template with default: true'
               x-kubernetes-validations:
                 - rule: '!has(self.templates) || has(self.principal)'
                   message: must name who may use the templates, such as system:serviceaccount:NAMESPACE:NAME
@@ -1449,6 +1530,52 @@ spec:
                             description: When the back-off ends. A REVIVE call shortens it to a sixteenth.
                             type: string
                             maxLength: 64
+                          search:
+                            description: >-
+                              Set if no REQUEST asked for the room. After the back-off, each size is tried
+                              only once more, until the framework launches a task or calls REVIVE.
+                            type: object
+                            required:
+                              - frameworkId
+                              - unused
+                            properties:
+                              frameworkId:
+                                description: Framework that left the room unused. One with a new id starts over.
+                                type: string
+                                maxLength: 255
+                              taskSize:
+                                description: Its `spec.taskSize`. A change starts over.
+                                type: object
+                                maxProperties: 32
+                                additionalProperties:
+                                  description: 'Quantity: 500m, 2, 1Gi.'
+                                  type: string
+                                  maxLength: 32
+                              unused:
+                                description: The largest room in each pool that stayed unused after the back-off.
+                                type: array
+                                maxItems: 64
+                                items:
+                                  type: object
+                                  required:
+                                    - pool
+                                    - resources
+                                  properties:
+                                    pool:
+                                      description: Pool of the node.
+                                      type: string
+                                      maxLength: 253
+                                    resources:
+                                      description: Size of the room.
+                                      type: object
+                                      maxProperties: 32
+                                      additionalProperties:
+                                        description: 'Quantity: 500m, 2, 1Gi.'
+                                        type: string
+                                        maxLength: 32
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: atomic
+                            x-kubernetes-preserve-unknown-fields: true
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                   x-kubernetes-preserve-unknown-fields: true

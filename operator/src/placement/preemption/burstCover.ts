@@ -55,7 +55,7 @@ export class BurstCover {
 
   #yields(burst: Burst, rival: TaskGroup): boolean {
     if ((this.#view.essentials?.lackedBy(rival) ?? 0) > 0) return true;
-    return !rival.offer?.isAssumed && !holdsAgainst(burst, rival.role);
+    return !rival.offer?.isGuess && !holdsAgainst(burst, rival.role);
   }
 
   /** Returns the staying tasks of a workload that are of the kind for which it has a burst. */

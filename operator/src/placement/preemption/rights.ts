@@ -180,6 +180,7 @@ export class Rights {
    * share may take them only if waiting would bring no more victims (`#waitsFor`).
    */
   hasLastResort(changesAtMs: number): boolean {
+    if (this.#group.offer?.isGuess) return false;
     return this.isGuaranteed || ((this.isOwed || this.#returns) && !this.#waitsFor(changesAtMs));
   }
 
@@ -473,6 +474,9 @@ export class Rights {
   #ruleForVictim(victim: TaskClass): EvictionRule | undefined {
     const taker = this.taker as Taker;
     const { times, fairShareVictims = 1, isLastResort = false, detour } = this.#terms;
+    // The framework may have no such task, so a guess takes only what is cheap to lose.
+    if (this.#group.offer?.isGuess && (isEssential(victim.grade) || !taker.isBorrowed(victim)))
+      return undefined;
     const isOwn = victim.role === this.#group.role && detour === undefined;
     if (isOwn) {
       const rule = this.#ruleByRank(victim, victim.grade);

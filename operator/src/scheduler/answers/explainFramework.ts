@@ -2,7 +2,7 @@ import { inFrameworkWords } from '../../../../common/model/frameworkWords.ts';
 import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
-import { fits } from '../../../../common/model/resources.ts';
+import { amountOf, fits, type Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type {
   FrameworkWaits,
@@ -17,6 +17,7 @@ import { countOf, type RoleReasons } from '../../offers/decideOfferReasons.ts';
 import { ANSWER_WAIT_MS } from '../../offers/types.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import { maxCopies, SMALLEST_TASK } from '../frameworks/decideAssumed.ts';
+import { hasSearched } from '../frameworks/decideBackOff.ts';
 import {
   countTasks,
   type FrameworkDemand,
@@ -54,7 +55,9 @@ const LEFT_UNUSED = `it recently did not use offered room ${IN_TIME}, so other w
 const NO_TIER =
   'tasks of lower tiers could make room, but the Framework has no spec.tier: set it to production to preempt them';
 const NOTHING_WAITS = 'its REQUEST lists no waiting task';
-const HOW_TO_STATE = 'to state its demand, send a REQUEST with one entry per waiting task';
+const HOW_TO_STATE =
+  'to state its demand, set spec.taskSize of the Framework, or send a REQUEST with one entry per waiting task';
+const ONLY_SPARE = 'a guess evicts only spare tasks of roles that are above their fair share';
 
 /**
  * Explains, by role, why a framework gets no more offers and why its tasks wait. Returns undefined
@@ -80,9 +83,12 @@ export function explainFramework(
     const others = countTasks(lines.filter((line) => !explained.has(line)));
     const notes = [
       others > 0 && `this answer leaves out ${countOf(others, 'waiting task')} with other needs`,
-      lines.length === 0 &&
-        (demand.hasRequested() ? NOTHING_WAITS : `${describeAssumed(guess)}: ${HOW_TO_STATE}`),
-      guess && explained.has(guess) && `if it has such a task: ${reportOn(subject, guess).summary}`,
+      ...(demand.hasRequested()
+        ? [lines.length === 0 && NOTHING_WAITS]
+        : describeAssumed(subject, role, guess)),
+      guess &&
+        explained.has(guess) &&
+        `if it has such a task: ${explainLine(subject, guess).summary}`,
       describeBackOff(demand, role),
       describeLateOffers(subject, role) ??
         (!demand.hasRequested() && hasLeftRoomUnused(subject, role) && LEFT_UNUSED),
@@ -110,7 +116,8 @@ function assumedLines({
   // After a framework has declined whole agents, the next size to try fits nowhere, and has no effect.
   const assumed = lines.filter(
     ({ group }) =>
-      group.offer?.isAssumed && agents.some(({ total }) => fits(group.resources, total)),
+      group.offer?.isAssumed &&
+      (!group.offer.isGuess || agents.some(({ total }) => fits(group.resources, total))),
   );
   return new Map(
     assumed
@@ -124,8 +131,7 @@ function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
   const { fits: hasRoom, summary, heldBack } = reportOn(subject, line);
   const causes = [
     summary,
-    !hasRoom && describePace(subject, line),
-    !hasRoom && wouldPreemptByTier(subject, group) && NO_TIER,
+    ...(hasRoom ? [] : describeRestraints(subject, line)),
     subject.demand.historyOf(need.role).isPassedOver(need) && PASSED_OVER,
   ];
   return {
@@ -139,6 +145,12 @@ function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
   };
 }
 
+/** Says what keeps Mezzo from making room that it would make for a job. */
+function describeRestraints(subject: Subject, line: WaitingLine) {
+  if (line.group.offer?.isGuess) return [wouldPreemptIfStated(subject, line.group) && ONLY_SPARE];
+  return [describePace(subject, line), wouldPreemptByTier(subject, line.group) && NO_TIER];
+}
+
 /** Returns the report that a job with these tasks would get. */
 function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): PendingReport {
   const { world, frameworks, demand, preemption } = subject;
@@ -146,7 +158,7 @@ function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): Pen
   // A requested task is kept from preempting only if no room would let it start.
   const fault =
     tierFault(role, group.tier, 'tier')?.message ??
-    (group.offer?.isAssumed ? undefined : group.neverPreempts);
+    (group.offer?.isGuess ? undefined : group.neverPreempts);
   if (fault !== undefined) return { fits: false, summary: fault, heldBack: [] };
   const { preemptions = [], gathering } = frameworks.get(group.jobKey)?.records ?? {};
   const instances = new Set(tasks.map(({ instance }) => instance));
@@ -162,23 +174,51 @@ function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): Pen
   return { ...report, summary: report.fits ? HAS_ROOM : inFrameworkWords(report.summary) };
 }
 
-function describeNeeds({ need: { agent, template }, group }: WaitingLine): string {
-  const amounts = (kind: 'resources' | 'revocable', prefix = '') =>
-    Object.entries(formatResources(group[kind])).map(([name, size]) => `${size} ${prefix}${name}`);
-  return [
-    [...amounts('revocable', 'revocable '), ...amounts('resources')].join(', '),
+const describeAmounts = (amounts: Resources, prefix = ''): readonly string[] =>
+  Object.entries(formatResources(amounts)).map(([name, size]) => `${size} ${prefix}${name}`);
+
+const describeNeeds = ({ need: { agent, template }, group }: WaitingLine): string =>
+  [
+    [...describeAmounts(group.revocable, 'revocable '), ...describeAmounts(group.resources)].join(
+      ', ',
+    ),
     template && `with template ${template}`,
     agent && `on ${agent}`,
   ]
     .filter(Boolean)
     .join(' ');
-}
 
-function describeAssumed(line: WaitingLine | undefined): string {
-  if (line === undefined) return 'no REQUEST lists a task, and Mezzo assumes none';
-  return line.need.source === 'probe'
-    ? `it has no current REQUEST, so Mezzo tries task sizes such as ${describeNeeds(line)}`
-    : `it has no current REQUEST, so Mezzo assumes that it can use another task of ${describeNeeds(line)}`;
+/** Says what Mezzo takes a framework without a REQUEST to wait for. */
+function describeAssumed(subject: Subject, role: RolePath, line: WaitingLine | undefined) {
+  const { statedSize, historyOf } = subject.demand;
+  const { backOff, lastTask } = historyOf(role);
+  const none = hasSearched(backOff)
+    ? 'it left the largest room that Mezzo could make unused, so no more is made until it launches a task or calls REVIVE'
+    : 'no REQUEST lists a task, and Mezzo assumes none';
+  if (statedSize === undefined) {
+    const guess =
+      line?.need.source === 'probe'
+        ? 'tries task sizes such as'
+        : 'assumes that it can use another task of';
+    const text = line
+      ? `it has no current REQUEST, so Mezzo ${guess} ${describeNeeds(line)}`
+      : none;
+    return [`${text}: ${HOW_TO_STATE}`];
+  }
+  const unused = hasSearched(backOff)
+    ? 'it left room of its spec.taskSize unused twice, so no more is made until it launches a task, calls REVIVE or gets another spec.taskSize'
+    : 'Mezzo assumes no task of its spec.taskSize for now';
+  return [
+    line
+      ? `it asks for offers, so Mezzo assumes that it can use a task of ${describeNeeds(line)} (spec.taskSize)`
+      : unused,
+    lastTask &&
+      !fits(lastTask, statedSize) &&
+      `its last task needed ${describeAmounts(lastTask).join(', ')}, which is more than spec.taskSize: raise that field`,
+    amountOf(statedSize, 'gpus') > 0 &&
+      !subject.member.capabilities.gpu &&
+      'spec.taskSize has gpus, but it is offered none: subscribe with the capability GPU_RESOURCES',
+  ];
 }
 
 function describeBackOff(demand: FrameworkDemand, role: RolePath): string | undefined {
@@ -187,7 +227,7 @@ function describeBackOff(demand: FrameworkDemand, role: RolePath): string | unde
   const until = isoTime(pausedUntilMs);
   const advice =
     until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE or earlier SUPPRESS has shortened';
-  return `no room is made for it until ${until}, because it left held room unused: ${advice} this back-off`;
+  return `no room is made for it until ${until}, because it left room unused: ${advice} this back-off`;
 }
 
 function describePace({ frameworks, demand }: Subject, { group, tasks }: WaitingLine) {
@@ -206,6 +246,12 @@ const wouldPreemptByTier = ({ preemption, demand }: Subject, group: TaskGroup): 
   group.neverPreempts === undefined &&
   Boolean(preemption.propose({ ...group, onlyReclaims: false }, []).plans[0]?.victims.length);
 
+function wouldPreemptIfStated({ preemption }: Subject, group: TaskGroup): boolean {
+  const hasPlan = (each: TaskGroup) => preemption.propose(each, []).plans.length > 0;
+  const offer = group.offer && { ...group.offer, isGuess: false };
+  return offer !== undefined && !hasPlan(group) && hasPlan({ ...group, offer });
+}
+
 function describeLateOffers({ allocation, clock, member }: Subject, role: RolePath) {
   const { length } = [...allocation.offersOf(member.id)].filter(
     (offer) => offer.role === role && clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS,
@@ -220,5 +266,5 @@ function hasLeftRoomUnused({ allocation, demand }: Subject, role: RolePath): boo
   const history = demand.historyOf(role);
   const pools = [...(allocation.lastTotals().pools?.keys() ?? [DEFAULT_POOL.name])];
   const rooms = pools.flatMap((pool) => history.unusedIn(pool)).map(({ resources }) => resources);
-  return maxCopies(rooms, history.lastTask ?? SMALLEST_TASK) > 0;
+  return maxCopies(rooms, demand.statedSize ?? history.lastTask ?? SMALLEST_TASK) > 0;
 }

@@ -82,7 +82,7 @@ function explainBurst(bursts: Bursts, books: ShareBooks, group: TaskGroup): stri
   const does =
     other.phase === 'Running' ? `has a burst until ${other.until}` : 'gathers room for a burst';
   const waits = `role ${group.role} is below its fair share while role ${other.role} ${does}, for work that is larger than its share`;
-  if (holdsAgainst(other, group.role) || group.offer?.isAssumed) return waits;
+  if (holdsAgainst(other, group.role) || group.offer?.isGuess) return waits;
   return `${waits}; role ${group.role} was not ahead, so it may take that room if it finds no other within afterSeconds plus minRunSeconds`;
 }
 

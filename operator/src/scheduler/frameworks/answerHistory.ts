@@ -1,8 +1,20 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId, RolePath } from '../../../../common/model/ids.ts';
 import { amountOf, fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AcceptedLaunch } from '../../offers/types.ts';
-import { backOffEndMs, decideBackOff, type RoomBackOff } from './decideBackOff.ts';
+import {
+  afterSignOfWork,
+  afterUnusedGuess,
+  backOffEndMs,
+  decideBackOff,
+  hasSearched,
+  hasStopped,
+  justifies,
+  type RoomBackOff,
+  type SearchSubject,
+  type UnusedGuess,
+} from './decideBackOff.ts';
 import type { Need } from './needs.ts';
 
 /** Unused room is remembered for as long as the framework's filter lasts, within these bounds. */
@@ -23,11 +35,7 @@ export class AnswerHistory {
   /** The last task that the status of the Framework has for a new leader. */
   storedTask: Resources | undefined;
   hasBorrowed = false;
-  /** True once it has suppressed the role. While it does not, it then probably has work. */
-  suppressesWhenIdle = false;
   backOff: RoomBackOff | undefined;
-  /** The last offer of held room, if it stayed unused. */
-  declined: Readonly<{ pool: string; resources: Resources; wasRequested: boolean }> | undefined;
   readonly #role: RolePath;
   readonly #clock: Clock;
   /** By pool, because a framework may decline one kind of node and need another. */
@@ -35,6 +43,10 @@ export class AnswerHistory {
   /** For each requested need, until when it counts as passed over. */
   #passedOver = new WeakMap<Need, number>();
   #revivedAtMs = 0;
+  /** True once it has suppressed the role. While it does not, it then probably has work. */
+  #suppressesWhenIdle = false;
+  /** The room that it asked for and left unused, if that is the cause of the back-off. */
+  #wasted: Resources | undefined;
 
   constructor(role: RolePath, clock: Clock) {
     this.#role = role;
@@ -43,14 +55,36 @@ export class AnswerHistory {
 
   /** The end of the back-off, while it lasts. */
   get pausedUntilMs(): number | undefined {
-    const wasTooSmall = this.suppressesWhenIdle && this.declined?.wasRequested === false;
+    const wasTooSmall = this.#suppressesWhenIdle && this.backOff?.search !== undefined;
     const endMs = backOffEndMs(this.backOff, wasTooSmall ? Infinity : this.#revivedAtMs);
     return this.#clock.nowMs() < endMs ? endMs : undefined;
   }
 
-  noteRevive(): void {
+  /** True if no more tasks are assumed until the framework launches one or calls REVIVE. */
+  get hasStopped(): boolean {
+    return hasStopped(this.backOff, this.#clock.nowMs());
+  }
+
+  /** If room is held, the answer to its offer will show the new work, so a search goes on. */
+  noteRevive(hasHeldRoom: boolean): void {
     this.#revivedAtMs = this.#clock.nowMs();
     this.forgetUnused();
+    if (hasSearched(this.backOff) && !hasHeldRoom)
+      this.backOff = afterSignOfWork(this.backOff, this.#clock.nowMs());
+  }
+
+  /** The framework has left the room unused for lack of work, and not for its size. */
+  noteSuppressed(): void {
+    this.#suppressesWhenIdle = true;
+    if (this.backOff?.search === undefined) return;
+    const { search: _, ...backOff } = this.backOff;
+    this.backOff = backOff;
+  }
+
+  forgetSearchUnlessOf(subject: SearchSubject): void {
+    if (this.backOff?.search === undefined) return;
+    const { unused: _, ...searched } = this.backOff.search;
+    if (!equalJson(searched, subject)) this.backOff = undefined;
   }
 
   forgetUnused(): void {
@@ -64,7 +98,6 @@ export class AnswerHistory {
     if (!isEmpty(revocable)) this.hasBorrowed = true;
     if (!isEmpty(revocable) || isEmpty(resources)) return;
     this.lastTask = resources;
-    this.declined = undefined;
     this.#unused.set(
       pool,
       this.unusedIn(pool).filter((room) => !fits(resources, room.resources)),
@@ -99,10 +132,33 @@ export class AnswerHistory {
     return this.#clock.nowMs() < (this.#passedOver.get(need) ?? 0);
   }
 
-  /** Holds that end during a back-off belong to the attempt that caused it, and change nothing. */
+  /**
+   * A new Pod ends the back-off. But a small one does not excuse a large room that the framework has
+   * requested and left unused: otherwise each small launch would cost the victims of a large task.
+   */
+  noteNewPod(size: Resources, isInHeldRoom: boolean): void {
+    if (this.backOff === undefined || (this.#wasted && !justifies(size, this.#wasted))) return;
+    // The room that a search or a retry has made was not in vain, so its attempts count no more.
+    const isVindicated = isInHeldRoom && (this.backOff.search ?? this.#wasted) !== undefined;
+    this.backOff = isVindicated ? undefined : afterSignOfWork(this.backOff, this.#clock.nowMs());
+  }
+
+  /**
+   * Notes how much of the room that it asked for the framework has used. Here and in
+   * `noteUnusedGuess`, room that stays unused during a back-off belongs to the attempt that caused
+   * the back-off, and changes nothing.
+   */
   noteEndOfHold(held: Resources, used: Resources): void {
-    if (this.pausedUntilMs !== undefined) return;
+    if (this.pausedUntilMs !== undefined && !justifies(used, held)) return;
     const attempt = { role: this.#role, held, used, nowMs: this.#clock.nowMs() };
     this.backOff = decideBackOff(this.backOff, attempt);
+    this.#wasted = this.backOff && held;
+  }
+
+  noteUnusedGuess(room: Pick<UnusedGuess, 'subject' | 'pool' | 'offered'>): void {
+    if (this.pausedUntilMs !== undefined) return;
+    const guess = { ...room, role: this.#role, nowMs: this.#clock.nowMs() };
+    this.backOff = afterUnusedGuess(this.backOff, guess);
+    this.#wasted = undefined;
   }
 }

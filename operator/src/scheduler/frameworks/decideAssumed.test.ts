@@ -7,7 +7,7 @@ const NOTHING_SHOWN: Evidence = {
   total: { cpus: 64_000, mem: 2 ** 36 },
   unused: [],
   declined: {},
-  attempts: 0,
+  isStated: false,
   unusedGuarantee: {},
 };
 const left = (cpus: number, stillFree: number) => [
@@ -43,14 +43,25 @@ test.each<[string, Partial<Evidence>, string[]]>([
     ['probe 7100 gathered'],
   ],
   [
-    'declined held room doubles',
-    { declined: room(1_000), attempts: 1 },
-    ['probe 2000', 'probe 1100', 'probe 100'],
+    'declined held room doubles, or else grows by less',
+    { declined: room(1_000) },
+    ['probe 2000', 'probe 1500', 'probe 1300', 'probe 1200', 'probe 1100'],
   ],
   [
     'only the part from victims doubles',
-    { declined: room(11_000), attempts: 1, unused: left(10_000, 10_000) },
-    ['probe 12000', 'probe 11100', 'probe 10100'],
+    { declined: room(10_200), unused: left(10_000, 10_000) },
+    ['probe 10400', 'probe 10300'],
+  ],
+  [
+    'a known size grows in whole tasks',
+    { size: { cpus: 2_000 }, declined: room(4_000) },
+    ['probe 8000', 'probe 6000'],
+  ],
+  ['a stated size is no guess', { size: { cpus: 2_000 }, isStated: true }, ['stated 2000']],
+  [
+    'a stated size does not grow',
+    { size: { cpus: 2_000 }, isStated: true, declined: room(2_000) },
+    [],
   ],
 ])('%s', (_name, shown, expected) => {
   const tasks = decideAssumed({ ...NOTHING_SHOWN, ...shown }).map(

@@ -1,17 +1,55 @@
+/**
+ * Room that is made for a framework may cost tasks, and Mezzo cannot make the framework use it. One
+ * record per role says what follows from unused room. It is stored in `status.reclaim.backOffs`, so
+ * neither a new leader nor a new subscription starts over.
+ *
+ * A framework that sends REQUEST has said that it wants the room. So Mezzo tries again for ever,
+ * after back-offs that grow (`decideBackOff`).
+ *
+ * Any other framework may simply have no work, or its tasks may be larger than the room. A back-off
+ * before each larger room would make the second kind wait for hours, and would never stop evicting
+ * for the first. So there is one back-off, and then one *search* that settles the question:
+ *
+ *            unused room               the back-off ends     unused room: try a larger one at once
+ *   ┌───────┐ ──────────► ┌──────────┐ ────────────────► ┌───────────┐ ──┐
+ *   │ first │             │ back-off │                   │ searching │ ◄─┘
+ *   └───────┘ ◄────────── └──────────┘                   └───────────┘
+ *     ▲  ▲     a launch                                    │      │ no larger room within SEARCH_MS
+ *     │  └─────────────────────────────────────────────────┘      ▼
+ *     │                   a launch or a REVIVE               ┌─────────┐
+ *     └───────────────────────────────────────────────────── │ stopped │
+ *                                                            └─────────┘
+ *
+ * Example: a framework wants 8 CPUs beside Pods of 1 CPU. It declines the room of one victim. After
+ * five minutes it is offered 1, 2, 4 and 8 CPUs on one node, and launches. That costs 9 victims.
+ * An idle framework is offered the whole node or its role's whole share, and then nothing more.
+ *
+ * Each search that finds nothing makes the back-off before the next one five times as long. So a
+ * framework that launches a small task every hour does not empty a node every hour.
+ */
+
 import type { z } from 'zod';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { isEmpty, max, type Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { ReclaimBackOff } from '../../../../common/schema/crd/frameworkReclaim.ts';
+import {
+  MAX_SEARCHED_POOLS,
+  type ReclaimBackOff,
+} from '../../../../common/schema/crd/frameworkReclaim.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { shareOf } from '../../placement/userShares.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
-/** The time during which Mezzo makes no room for a framework in one role. */
 export type RoomBackOff = z.infer<typeof ReclaimBackOff>;
+type Search = NonNullable<RoomBackOff['search']>;
+/** A search says nothing about a framework with another id or another `spec.taskSize`. */
+export type SearchSubject = Omit<Search, 'unused'>;
 
 /** The back-off grows fast, because each unused offer may have cost a task. */
 const BACK_OFF = { firstMs: 300_000, factor: 5, maxMs: 86_400_000 };
 /** REVIVE only divides the back-off, because some idle frameworks send it regularly. */
 const REVIVED_DIVISOR = 16;
+/** How long a search waits for its next room. The default delays of reclaim take 330 s. */
+const SEARCH_MS = 600_000;
 
 interface Attempt {
   readonly role: string;
@@ -21,8 +59,12 @@ interface Attempt {
   readonly nowMs: number;
 }
 
+/** Whether a launch was worth the room: it uses at least half of one resource. */
+export const justifies = (used: Resources, held: Resources): boolean => shareOf(used, held) >= 0.5;
+
 /**
- * Returns the back-off after an offer of held room. It depends on how much the framework used:
+ * Returns the back-off after an offer of room that the framework asked for. It depends on how much
+ * the framework used:
  * - At least half of one resource: there is no back-off.
  * - Some, but less than half of every resource: the back-off restarts at its shortest duration.
  * - Nothing: the back-off grows.
@@ -31,12 +73,68 @@ export function decideBackOff(
   before: RoomBackOff | undefined,
   { role, held, used, nowMs }: Attempt,
 ): RoomBackOff | undefined {
-  const usedPart = shareOf(used, held);
-  if (usedPart >= 0.5) return undefined;
-  const attempts = usedPart > 0 ? 1 : (before?.attempts ?? 0) + 1;
+  if (justifies(used, held)) return undefined;
+  return backOffFrom(nowMs, role, shareOf(used, held) > 0 ? 1 : (before?.attempts ?? 0) + 1);
+}
+
+function backOffFrom(nowMs: number, role: string, attempts: number): RoomBackOff {
   const forMs = Math.min(BACK_OFF.firstMs * BACK_OFF.factor ** (attempts - 1), BACK_OFF.maxMs);
   return { role, attempts, since: isoTime(nowMs), until: isoTime(nowMs + forMs) };
 }
+
+export interface UnusedGuess {
+  readonly role: string;
+  readonly subject: SearchSubject;
+  readonly pool: string;
+  /** What the framework was offered. Empty if the room was never gathered in full. */
+  readonly offered: Resources;
+  readonly nowMs: number;
+}
+
+/** Returns the record after room that no REQUEST asked for has stayed unused. */
+export function afterUnusedGuess(
+  before: RoomBackOff | undefined,
+  { role, subject, pool, offered, nowMs }: UnusedGuess,
+): RoomBackOff {
+  if (before?.search === undefined)
+    return {
+      ...backOffFrom(nowMs, role, before?.attempts ?? 1),
+      search: { ...subject, unused: [] },
+    };
+  const { search, attempts } = before;
+  // Room that never came is no step, so it does not prolong a search that has begun.
+  if (isEmpty(offered) && search.unused.length > 0) return before;
+  const largest = { pool, resources: formatResources(max(offered, declinedIn(before, pool))) };
+  const unused = [...search.unused.filter((room) => room.pool !== pool), largest];
+  return {
+    ...ended({ role, attempts: attempts + (search.unused.length === 0 ? 1 : 0) }, nowMs),
+    search: { ...search, unused: unused.slice(-MAX_SEARCHED_POOLS) },
+  };
+}
+
+/** Returns the record without its wait and its search. It keeps only the number of attempts. */
+export const afterSignOfWork = (
+  before: RoomBackOff | undefined,
+  nowMs: number,
+): RoomBackOff | undefined => (before && before.attempts > 1 ? ended(before, nowMs) : undefined);
+
+const ended = ({ role, attempts }: Pick<RoomBackOff, 'role' | 'attempts'>, nowMs: number) => ({
+  role,
+  attempts,
+  since: isoTime(nowMs),
+  until: isoTime(nowMs),
+});
+
+/** True once the search has had an unused room. */
+export const hasSearched = (backOff: RoomBackOff | undefined): boolean =>
+  (backOff?.search?.unused.length ?? 0) > 0;
+
+export const hasStopped = (backOff: RoomBackOff | undefined, nowMs: number): boolean =>
+  hasSearched(backOff) && nowMs >= backOffEndMs(backOff) + SEARCH_MS;
+
+/** Returns the largest room of a pool that the search has tried. */
+export const declinedIn = (backOff: RoomBackOff | undefined, pool: string): Resources =>
+  parseResources(backOff?.search?.unused.find((room) => room.pool === pool)?.resources);
 
 export function backOffEndMs(backOff: RoomBackOff | undefined, revivedAtMs = 0): number {
   const [sinceMs = 0, untilMs = 0] = [timeOf(backOff?.since), timeOf(backOff?.until)];

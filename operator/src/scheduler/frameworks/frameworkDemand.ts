@@ -1,7 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { FrameworkTier, TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import {
   equal,
   fits,
@@ -10,7 +10,7 @@ import {
   type Resources,
 } from '../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../common/schema/quantity.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
@@ -24,6 +24,7 @@ import { isSameList } from '../holds/holdTable.ts';
 import type { Demand } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
 import { maxCopies, SMALLEST_TASK, unitsOf } from './decideAssumed.ts';
+import type { RoomBackOff, SearchSubject } from './decideBackOff.ts';
 import { type FrameworkSources, gatherAssumed, gatherEvidence } from './gatherAssumed.ts';
 import { HeldOffers, PATIENCE_MS } from './heldOffers.ts';
 import {
@@ -32,7 +33,9 @@ import {
   groupOfNeed,
   type Need,
   type Subscriber,
+  statedSizeOf,
   subscriberId,
+  templateOf,
 } from './needs.ts';
 import { lastStoredInstance, storedTasksOf } from './storedRoom.ts';
 import { TemplateClaims } from './templateClaims.ts';
@@ -55,6 +58,8 @@ export interface WaitingLine {
  */
 export class FrameworkDemand {
   readonly held: HeldOffers;
+  /** The back-offs as the status of the Framework has them. */
+  storedBackOffs: readonly RoomBackOff[];
   readonly #sources: FrameworkSources;
   readonly #tasks: WaitingTasks;
   readonly #claims: TemplateClaims;
@@ -87,11 +92,14 @@ export class FrameworkDemand {
       id: subscriberId(object),
       tasks: this.#tasks,
       historyOf: this.historyOf,
+      hasRequested: () => this.hasRequested(),
+      noteUnusedGuess: (where, offered) => this.#noteUnusedGuess(where, offered),
       publish: () => this.#publish(),
     });
     this.#tier = object.status?.reclaim?.tier;
     this.#connectedAtMs = sources.clock.nowMs();
-    for (const backOff of object.status?.reclaim?.backOffs ?? [])
+    this.storedBackOffs = object.status?.reclaim?.backOffs ?? [];
+    for (const backOff of this.storedBackOffs)
       this.historyOf(rolePath(backOff.role)).backOff = backOff;
     for (const { role, resources } of object.status?.reclaim?.lastTasks ?? [])
       this.historyOf(rolePath(role)).storedTask = parseResources(resources);
@@ -112,8 +120,12 @@ export class FrameworkDemand {
     return frameworkTierOf(this.#subscriber.object);
   }
 
-  get histories(): readonly AnswerHistory[] {
-    return [...this.#histories.values()];
+  get statedSize(): Resources | undefined {
+    return statedSizeOf(this.#subscriber.object);
+  }
+
+  get backOffs(): readonly RoomBackOff[] {
+    return [...this.#histories.values()].flatMap(({ backOff }) => backOff ?? []);
   }
 
   readonly historyOf = (role: RolePath): AnswerHistory =>
@@ -122,6 +134,10 @@ export class FrameworkDemand {
   noteSubscription(): void {
     this.#isResuming = true;
     for (const history of this.#histories.values()) history.forgetUnused();
+  }
+
+  noteRevive(role: RolePath): void {
+    this.historyOf(role).noteRevive(this.held.list().some((hold) => hold.role === role));
   }
 
   request(object: FrameworkObject, needs: readonly Need[]): void {
@@ -177,8 +193,8 @@ export class FrameworkDemand {
   refresh(object: FrameworkObject): void {
     const { allocation, clock } = this.#sources;
     const connected = allocation().member(subscriberId(object));
-    for (const role of connected?.suppressedRoles ?? [])
-      this.historyOf(role).suppressesWhenIdle = true;
+    for (const role of connected?.suppressedRoles ?? []) this.historyOf(role).noteSuppressed();
+    for (const history of this.#histories.values()) history.forgetSearchUnlessOf(subjectOf(object));
     this.#isResuming &&=
       connected?.roles.every((role) => connected.suppressedRoles.includes(role)) ?? true;
     const member = this.#isResuming ? undefined : connected;
@@ -194,7 +210,7 @@ export class FrameworkDemand {
       if (!this.hasRequested()) this.#assume(member);
     }
     this.#claims.refresh(object, (name) =>
-      this.#tasks.all.some(({ need }) => need.template === name),
+      this.#tasks.all.some(({ need }) => templateOf(object, need) === name),
     );
     this.#publish();
   }
@@ -209,7 +225,11 @@ export class FrameworkDemand {
     if (member === undefined || this.#overdue.has(offer)) return undefined;
     if (this.hasRequested())
       return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
-    const evidence = gatherEvidence(this.#sources, { member, role, history }, this.#poolOf(offer));
+    const evidence = gatherEvidence(
+      this.#sources,
+      this.#clientOf(member, role),
+      this.#poolOf(offer),
+    );
     const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
     return (
       evidence &&
@@ -220,7 +240,7 @@ export class FrameworkDemand {
   isScrap(role: RolePath, room: Resources): boolean {
     const sizes = this.hasRequested()
       ? this.lines.flatMap(({ need }) => (need.role === role ? [need.resources] : []))
-      : [this.historyOf(role).lastTask ?? SMALLEST_TASK];
+      : [this.statedSize ?? this.historyOf(role).lastTask ?? SMALLEST_TASK];
     return sizes.length > 0 && sizes.every((size) => !fits(size, room));
   }
 
@@ -244,10 +264,8 @@ export class FrameworkDemand {
         .filter((role) => !suppressed.has(role))
         .map((role) => [role, former.get(role) ?? nowMs]),
     );
-    // It has declined the held room for lack of work, and not for its size.
-    for (const [role, history] of this.#histories)
-      if (suppressed.has(role)) history.declined = undefined;
-      else if (!this.#wantedRoles.has(role)) this.#histories.delete(role);
+    for (const role of this.#histories.keys())
+      if (!suppressed.has(role) && !this.#wantedRoles.has(role)) this.#histories.delete(role);
   }
 
   #noteOverdue(id: FrameworkId): void {
@@ -256,6 +274,7 @@ export class FrameworkDemand {
       if (clock.monotonicMs() - offer.issuedAtMs < ANSWER_WAIT_MS || this.#overdue.has(offer))
         continue;
       this.#overdue.add(offer);
+      this.held.noteKept(offer);
       this.#noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
     }
   }
@@ -265,16 +284,29 @@ export class FrameworkDemand {
     if (isEmpty(offer.fromHold) || launches.length > 0)
       history.noteUnused(this.#poolOf(offer), { agent: offer.agent, resources: left }, refuseMs);
     const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
-    for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : [])
-      if (sinceMs <= issuedAtMs) history.notePassedOver(need);
+    for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : []) {
+      if (sinceMs > issuedAtMs) continue;
+      if (need.source === 'requested') history.notePassedOver(need);
+      // The free room may be a node that was added for this task, and must not be added for ever.
+      else if (isEmpty(offer.fromHold)) this.#noteUnusedGuess(offer, offer.resources);
+    }
   }
 
-  /** Returns the requested lines of which a task could start on the offer. */
+  #noteUnusedGuess(where: Pick<Offer, 'role' | 'agent'>, offered: Resources): void {
+    const subject = subjectOf(this.#subscriber.object);
+    this.historyOf(where.role).noteUnusedGuess({ subject, pool: this.#poolOf(where), offered });
+  }
+
+  #clientOf(member: AllocatorFramework, role: RolePath) {
+    return { member, role, history: this.historyOf(role), stated: this.statedSize };
+  }
+
+  /** Returns the lines, other than guesses, of which a task could start on the offer. */
   #linesFor({ role, agent, resources, revocable }: Offer): readonly WaitingLine[] {
     const labels = () => this.#sources.world.nodes.get({ name: agent })?.metadata.labels ?? {};
     return this.lines.filter(
       ({ need, group }) =>
-        need.source === 'requested' &&
+        !group.offer?.isGuess &&
         need.role === role &&
         (need.agent ?? agent) === agent &&
         fits(need.resources, resources) &&
@@ -288,11 +320,10 @@ export class FrameworkDemand {
     const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
     const isPaused = this.#sources.clock.nowMs() < this.held.assumesFromMs;
     const needs = [...this.#wantedRoles.keys()].flatMap((role) => {
-      const history = this.historyOf(role);
       const own = held.map(({ need }) => need).filter((need) => need.role === role);
       const countOf = ({ source }: Need) =>
         (source === 'probe' ? 1 : this.held.maxOpen) - own.length;
-      const more = isPaused ? [] : gatherAssumed(this.#sources, { member, role, history });
+      const more = isPaused ? [] : gatherAssumed(this.#sources, this.#clientOf(member, role));
       return own.concat(more.flatMap((need) => Array.from({ length: countOf(need) }, () => need)));
     });
     const before = this.#tasks.all;
@@ -326,7 +357,7 @@ export class FrameworkDemand {
           ? line.group
           : groupOfNeed(world, this.#subscriber, need, {
               added,
-              claims: this.#claims.rulesOf(need.template),
+              claims: this.#claims.rulesOf(templateOf(object, need)),
             });
       const wantedMs = need.source === 'requested' ? undefined : this.#wantedRoles.get(need.role);
       const sinceMs = wantedMs ?? entryOf(this.#sinceMs, need, () => clock.nowMs());
@@ -348,7 +379,7 @@ export class FrameworkDemand {
     if (tiers?.includes(group.tier) === false) return [];
     const getsRoom =
       this.#isConnected &&
-      this.#claims.rulesOf(need.template) !== undefined &&
+      this.#claims.rulesOf(templateOf(this.#subscriber.object, need)) !== undefined &&
       this.historyOf(group.role).pausedUntilMs === undefined;
     const name = this.#subscriber.object.metadata.name.slice(0, 200);
     return tasks
@@ -377,7 +408,7 @@ export class FrameworkDemand {
     return (instance) => held.get(instance) ?? stored.get(instance)?.agent;
   }
 
-  #poolOf({ agent }: Offer): string {
+  #poolOf({ agent }: Pick<Offer, 'agent'>): string {
     return poolOfAgentOrDefault(this.#sources.world.nodes, agent);
   }
 }
@@ -390,5 +421,10 @@ export const requestedLines = (demand: FrameworkDemand | undefined): readonly Wa
 
 export const countTasks = (lines: readonly WaitingLine[]): number =>
   lines.reduce((sum, { tasks }) => sum + tasks.length, 0);
+
+const subjectOf = memoize((object: FrameworkObject): SearchSubject => {
+  const size = statedSizeOf(object);
+  return { frameworkId: subscriberId(object), ...(size && { taskSize: formatResources(size) }) };
+});
 
 const demands = new WeakMap<WaitingTask, Demand>();

@@ -17,6 +17,7 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import { isOfFramework } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+import { isSameList } from '../holds/holdTable.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import {
@@ -37,7 +38,7 @@ import {
   readRequested,
   subscriberId,
 } from './needs.ts';
-import { reclaimStatus, storedPreemptions, storedTasksOf, withLastTask } from './storedRoom.ts';
+import { reclaimStatus, storedPreemptions, storedTasksOf, withHistories } from './storedRoom.ts';
 
 type Options = FrameworkSources & Pick<SchedulerTools, 'kube' | 'recorder'>;
 
@@ -145,27 +146,35 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   }
 
   /**
-   * Stores the last task of each role in which a framework waits for room, and has neither a task
-   * nor a REQUEST. A new leader could not see that size, and would evict for a probe.
+   * Stores what a new leader needs so that it evicts for no guess that is already refuted: the
+   * back-offs, and the sizes of the last tasks.
    */
-  async storeLastTasks(): Promise<void> {
-    const { world, kube, allocation } = this.#options;
-    if (this.#demands.size === 0 || !hasReclaim(allocation().roles())) return;
+  async storeHistories(): Promise<void> {
     await tryEach(this.#demands, async ([id, demand]) => {
       const object = this.#objectOf(id);
-      if (object === undefined || demand.hasRequested()) return;
-      const waiting = new Set(demand.pending.map(({ task }) => task.group.role));
-      for (const role of waiting) {
-        const history = demand.historyOf(role);
-        const { lastTask, storedTask } = history;
-        if (!lastTask || equalJson(lastTask, storedTask) || runningOf(world, id, role).tasks > 0)
-          continue;
-        const status = { ...object.status, reclaim: withLastTask(object, role, lastTask) };
-        await writeStatus<FrameworkObject>(kube, FRAMEWORKS, object, status);
-        history.storedTask = lastTask;
-        return;
-      }
+      const sizes = this.#unstoredSizes(id, demand);
+      const { backOffs } = demand;
+      if (!object || (sizes.size === 0 && isSameList(backOffs, demand.storedBackOffs))) return;
+      const reclaim = withHistories(object, backOffs, sizes);
+      const status = { ...object.status, reclaim };
+      if (!equalJson(reclaim, object.status?.reclaim))
+        await writeStatus<FrameworkObject>(this.#options.kube, FRAMEWORKS, object, status);
+      demand.storedBackOffs = backOffs;
+      for (const [role, size] of sizes) demand.historyOf(role).storedTask = size;
     });
+  }
+
+  /** A new leader sees the size of a running task and of a REQUEST, so these need no record. */
+  #unstoredSizes(id: FrameworkId, demand: FrameworkDemand): ReadonlyMap<RolePath, Resources> {
+    const { world, allocation } = this.#options;
+    const sizes = new Map<RolePath, Resources>();
+    if (demand.hasRequested() || !hasReclaim(allocation().roles())) return sizes;
+    for (const role of new Set(demand.pending.map(({ task }) => task.group.role))) {
+      const { lastTask, storedTask } = demand.historyOf(role);
+      if (lastTask && !equalJson(lastTask, storedTask) && runningOf(world, id, role).tasks === 0)
+        sizes.set(role, lastTask);
+    }
+    return sizes;
   }
 
   waiting(): readonly PendingTask[] {
@@ -203,7 +212,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   }
 
   onRevive(id: FrameworkId, roles: Iterable<RolePath>): void {
-    for (const role of roles) this.#open(id)?.historyOf(role).noteRevive();
+    for (const role of roles) this.#open(id)?.noteRevive(role);
   }
 
   onAnswer(answer: OfferAnswer): void {
@@ -287,10 +296,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
           this.#preempted.set(id, records.preempted);
           return void this.#views.delete(object);
         }
-        const backOffs =
-          demand?.histories.flatMap(({ backOff }) => backOff ?? []) ??
-          status.reclaim?.backOffs ??
-          [];
+        const backOffs = demand?.backOffs ?? status.reclaim?.backOffs ?? [];
         const reclaim = reclaimStatus(object, records, { roleOf, backOffs });
         await writeStatus<FrameworkObject>(this.#options.kube, FRAMEWORKS, object, {
           ...status,

@@ -26,6 +26,7 @@ import { mapBound } from '../../sharing/taskClasses.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { AnswerHistory } from './answerHistory.ts';
 import { type Assumed, decideAssumed, type Evidence, SMALLEST_TASK } from './decideAssumed.ts';
+import { declinedIn } from './decideBackOff.ts';
 import type { Need } from './needs.ts';
 import type { ClaimSources } from './templateClaims.ts';
 
@@ -40,12 +41,14 @@ interface Client {
   readonly member: AllocatorFramework;
   readonly role: RolePath;
   readonly history: AnswerHistory;
+  /** Its `spec.taskSize`. */
+  readonly stated: Resources | undefined;
 }
 
 /** Returns what a framework has shown in a pool, or undefined if it has only ever borrowed. */
 export function gatherEvidence(
   { world, allocation }: FrameworkSources,
-  { member, role, history }: Client,
+  { member, role, history, stated }: Client,
   pool: string,
 ): Evidence | undefined {
   const { tasks, allocated, revocable } = runningOf(world, member.id, role);
@@ -53,8 +56,8 @@ export function gatherEvidence(
   if (tasks > 0 && isEmpty(revocable) && !isEmpty(allocated))
     history.lastTask ??= resources(mapBound(allocated, (amount) => Math.floor(amount / tasks)));
   history.lastTask ??= history.storedTask;
-  const { lastTask, declined, backOff } = history;
-  if (!lastTask && (history.hasBorrowed || !isEmpty(revocable)) && !allocated['cpus'])
+  const known = stated ?? history.lastTask;
+  if (!known && (history.hasBorrowed || !isEmpty(revocable)) && !allocated['cpus'])
     return undefined;
   const [minimum] = member.minAllocatableByRole?.[role] ?? [];
   const totals = allocation().lastTotals();
@@ -69,7 +72,8 @@ export function gatherEvidence(
     ),
   );
   return {
-    size: lastTask ?? (minimum && { ...SMALLEST_TASK, ...minimum }),
+    size: known ?? (minimum && { ...SMALLEST_TASK, ...minimum }),
+    isStated: stated !== undefined,
     total: member.capabilities.gpu ? total : { ...total, gpus: 0 },
     unused: history.unusedIn(pool).map((room) => ({
       resources: room.resources,
@@ -77,14 +81,14 @@ export function gatherEvidence(
         return min(room.resources, freeOn(room.agent));
       },
     })),
-    declined: declined?.pool === pool ? declined.resources : {},
-    attempts: backOff?.attempts ?? 0,
+    declined: declinedIn(history.backOff, pool),
     unusedGuarantee: unusedGuarantees.reduce(max),
   };
 }
 
 /** Returns one need for each size of task that a framework without a REQUEST may be waiting for. */
 export function gatherAssumed(sources: FrameworkSources, client: Client): readonly Need[] {
+  if (client.history.hasStopped) return [];
   const { pools } = sources.allocation().lastTotals();
   const isReclaimOn = hasReclaim(sources.allocation().roles());
   const assumed = [...(pools?.keys() ?? [DEFAULT_POOL.name])].flatMap((pool) => {
@@ -93,17 +97,22 @@ export function gatherAssumed(sources: FrameworkSources, client: Client): readon
     // A probe may keep room idle, which only a claim of the role justifies.
     const mayProbe = isReclaimOn || !isEmpty(evidence.unusedGuarantee);
     if (!mayProbe && evidence.size === undefined) return [];
-    return decideAssumed(evidence)
-      .filter(
-        (task) => (mayProbe || task.source !== 'probe') && fits(task.resources, evidence.total),
-      )
-      .map((task) => ({ task, pool }));
+    return (
+      decideAssumed(evidence)
+        .filter((task) => mayProbe || task.source !== 'probe')
+        // A stated task may bring the node on which it fits.
+        .filter((task) => evidence.isStated || fits(task.resources, evidence.total))
+        .map((task) => ({ task, pool }))
+    );
   });
   return Array.from(Map.groupBy(assumed, ({ task }) => stableJson(task)).values(), (equals) => ({
     ...(equals[0]?.task as Assumed),
     role: client.role,
     revocable: NO_RESOURCES,
-    ...(pools && { pools: equals.map(({ pool }) => pool) }),
+    ...(pools &&
+      (client.stated === undefined || equals.length < pools.size) && {
+        pools: equals.map(({ pool }) => pool),
+      }),
   }));
 }
 

@@ -13,7 +13,7 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { type Hold, isUsable, isWhole, PURPOSES } from '../../capacity/hold.ts';
-import type { AcceptedLaunch, OfferAnswer } from '../../offers/types.ts';
+import type { AcceptedLaunch, Offer, OfferAnswer } from '../../offers/types.ts';
 import { FREE_ATTEMPTS } from '../records/decidePause.ts';
 import { MAX_OPEN } from '../records/preemptionRecords.ts';
 import type { Demand, OfferOutcome } from '../workload.ts';
@@ -56,6 +56,8 @@ export class HeldOffers {
   #withdrawals = 0;
   /** Since when each hold has been in its state. */
   #sinceMs = new Map<string, number>();
+  /** The offers of the guesses that have stayed unused since the last pass, by instance. */
+  readonly #unusedGuesses = new Map<number, Resources>();
 
   constructor(sources: FrameworkSources, owner: Owner) {
     this.#sources = sources;
@@ -71,22 +73,33 @@ export class HeldOffers {
     return byFramework(this.#sources.holds().list()).get(this.#owner.id) ?? [];
   }
 
-  /** Ends the holds that have waited too long. */
+  /**
+   * Ends the holds that have waited too long, and those of unused guesses. A pass begins with this,
+   * so it plans a larger guess before anybody else can take the room of the smaller one. A search
+   * then costs only the victims of its largest room.
+   */
   expire(): void {
     const [former, nowMs] = [this.#sinceMs, this.#sources.clock.nowMs()];
     this.#sinceMs = new Map();
     for (const hold of this.list()) {
       const key = `${hold.instance} ${hold.state}`;
       const waitedMs = nowMs - entryOf(this.#sinceMs, key, () => former.get(key) ?? nowMs);
-      const isProbe = () =>
-        this.#owner.tasks.all.some(
-          ({ instance, need }) => instance === hold.instance && need.source === 'probe',
-        );
-      if (
-        isUsable(hold) ? waitedMs > PATIENCE_MS : waitedMs > PROBE_MS && !isWhole(hold) && isProbe()
-      )
-        this.#end(hold, NO_RESOURCES);
+      const offered = this.#unusedGuesses.get(hold.instance);
+      if (offered !== undefined) this.#endUnused(hold, offered);
+      else if (isUsable(hold) && waitedMs > PATIENCE_MS) this.#endUnused(hold, hold.resources);
+      else if (waitedMs > PROBE_MS && !isWhole(hold) && this.#isProbe(hold))
+        this.#endUnused(hold, NO_RESOURCES);
     }
+    this.#unusedGuesses.clear();
+  }
+
+  /**
+   * Some frameworks keep an offer that is too small, and hope to join it with the next one. So a
+   * probe that is not answered in time counts as declined. Room of a known size waits longer.
+   */
+  noteKept(offer: Offer): void {
+    for (const hold of this.#holdsIn([offer]).values())
+      if (this.#isProbe(hold)) this.#unusedGuesses.set(hold.instance, offer.resources);
   }
 
   /** Call this before the pending tasks change. Like a job, a framework may cancel a few in vain. */
@@ -108,12 +121,6 @@ export class HeldOffers {
     const [{ agent, role }] = offers;
     const history = this.#owner.historyOf(role);
     const offered = this.#holdsIn(offers);
-    const wasRequested = this.#owner.tasks.all[0]?.need.source === 'requested';
-    const declined = {
-      pool,
-      wasRequested,
-      resources: resourcesOf(offers),
-    };
     const used = resourcesOf(launches);
     for (const launch of launches) {
       const task = this.#owner.tasks.take(offers[0], launch, heldOn, offered);
@@ -124,6 +131,7 @@ export class HeldOffers {
         task,
         hold,
         agent,
+        role,
         used,
         isHeld: Boolean(task && heldOn(task.instance)),
       });
@@ -132,8 +140,9 @@ export class HeldOffers {
     let rest = launches.length === 0 ? NO_RESOURCES : left;
     for (const hold of offered.values())
       if (fits(hold.resources, rest)) rest = subtract(rest, hold.resources);
-      else this.#end(hold, used);
-    if (launches.length === 0 && offered.size > 0) history.declined = declined;
+      else if (this.#owner.hasRequested()) this.#end(hold, used);
+      else if (launches.length > 0) this.#release(hold, used);
+      else this.#unusedGuesses.set(hold.instance, resourcesOf(offers));
   }
 
   /** Returns the holds whose whole room is in these offers, by instance. Older tasks go first. */
@@ -153,7 +162,7 @@ export class HeldOffers {
   /** Held room in which no Pod could be created counts as unused. */
   async #follow(
     launch: AcceptedLaunch,
-    { task, hold, agent, used, isHeld }: Launched,
+    { task, hold, agent, role, used, isHeld }: Launched,
   ): Promise<void> {
     const [{ clock }, { version }] = [this.#sources, this.#owner.tasks];
     const hadVictims = hold?.purpose.source === PURPOSES.preemption.source;
@@ -171,18 +180,40 @@ export class HeldOffers {
       this.#owner.publish();
     } else if (task && isHeld)
       this.outcomes.set(task.instance, isCreated ? { kind: 'placed', agent } : { kind: 'unused' });
-    // The next room includes the addition, so the framework is not to blame for this one.
-    if (hold && (isCreated || !hasGrown))
+    if (isCreated && isEmpty(launch.revocable))
+      this.#owner.historyOf(role).noteNewPod(launch.resources, hold !== undefined);
+    const wasRequested = task?.need.source === 'requested';
+    // The framework is not to blame if a guess was larger than its task. Nor is it for what
+    // admission has added, which the next room includes.
+    if (hold && isCreated && !wasRequested) this.#release(hold, used);
+    else if (hold && (isCreated || !hasGrown))
       this.#end(hold, isCreated ? add(used, added) : NO_RESOURCES);
-    const growth = task?.need.source === 'requested' ? 1 : hadVictims ? ASSUMED_GROWTH : 0;
+    const growth = wasRequested ? 1 : hadVictims ? ASSUMED_GROWTH : 0;
     if (isCreated && growth > 0)
       this.#series = { launches: this.#launches() + growth, untilMs: clock.nowMs() + SERIES_MS };
   }
 
-  #end({ instance, agent, role, resources }: Hold, used: Resources): void {
-    const history = this.#owner.historyOf(role);
-    history.noteEndOfHold(resources, used);
-    if (history.backOff !== undefined) this.#series = NO_SERIES;
+  #isProbe(hold: Hold): boolean {
+    return this.#owner.tasks.all.some(
+      ({ instance, need }) => instance === hold.instance && need.source === 'probe',
+    );
+  }
+
+  #endUnused(hold: Hold, offered: Resources): void {
+    if (this.#owner.hasRequested()) return this.#end(hold, NO_RESOURCES);
+    this.#owner.noteUnusedGuess(hold, offered);
+    this.#release(hold, NO_RESOURCES);
+  }
+
+  /** Ends a hold that the framework has asked for, by a REQUEST or by a launch that was refused. */
+  #end(hold: Hold, used: Resources): void {
+    this.#owner.historyOf(hold.role).noteEndOfHold(hold.resources, used);
+    this.#release(hold, used);
+  }
+
+  #release({ instance, agent, role }: Hold, used: Resources): void {
+    if (isEmpty(used) || this.#owner.historyOf(role).pausedUntilMs !== undefined)
+      this.#series = NO_SERIES;
     else this.#withdrawals = 0;
     this.outcomes.set(instance, isEmpty(used) ? { kind: 'unused' } : { kind: 'placed', agent });
     this.#owner.tasks.renumber((task) => task.instance === instance);
@@ -197,6 +228,8 @@ interface Owner {
   readonly id: FrameworkId;
   readonly tasks: WaitingTasks;
   readonly historyOf: (role: RolePath) => AnswerHistory;
+  readonly hasRequested: () => boolean;
+  readonly noteUnusedGuess: (where: Pick<Hold, 'role' | 'agent'>, offered: Resources) => void;
   readonly publish: () => void;
 }
 
@@ -206,6 +239,7 @@ interface Launched {
   readonly isHeld: boolean;
   readonly hold: Hold | undefined;
   readonly agent: AgentId;
+  readonly role: RolePath;
   /** The resources of all launches of the call. */
   readonly used: Resources;
 }

@@ -6,6 +6,7 @@ import type {
 } from '../../../../common/model/job.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import { LABEL, TASK_LABEL_PREFIX } from '../../../../common/model/labels.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import type { LabelSelector, PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import {
@@ -25,13 +26,14 @@ import {
   type FrameworkObject,
   frameworkIdOf,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { FROM_KUBE } from '../../../../common/schema/quantity.ts';
+import { FROM_KUBE, parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { blockingBudgets } from '../../placement/protectingBudget.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { templateFor } from '../../tasks/templateFor.ts';
 
 /** One entry of a REQUEST call. */
 export interface RequestedTask {
@@ -50,10 +52,11 @@ export interface Need extends RequestedTask {
   readonly role: RolePath;
   /**
    * - `requested`: an entry of a REQUEST.
-   * - `assumed`: the framework sends no REQUEST, and may want more tasks of the size that it has shown.
+   * - `stated`: the framework sends no REQUEST, and may want a task of its `spec.taskSize`.
+   * - `assumed`: it states no size either, and may want more tasks of the size that it has shown.
    * - `probe`: Mezzo does not know that size, or the framework has declined it, and tries this one.
    */
-  readonly source: 'requested' | 'assumed' | 'probe';
+  readonly source: 'requested' | 'stated' | 'assumed' | 'probe';
   readonly pools?: readonly string[];
   /** True if room may be gathered for the task, but no task may be stopped. */
   readonly onlyGathers?: boolean;
@@ -70,6 +73,14 @@ export const frameworkKey = (object: FrameworkObject): string =>
 export const subscriberId = (object: FrameworkObject) => frameworkId(frameworkIdOf(object) ?? '');
 export const frameworkTierOf = ({ spec }: FrameworkObject): FrameworkTier =>
   spec.tier ?? 'production';
+const parseSize = memoize((amounts: NonNullable<FrameworkObject['spec']['taskSize']>) =>
+  parseResources(amounts),
+);
+export const statedSizeOf = ({ spec }: FrameworkObject): Resources | undefined =>
+  spec.taskSize && parseSize(spec.taskSize);
+/** The spec may change while a task waits, so its template is looked up at each use. */
+export const templateOf = ({ spec }: FrameworkObject, task: Pick<RequestedTask, 'template'>) =>
+  templateFor(spec.templates, task);
 
 /** Returns the need of an entry, or why the framework can never get an offer for it. */
 export function readRequested(
@@ -77,7 +88,8 @@ export function readRequested(
   object: FrameworkObject,
   { roles, capabilities }: AllocatorFramework,
 ): Result<Need, string> {
-  const { resources, revocable, template } = task;
+  const { resources, revocable } = task;
+  const template = templateOf(object, task);
   const role = roles.find((own) => own === (task.role ?? roles[0]));
   if (isEmpty(resources) && isEmpty(revocable))
     return refuse('it has no valid scalar resources; name at least cpus and mem');
@@ -109,14 +121,14 @@ export function groupOfNeed(
   }: { readonly added: Resources; readonly claims: TaskGroup['constraints'] | undefined },
 ): TaskGroup {
   const tier = isEmpty(revocable) ? frameworkTierOf(object) : 'revocable';
-  const placement = (templatePlacement(object, need.template) ??
+  const placement = (templatePlacement(object, templateOf(object, need)) ??
     templatePlacement(object, undefined)) as PodPlacement;
   const size = add(need.resources, added);
   // Less than the minimum would be held, and never offered.
   const minimums = tier === 'revocable' ? [] : (member?.minAllocatableByRole?.[role] ?? []);
   const minimum = minimums.find((least) => fits(least, size)) ?? minimums[0] ?? {};
   const devices = Object.keys(size).some(isDevice) ? [ANY_DEVICE] : [];
-  const isAssumed = source !== 'requested';
+  const isGuess = source === 'assumed' || source === 'probe';
   const seesGpus = member?.capabilities.gpu ?? true;
   return {
     jobKey: frameworkKey(object),
@@ -138,7 +150,7 @@ export function groupOfNeed(
       tolerations: [...placement.tolerations, ...devices],
     },
     // Otherwise an upgrade of Mezzo would begin to evict for programs that never asked for it.
-    onlyReclaims: isAssumed || object.spec.tier === undefined,
+    onlyReclaims: isGuess || object.spec.tier === undefined,
     ...(need.onlyGathers && { neverPreempts: 'the framework has recently left room unused' }),
     ...(!claims && { neverPreempts: 'a claim of its template is missing, not bound or in use' }),
     protectedBy: budgetOver(world, object, role),
@@ -146,7 +158,8 @@ export function groupOfNeed(
       framework: subscriberId(object),
       constraints: member?.constraints?.[role],
       seesGpus,
-      isAssumed,
+      isAssumed: source !== 'requested',
+      isGuess,
     },
   };
 }

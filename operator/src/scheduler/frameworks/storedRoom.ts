@@ -33,7 +33,7 @@ export const storedTasksOf = memoize((object: FrameworkObject) => {
           role: rolePath(role),
           resources: parseResources(resources),
           revocable: NO_RESOURCES,
-          source: 'assumed',
+          source: object.spec.taskSize ? 'stated' : 'assumed',
         };
         return [instance, { instance, need, agent: agentId(agent) }];
       },
@@ -83,11 +83,19 @@ export function reclaimStatus(
   };
 }
 
-/** Returns `status.reclaim` with this size for the last task of a role. */
-export function withLastTask(object: FrameworkObject, role: RolePath, size: Resources): Reclaim {
-  const reclaim =
-    object.status?.reclaim ?? reclaimStatus(object, {}, { roleOf: () => role, backOffs: [] });
-  const others = reclaim.lastTasks?.filter((task) => task.role !== role) ?? [];
-  const lastTasks = [...others, { role, resources: formatResources(size) }].slice(-MAX_BACK_OFFS);
-  return { ...reclaim, lastTasks };
+/** Returns `status.reclaim` with these back-offs, and with these sizes for the last tasks of roles. */
+export function withHistories(
+  object: FrameworkObject,
+  backOffs: readonly RoomBackOff[],
+  sizes: ReadonlyMap<RolePath, Resources>,
+): Reclaim {
+  const role = rolePath(backOffs[0]?.role ?? [...sizes.keys()][0] ?? '*');
+  const empty = reclaimStatus(object, {}, { roleOf: () => role, backOffs });
+  const reclaim = { ...(object.status?.reclaim ?? empty), backOffs: empty.backOffs };
+  if (sizes.size === 0) return reclaim;
+  const lastTasks = [
+    ...(reclaim.lastTasks ?? []).filter((task) => !sizes.has(rolePath(task.role))),
+    ...Array.from(sizes, ([own, size]) => ({ role: own, resources: formatResources(size) })),
+  ];
+  return { ...reclaim, lastTasks: lastTasks.slice(-MAX_BACK_OFFS) };
 }

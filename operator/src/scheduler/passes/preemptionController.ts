@@ -159,7 +159,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       try {
         frameworks?.workloads.refresh();
         await tryEach([ownPods, passes, frameworkPasses], async (each) => await each?.run());
-        await frameworks?.workloads.storeLastTasks();
+        await frameworks?.workloads.storeHistories();
       } finally {
         isConsidering = false;
       }

@@ -160,7 +160,7 @@ const frameworkApplicants = (
 ): readonly Applicant[] =>
   Array.from(sources.demands.values(), ({ lines }) =>
     lines
-      .filter(({ need }) => need.source === 'requested' && !need.agent && isEmpty(need.revocable))
+      .filter(({ need, group }) => !group.offer?.isGuess && !need.agent && isEmpty(need.revocable))
       .map(({ group, tasks }) => ({
         group,
         count: tasks.filter(({ instance }) => !held.has(holdKeyFor({ group, instance }))).length,

@@ -227,14 +227,14 @@
 - name: unnamedTierPreempts
   bug: a framework that names no tier preempts as production
   file: scheduler/frameworks/needs.ts
-  text: isAssumed || object.spec.tier === undefined
-  replacement: isAssumed
+  text: isGuess || object.spec.tier === undefined
+  replacement: isGuess
   scenario: swarm
 
 - name: namedTierOnlyReclaims
   bug: a framework that names production does not preempt
   file: scheduler/frameworks/needs.ts
-  text: isAssumed || object.spec.tier === undefined
+  text: isGuess || object.spec.tier === undefined
   replacement: 'true'
   scenario: swarm
 
@@ -248,7 +248,7 @@
 - name: unusedRoomHasNoBackOff
   bug: room is made again at once for a framework that left it unused
   file: scheduler/frameworks/answerHistory.ts
-  text: this.backOff = decideBackOff(this.backOff, attempt);
+  text: this.backOff = afterUnusedGuess(this.backOff, guess);
   replacement: ''
   scenario: swarm
 

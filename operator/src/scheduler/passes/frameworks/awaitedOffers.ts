@@ -165,7 +165,8 @@ function displacedBy(
 ) {
   const demand = demands.get(offer.framework);
   // A framework that has shown no task may only be hoarding.
-  if (!demand?.hasRequested() && !demand?.historyOf(offer.role).lastTask) return size;
+  if (!demand?.hasRequested() && !demand?.statedSize && !demand?.historyOf(offer.role).lastTask)
+    return size;
   const beside = copiesIn(subtract(offer.resources, group.resources), size);
   return max(size, subtract(total, times(size, beside)));
 }

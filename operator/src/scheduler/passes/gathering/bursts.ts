@@ -110,7 +110,7 @@ export class Bursts {
   #judge(group: TaskGroup, pool: string | undefined): Grant | string | undefined {
     const { index, clock, workloads } = this.#tools;
     const { role, jobUid } = group;
-    if (group.tier !== 'preemptible' || group.offer?.isAssumed) return undefined;
+    if (group.tier !== 'preemptible' || group.offer?.isGuess) return undefined;
     if (group.gang && index.tasksOfJob(jobUid).some(({ deleting }) => !deleting)) return undefined;
     const { pending = [], records } = workloads.get(group.jobKey) ?? {};
     if (records?.burst) return undefined;

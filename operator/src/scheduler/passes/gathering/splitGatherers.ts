@@ -28,7 +28,7 @@ export function splitGatherers(
   const isRunningGang =
     own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
   const mustStayUp =
-    own !== undefined && !group.offer?.isAssumed && (own.deadlineMs === undefined || isRunningGang);
+    own !== undefined && !group.offer?.isGuess && (own.deadlineMs === undefined || isRunningGang);
   let rights: Rights | undefined;
   const awaitsOtherRoom = (gatherer: TaskGroup): boolean =>
     !isRunningGang &&

@@ -169,7 +169,7 @@ export class MovePasses {
     const isDue = (contender: Contender): boolean => {
       const { group, sinceMs } = contender.tasks[0];
       if (group.tier !== tier || contender.stopsNothing || served.has(group.jobKey)) return false;
-      if (group.offer?.isAssumed) return false;
+      if (group.offer?.isGuess) return false;
       if ((scheduler.rejectionOf(group.jobKey)?.retryAtMs ?? 0) > nowMs) return false;
       const [last, fromMs] = [lastOf(contender), sinceMs + this.#options.afterMs];
       if (last === undefined || (last.atMs < fromMs && fromMs <= nowMs)) return true;
