@@ -9,9 +9,10 @@ import { quotaVeto } from '../quotaChecks.ts';
 import { withBrokenGangs } from './brokenGangs.ts';
 import { type Delay, occupy } from './delay.ts';
 import { domainsOf, draftGang } from './draftGang.ts';
-import { type Drafted, draftRoom, type Wanted } from './draftRoom.ts';
+import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
+import { isFreeNow } from './partSearch.ts';
 import type { NoPlan } from './searchAgents.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
 import type { PreemptionState } from './state.ts';
@@ -84,7 +85,9 @@ export function decidePreemption(
       : draftGang(state, group, terms, domainsOf(forecast, agents, terms.whole));
   };
   // One victim can end a whole burst, so any other room comes first.
-  const beside = forecast.bursts.anyYieldsTo(group) && draft({ ...wanted, sparesBursts: true });
+  const beside =
+    draftBesideOffers(state, wanted, draft) ??
+    (forecast.bursts.anyYieldsTo(group) && draft({ ...wanted, sparesBursts: true }));
   const drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
   const { drafts, noPlan, changesAtMs } = drafted;
   const rules = spareVictims(state, group, drafted, wanted);
@@ -98,6 +101,27 @@ export function decidePreemption(
   forecast.forget(group);
   for (const batch of wanted.whole?.batches ?? []) forecast.forget(batch.group);
   return { plans, noPlan, changesAtMs };
+}
+
+/**
+ * Returns drafts with which a gang can start now, whatever the answers to the awaited offers are.
+ * Offered room counts as free, so the usual search may prefer it, and the gang would wait needlessly.
+ * Other tasks need no such step, because they take free room in their turns.
+ */
+function draftBesideOffers(
+  state: PreemptionState,
+  wanted: Wanted,
+  draft: (terms: Wanted) => Drafted,
+): Drafted | undefined {
+  const [{ forecast }, { whole, awaitedOffers }] = [state, wanted];
+  if (whole === undefined || awaitedOffers === undefined) return undefined;
+  return forecast.asIfAccepted(awaitedOffers, () => {
+    const drafted = draft({ ...wanted, stopsNothing: true });
+    const { drafts } = drafted;
+    if (drafts.length > 0 && drafts.every((each) => isFreeNow(forecast, each))) return drafted;
+    undraft(state, drafts);
+    return undefined;
+  });
 }
 
 function planOf(

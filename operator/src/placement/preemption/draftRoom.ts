@@ -1,5 +1,5 @@
 import type { Gang, MemberBatch } from '../../../../common/model/gang.ts';
-import type { AgentId } from '../../../../common/model/ids.ts';
+import type { AgentId, OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -21,6 +21,8 @@ export interface Wanted extends Terms {
   readonly tasks: number;
   /** If set, only these agents are considered. */
   readonly agents?: ReadonlySet<string>;
+  /** The offers that a gang may not take. It prefers free room to waiting for their answers. */
+  readonly awaitedOffers?: ReadonlySet<OfferId> | undefined;
   readonly maxVictims?: number;
   readonly maxVisits?: number;
   /** Set for a gang, whose tasks get room together or not at all. */

@@ -383,6 +383,21 @@ export class Forecast {
     return this.#offersOn.get(agent) ?? [];
   }
 
+  /** Calls `read` while the room of these offers is in use. Their quota stays free. */
+  asIfAccepted<T>(ids: ReadonlySet<OfferId>, read: () => T): T {
+    const offers = this.offers().filter(({ id }) => ids.has(id));
+    this.visits += offers.length;
+    const on = (agent: AgentId) => this.#placedOn.get(agent) ?? [];
+    for (const offer of offers) {
+      this.#placedOn.set(offer.agent, [...on(offer.agent), offer]);
+      this.#changed.add(offer.agent);
+    }
+    const result = read();
+    for (const offer of offers)
+      this.#placedOn.set(offer.agent, on(offer.agent).filter((each) => each !== offer));
+    return result;
+  }
+
   rescind(ids: readonly OfferId[]): void {
     if (ids.length > 0)
       this.#offersOn = Map.groupBy(

@@ -142,7 +142,7 @@ export class PartSearch {
 }
 
 /** True if a placed member needs none of the room of the tasks that are still ending on its agent. */
-function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draft): boolean {
+export function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draft): boolean {
   const leaving = resourcesOf(forecast.leavingFrom(agent.id));
   return fits(leaving, forecast.hostFor(agent, group).resources);
 }

@@ -2,6 +2,7 @@ import {
   type FrameworkId,
   frameworkId,
   JOBS_FRAMEWORK,
+  type OfferId,
   type RolePath,
 } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
@@ -54,6 +55,8 @@ interface ExpectedUse {
 export interface AwaitedOffers {
   /** The search must be repeated, because no change of the cluster announces a decline. */
   readonly changesAtMs: number;
+  /** Unset if there is none. */
+  readonly ids?: ReadonlySet<OfferId>;
   readonly mayRescind: (forecast: Forecast) => boolean;
   /** Returns the agents without such an offer. Unset if there is none. */
   readonly otherAgents?: () => ReadonlySet<string>;
@@ -81,6 +84,7 @@ export function gatherAwaitedOffers(
   const ids = new Set(kept.map(({ id }) => id));
   return {
     changesAtMs: tools.clock.nowMs(),
+    ids,
     mayRescind: () => forecast.offers().some(({ id }) => !ids.has(id)),
     otherAgents() {
       const agents = new Set(forecast.agents.keys());
