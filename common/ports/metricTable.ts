@@ -28,7 +28,7 @@ export const OPERATOR_METRICS = {
   mezzo_oldest_offer_age_seconds: gauge('Age of the oldest unanswered offer.', NONE),
   mezzo_offer_rescinds_total: counter('Offers rescinded, by reason.', ['reason']),
   mezzo_framework_backoffs_total: counter(
-    'Times a framework got no offers for a while because it let offers expire.',
+    'Back-offs of frameworks that let offers expire. In one, it gets offers only while nobody else wants room.',
     ['framework'],
   ),
   mezzo_connected_frameworks: gauge('Frameworks with an open stream.', NONE),

@@ -402,7 +402,7 @@ groups:
           summary: Framework {{ $labels.framework }} does not answer its offers.
           description: >-
             For a quarter of an hour offers to framework {{ $labels.framework }} have ended without an
-            answer. Meanwhile nobody else could use the resources in them.
+            answer. Other work may have waited for the resources in them.
           runbook: docs/runbooks/OffersHoarded.md
       - alert: PreemptionStorm
         expr: >-

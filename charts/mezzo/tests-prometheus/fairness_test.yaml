@@ -127,7 +127,7 @@ tests:
           - exp_labels: {severity: warning, framework: f}
             exp_annotations:
               summary: Framework f does not answer its offers.
-              description: For a quarter of an hour offers to framework f have ended without an answer. Meanwhile nobody else could use the resources in them.
+              description: For a quarter of an hour offers to framework f have ended without an answer. Other work may have waited for the resources in them.
               runbook: docs/runbooks/OffersHoarded.md
       - {eval_time: 60m, alertname: OffersHoarded, exp_alerts: []}
 

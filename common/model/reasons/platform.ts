@@ -129,7 +129,7 @@ export const PLATFORM_REASONS = [
       Completed:
         'The framework was torn down, or missed its failover timeout. Subscribe without its id.',
       OffersHoarded:
-        'Only an event: offers expired unanswered, so none come for a while. Decline them or call SUPPRESS; REVIVE ends the pause.',
+        'Only an event: offers expired unanswered, so for a while they come only if nobody else wants room. Decline them or call SUPPRESS; REVIVE ends the pause.',
       RequestIgnored:
         'Only an event: an entry of a REQUEST does not count as a waiting task. The message says why.',
     },

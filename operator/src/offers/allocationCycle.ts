@@ -63,6 +63,7 @@ export class AllocationCycle {
   /** Brings the ledger up to date, and rescinds the offers that the changes have made harmful. */
   *#update(): Generator<void, void> {
     const { options, agentCache, updater, admitted, promises } = this.#parts;
+    this.#withhold();
     const endCheck = admitted.beginCheck();
     agentCache.detectChanges();
     const firstHolds = agentCache.holds;
@@ -117,7 +118,7 @@ export class AllocationCycle {
 
   /** Unanswered offers expire, so that a silent framework does not starve the others. */
   #expire(nowMs: number): void {
-    const { options, outstanding, backOffs, connected } = this.#parts;
+    const { options, outstanding, backOffs } = this.#parts;
     const { offerTimeoutMs: timeoutMs, metrics, onBackOff } = options;
     const expired = outstanding.rescind({ kind: 'expire', nowMs, timeoutMs });
     for (const offer of expired)
@@ -131,9 +132,18 @@ export class AllocationCycle {
       const oldestMs = Math.min(...offers.map((offer) => offer.issuedAtMs));
       const backOff = backOffs.timedOut(framework, oldestMs, nowMs);
       if (backOff === undefined) continue;
-      connected.touch(framework);
       metrics.backOff(framework);
       onBackOff(backOff);
+    }
+  }
+
+  /** Takes back what a framework in a back-off was offered while nobody else wanted room. */
+  #withhold(): void {
+    const { options, outstanding, withheld } = this.#parts;
+    for (const framework of withheld.review(this.#parts.nowMs())) {
+      const ids = [...outstanding.of(framework).keys()];
+      for (const _offer of outstanding.rescind({ kind: 'rescind', ids }))
+        options.metrics.rescind('OffersHoarded');
     }
   }
 

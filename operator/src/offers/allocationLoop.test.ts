@@ -101,6 +101,20 @@ function join(name: string, roles = [WEB], suppressedRoles: (typeof WEB)[] = [])
   return member;
 }
 
+/** Connects a framework that wants room, but only in portions that no agent has. */
+function joinRival(): void {
+  loop.scheduling.register(
+    {
+      id: frameworkId('rival'),
+      roles: [BATCH],
+      suppressedRoles: [],
+      capabilities: { revocable: false, gpu: true },
+      minAllocatableByRole: { [BATCH]: [{ cpus: 100_000 }] },
+    },
+    new Member(),
+  );
+}
+
 const request = (name: string, resources: Resources): LaunchRequest => ({
   task: taskId(name),
   resources,
@@ -196,6 +210,7 @@ describe('offers', () => {
     const [mute, name] = f.offers.length === 1 ? [f, 'f'] : [g, 'g'];
     const other = mute === f ? g : f;
     loop.scheduling.unregister(frameworkId(mute === f ? 'g' : 'f'));
+    joinRival();
     await clock.advance(120_100);
     expect(backOffs).toEqual([{ framework: name, silences: 2, forMs: 60_000 }]);
     expect(counted).toContain(`backOff ${name}`);
@@ -212,7 +227,20 @@ describe('offers', () => {
     expect(mute.offers.length).toBeGreaterThan(4);
   });
 
+  test('that nobody else wants neither prolong a back-off nor let room be made', async () => {
+    const f = join('f');
+    await clock.advance(430_000);
+    expect(backOffs.map(({ forMs }) => forMs)).toEqual([60_000, 120_000, 240_000]);
+    expect(f.offers).toHaveLength(f.rescinded.length + 1);
+    expect(loop.state.member(F)?.active).toBe(false);
+    joinRival();
+    await clock.advance(20);
+    expect(f.offers).toHaveLength(f.rescinded.length);
+    expect(counted.at(-1)).toBe('rescind OffersHoarded');
+  });
+
   test('resume immediately after a framework was briefly unresponsive, however many offers expired', async () => {
+    joinRival();
     const f = join('f');
     await clock.advance(10);
     for (const name of ['node-2', 'node-3', 'node-4']) {
@@ -231,6 +259,7 @@ describe('offers', () => {
   });
 
   test('resume immediately on revive, but not because a framework keeps answering late', async () => {
+    joinRival();
     const f = join('f');
     await clock.advance(120_100);
     const offersAfter = async (call: () => void): Promise<number> => {

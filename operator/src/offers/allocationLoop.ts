@@ -87,6 +87,7 @@ export class AllocationLoop {
       isKeeping || scheduler?.hasWork(this.#parts.cycles + 1) ? RECHECK_MS : safetyNetMs,
       (updater.allocator.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
       this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
+      this.#parts.withheld.nextReviewMs() - monotonicMs,
       this.#parts.inverse.nextChangeMs() - monotonicMs,
       this.#parts.outstanding.oldestAtMs() + offerTimeoutMs - monotonicMs,
     );

@@ -119,6 +119,12 @@ export class ConnectedFrameworks {
     );
   }
 
+  /** True if the framework wants offers in some role. */
+  wantsAny(framework: FrameworkId): boolean {
+    const roles = this.#connected.get(framework)?.registration.roles ?? [];
+    return roles.some((role) => this.wants(framework, role));
+  }
+
   /**
    * Returns the framework's subscribed roles and which of them are closed. Undefined if it is not
    * connected.
@@ -135,9 +141,9 @@ export class ConnectedFrameworks {
 
   /**
    * Returns the framework as the allocator sees it, or undefined if it is not connected. The
-   * framework is inactive during a back-off.
+   * framework is inactive while its offers are withheld.
    */
-  forAllocator(id: FrameworkId, isBackedOff: boolean): AllocatorFramework | undefined {
+  forAllocator(id: FrameworkId, isWithheld: boolean): AllocatorFramework | undefined {
     const found = this.#connected.get(id);
     if (found === undefined) return undefined;
     const { capabilities, minAllocatableByRole, constraints } = found.registration;
@@ -146,7 +152,7 @@ export class ConnectedFrameworks {
       id,
       roles: rolesOf(found),
       suppressedRoles: [...found.suppressed],
-      active: !isBackedOff,
+      active: !isWithheld,
       capabilities,
       tiers: TIERS_OF_FRAMEWORKS[found.tier],
       ...(minAllocatableByRole && { minAllocatableByRole }),

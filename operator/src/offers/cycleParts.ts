@@ -21,12 +21,14 @@ import { OutstandingOffers } from './outstandingOffers.ts';
 import type { OwnScheduler } from './ownScheduler.ts';
 import { PromiseReader } from './promiseReader.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
+import { WithheldOffers } from './withheldOffers.ts';
 
 /** The state that allocation cycles, framework calls and readers share. Private to `offers/`. */
 export class CycleParts {
   readonly options: SchedulingOptions;
   readonly connected = new ConnectedFrameworks();
   readonly backOffs: OfferBackOffs;
+  readonly withheld: WithheldOffers;
   readonly inverse: InverseOffers;
   readonly operations: Operations;
   readonly limits: LimitSums;
@@ -46,14 +48,17 @@ export class CycleParts {
   readonly #roles = memoize((specs: readonly RoleSpec[]) =>
     withTopLevelSharing(specs, this.options.sharing),
   );
-  /** Frameworks that get no offers until their back-off ends. */
-  readonly #backedOff = new Set<FrameworkId>();
 
   constructor(options: SchedulingOptions, trigger: () => void) {
     const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher, metrics } = options;
     const { connected } = this;
     this.options = options;
     this.backOffs = new OfferBackOffs(timeoutMs);
+    this.withheld = new WithheldOffers({
+      connected,
+      backOffs: this.backOffs,
+      hasPendingTasks: () => (this.scheduler?.roles().size ?? 0) > 0,
+    });
     this.#watchBudgets(trigger);
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
     this.operations = new Operations({
@@ -97,7 +102,7 @@ export class CycleParts {
       specs: () => this.roles(),
       pastUse: this.pastUse,
       framework: (id) => this.#member(id),
-      takeFrameworks: () => this.#takeFrameworks(),
+      takeFrameworks: () => connected.takeTouched(),
       allFrameworks: () => connected.ids(),
     });
     this.divided = new DividedAgents(this.updater, options.demand);
@@ -136,9 +141,7 @@ export class CycleParts {
   }
 
   #member(id: FrameworkId): AllocatorFramework | undefined {
-    const isBackedOff = this.backOffs.isBackedOff(id, this.nowMs());
-    if (isBackedOff) this.#backedOff.add(id);
-    const member = this.connected.forAllocator(id, isBackedOff);
+    const member = this.connected.forAllocator(id, this.withheld.has(id));
     const protectedRoles = member && this.options.protectedRoles?.(member);
     return member && protectedRoles?.length ? { ...member, protectedRoles } : member;
   }
@@ -155,14 +158,5 @@ export class CycleParts {
       const id = frameworkId(event.object.spec.frameworkId ?? '');
       if (budgets.size > 0 && isSpecChange(event) && this.connected.rolesFor(id)) touch([id]);
     });
-  }
-
-  #takeFrameworks(): Iterable<FrameworkId> {
-    for (const id of this.#backedOff)
-      if (!this.backOffs.isBackedOff(id, this.nowMs())) {
-        this.#backedOff.delete(id);
-        this.connected.touch(id);
-      }
-    return this.connected.takeTouched();
   }
 }

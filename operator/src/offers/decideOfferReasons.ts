@@ -45,7 +45,7 @@ const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold of
  */
 export const CHECK_MESSAGES = {
   FrameworkInactive:
-    'it gets no offers for another #, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
+    'it gets no offers for another #, or until nobody else wants room, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
   RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',
   AgentUnschedulable:
     'its tasks cannot start on %: not ready, frozen, in maintenance, tainted, or running Windows',

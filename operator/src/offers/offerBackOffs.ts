@@ -42,8 +42,8 @@ const FRESH: Record = {
 };
 
 /**
- * Stops sending offers to frameworks that repeatedly let offers time out. Each further timeout
- * doubles the back-off. Any answer (including a decline) or a REVIVE call ends the back-off. An
+ * Knows which frameworks repeatedly let offers time out; `WithheldOffers` acts on it. Each further
+ * timeout doubles the back-off. Any answer (including a decline) or a REVIVE call ends the back-off. An
  * answer is late if its offer has already timed out; late answers end a back-off only once.
  */
 export class OfferBackOffs {
@@ -75,6 +75,8 @@ export class OfferBackOffs {
   timedOut(framework: FrameworkId, issuedAtMs: number, nowMs: number): BackOff | undefined {
     const record = this.#records.get(framework) ?? FRESH;
     if (record.answeredAtMs >= issuedAtMs || record.countedAtMs > issuedAtMs) return undefined;
+    // An offer that nobody else wanted does not prolong the back-off.
+    if (nowMs < record.untilMs) return undefined;
     const silences = record.silences + 1;
     const excess = silences - TOLERATED_TIMEOUTS;
     const forMs = backOffMs({ firstMs: this.#timeoutMs, longestMs: MAX_BACK_OFF_MS }, excess);
@@ -94,6 +96,11 @@ export class OfferBackOffs {
 
   isBackedOff(framework: FrameworkId, nowMs: number): boolean {
     return this.leftMs(framework, nowMs) > 0;
+  }
+
+  /** The frameworks that are in a back-off. */
+  all(nowMs: number): ReadonlySet<FrameworkId> {
+    return new Set([...this.#records.keys()].filter((id) => this.isBackedOff(id, nowMs)));
   }
 
   /** When the next back-off ends; infinite if there is none. */

@@ -21,7 +21,7 @@ type WrittenUpdateState = Exclude<
 >;
 
 /** The operator does not run the allocator in Mesos mode, which has one more. */
-type WrittenRescind = Exclude<RescindReason, 'RevocableChanged'>;
+type WrittenRescind = Exclude<RescindReason, 'RevocableChanged'> | 'OffersHoarded';
 
 /** A closed agent is reported with its own reason, which has its entry under Agent. */
 const AGENT_VETOES = Object.fromEntries(
@@ -99,6 +99,7 @@ export const OTHER_CODES: readonly ReasonSection[] = [
       LimitExceeded: 'The offer would take a role past its limit.',
       GuaranteeRaised: 'A raised guarantee needs the resources.',
       WeightsChanged: "The role's weight has become smaller compared with others.",
+      OffersHoarded: 'The framework lets its offers expire, and somebody else wants room.',
     } satisfies Record<WrittenRescind, string>,
   },
   {
