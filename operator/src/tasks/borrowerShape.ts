@@ -76,13 +76,16 @@ export const requestsLentCpu = (spec: Pod['spec']): boolean =>
   amountOf(requestsAsked(spec), REVOCABLE_CPU) > 0;
 
 /**
- * True for a borrower that only an actuator can limit, because it is not BestEffort: it has a request
- * or a limit of CPU or memory. Source: Kubernetes `pkg/apis/core/helper/qos`.
+ * True if a Pod has no request or limit of CPU or memory. The overhead of a RuntimeClass does not count.
+ * Source: Kubernetes `pkg/apis/core/helper/qos`.
  */
-export const needsActuator = (spec: Pod['spec']): boolean =>
+export const isBestEffort = (spec: Pod['spec']): boolean =>
   [spec, ...spec.containers, ...(spec.initContainers ?? [])]
     .flatMap(({ resources }) => [resources?.requests, resources?.limits].map(resourcesFromKube))
-    .some((amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') > 0);
+    .every((amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') === 0);
+
+/** True for a borrower that only an actuator can limit. */
+export const needsActuator = (spec: Pod['spec']): boolean => !isBestEffort(spec);
 
 /** What keeps a Pod from borrowing. `names` are its containers, or its devices. */
 type BorrowingObstacle =

@@ -50,3 +50,13 @@ test.each([
   const spec = { scopeSelector: { matchExpressions: [scope] } };
   expect(roomIn([{ spec, status: { hard: { pods: '1' } } }])?.pods).toBe(pods);
 });
+
+test('the overhead of a RuntimeClass leaves a Pod in the scope BestEffort', () => {
+  const spec = { overhead: { cpu: '100m' }, containers: [{ name: 'task', image: 'shop:1' }] };
+  const quota = {
+    metadata: { name: 'lean' },
+    spec: { scopes: ['BestEffort'] },
+    status: { hard: { pods: '1' } },
+  };
+  expect(decideQuotaRoom(quotaCharges([quota], { ...POD, spec }, []))?.pods).toBe(1);
+});

@@ -3,6 +3,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
+import { isBestEffort } from '../../tasks/borrowerShape.ts';
 
 type Amounts = { readonly [name: string]: string };
 
@@ -115,12 +116,6 @@ function limitsOf(spec: Pod['spec']): Resources {
   });
 }
 
-/** True if the Pod has neither requests nor limits of CPU or memory. */
-const isBestEffort = ({ spec }: Pod): boolean =>
-  [requestsAsked(spec), limitsOf(spec)].every(
-    (amounts) => amountOf(amounts, 'cpus') + amountOf(amounts, 'mem') === 0,
-  );
-
 function hasPriorityClass({ spec: { priorityClassName = '' } }: Pod, scope: Scope): boolean {
   const isListed = scope.values?.includes(priorityClassName) ?? priorityClassName !== '';
   return scope.operator === 'In' || scope.operator === 'Exists' ? isListed : !isListed;
@@ -133,8 +128,8 @@ function hasPriorityClass({ spec: { priorityClassName = '' } }: Pod, scope: Scop
 const SCOPES: { readonly [name: string]: (pod: Pod, scope: Scope) => boolean } = {
   Terminating: ({ spec }) => spec.activeDeadlineSeconds !== undefined,
   NotTerminating: ({ spec }) => spec.activeDeadlineSeconds === undefined,
-  BestEffort: isBestEffort,
-  NotBestEffort: (pod) => !isBestEffort(pod),
+  BestEffort: ({ spec }) => isBestEffort(spec),
+  NotBestEffort: ({ spec }) => !isBestEffort(spec),
   PriorityClass: hasPriorityClass,
 };
 
