@@ -75,7 +75,8 @@ export function applyManifest(api: MemoryApiServer, { entries }: Manifest): read
       const options = { fieldManager: 'sandbox', by: 'sandbox', force: true, dryRun };
       if (namespace !== undefined && api.peek(NAMESPACES, { name: namespace }) === undefined)
         api.create(NAMESPACES, { metadata: { name: namespace } }, options);
-      api.patch(ref, object.metadata, 'apply', object, options);
+      const applied = api.patch(ref, object.metadata, 'apply', object, options);
+      if (ref === FRAMEWORKS) refuseTemplatesForNobody(applied);
       const status = valueAt(object, ['status']);
       if (ref === NODES && status !== undefined && !dryRun)
         api.patch(ref, object.metadata, 'merge', { status }, { subresource: 'status' });
@@ -94,6 +95,16 @@ function refuseUnknownFields(ref: ResourceRef, object: KubeObject): void {
     422,
     `${titleOf(object)}: Mezzo does not know ${unknown.join(', ')}${fault ? `; ${fault.message}` : ''}`,
   );
+}
+
+/** On a cluster, a CEL rule does this. No subscriber would ever get such a Framework. */
+function refuseTemplatesForNobody(object: KubeObject): void {
+  const has = (field: string): boolean => valueAt(object, ['spec', field]) !== undefined;
+  if (has('templates') && !has('principal'))
+    throw new Refusal(
+      422,
+      `${titleOf(object)}: spec.principal must name who may use the templates, such as system:serviceaccount:NAMESPACE:NAME`,
+    );
 }
 
 /** Deletes all objects, or throws if one does not exist. Returns them as `Kind/name`. */

@@ -1,4 +1,15 @@
+import { SchedulerError } from './schedulerError.ts';
 import type { FrameworkInfo, OfferConstraints } from './wire.ts';
+
+/** Node runs TypeScript unchecked, and a Framework object lists its capabilities as strings. */
+function checkCapabilities({ capabilities }: FrameworkInfo): void {
+  const name = capabilities?.find((capability: unknown) => typeof capability === 'string');
+  if (name !== undefined)
+    throw new SchedulerError(
+      'badCall',
+      `framework.capabilities is a list of objects; write { type: ${JSON.stringify(name)} } instead of the string`,
+    );
+}
 
 /** The framework's current settings, which each SUBSCRIBE sends again. */
 export class Subscription {
@@ -14,6 +25,7 @@ export class Subscription {
     readonly resubscribesSuppressed?: boolean;
     readonly offerConstraints?: OfferConstraints;
   }) {
+    checkCapabilities(first.framework);
     this.#framework = first.framework;
     this.#suppressed = first.suppressedRoles;
     this.#alwaysSuppressed = first.resubscribesSuppressed ? first.suppressedRoles : undefined;

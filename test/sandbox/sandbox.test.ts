@@ -183,6 +183,13 @@ describe('the calls', () => {
       body: objectOf('Role', 'a', { path: 'a', wait: 2 }),
       error: '422 Role/a: Mezzo does not know spec.wait',
     },
+    {
+      call: 'POST apply',
+      body: objectOf('Framework', 'f', {
+        templates: [{ name: 't', podTemplate: { spec: { containers: [{ name: 'c', image: 'i' }] } } }],
+      }),
+      error: '422 Framework/f: spec.principal must name who may use the templates',
+    },
     { call: 'POST delete', body: objectOf('Role', 'x', {}), error: '404 roles "x" not found' },
   ])('$call answers $error', async ({ call, body, error }) => {
     await expect(sandbox.call(call, body)).rejects.toThrow(error);

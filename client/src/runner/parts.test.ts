@@ -158,8 +158,6 @@ test.each([
   ['a', { ...SPEC, env: {} }, /no field 'env'.* environment/],
   ['a', { ...SPEC, command: ['make'] as never }, "'command' of type string, not array"],
   ['a', { resources: { cpu: 1 } }, "'cpus' and 'mem'"],
-  ['a', { resources: { gpus: 1 } }, 'GPU_RESOURCES'],
-  ['a', { ...SPEC, revocable: { cpus: 1 } }, 'REVOCABLE_RESOURCES'],
 ])('refuses the task %s with %j', (id, spec, message) => {
-  expect(() => checkSpec(id, spec, { user: 'u', name: 'n' })).toThrow(message);
+  expect(() => checkSpec(id, spec)).toThrow(message);
 });

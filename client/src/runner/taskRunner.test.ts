@@ -64,6 +64,26 @@ test.each([
   expect([mezzo.started.length, runner.size, faults]).toEqual([2, 0, []]);
 });
 
+test('refuses capabilities that are strings, and shows their form', () => {
+  const framework = { name: 'runner', capabilities: ['GPU_RESOURCES' as never] };
+  expect(() => start({ framework })).toThrow('write { type: "GPU_RESOURCES" }');
+});
+
+test('adds the capabilities that its tasks need, also after it has subscribed', async () => {
+  const sandbox = await startTestSandbox({ manifests: codeBlocksIn('docs/reference/sandbox.md', 'yaml').slice(0, 1) });
+  try {
+    const ends: string[] = [];
+    const { runner, faults } = start({ url: sandbox.url, onUpdate: ({ id, state }) => ends.push(`${id} ${state}`) });
+    runner.want('plain', LONG);
+    await until('the first task', () => ends.includes('plain TASK_RUNNING'));
+    runner.want('gpu', { ...LONG, resources: { cpus: 1, gpus: 1 } });
+    await until('the task with a GPU', () => ends.includes('gpu TASK_RUNNING'));
+    expect(faults).toEqual([]);
+  } finally {
+    await sandbox.stop();
+  }
+});
+
 test('requests what waits, also from a new leader, and suppresses when nothing waits', async () => {
   const { runner } = start();
   runner.want('large', { resources: { cpus: 64 } });

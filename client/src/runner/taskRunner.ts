@@ -9,7 +9,7 @@ import { type Match, Matcher } from './matcher.ts';
 import { checkOptions, type TaskRunnerOptions } from './runnerOptions.ts';
 import { Session } from './session.ts';
 import { TaskBook } from './taskBook.ts';
-import { agentOf, checkSpec, type TaskSpec, taskInfoOf } from './taskSpec.ts';
+import { agentOf, checkSpec, type TaskSpec, taskInfoOf, withCapabilitiesFor } from './taskSpec.ts';
 
 const TICK_MS = 1_000;
 /** Changes within this time share one REQUEST. */
@@ -25,7 +25,7 @@ const handling = new AsyncLocalStorage<TaskRunner>();
  */
 export class TaskRunner {
   readonly #options: TaskRunnerOptions;
-  readonly #framework: FrameworkInfo;
+  #framework: FrameworkInfo;
   readonly #client: SchedulerClient;
   readonly #book = new TaskBook();
   readonly #matcher: Matcher;
@@ -71,7 +71,7 @@ export class TaskRunner {
         },
       },
     });
-    this.#exclusion = new Exclusion(this.#client, this.#framework, options.offerConstraints);
+    this.#exclusion = new Exclusion(this.#client, () => this.#framework, options.offerConstraints);
   }
 
   get isSubscribed(): boolean {
@@ -88,7 +88,8 @@ export class TaskRunner {
    * While it runs, another call starts nothing. Errors: `badCall` for an invalid id or spec.
    */
   want(id: string, spec: TaskSpec): void {
-    checkSpec(id, spec, this.#framework);
+    checkSpec(id, spec);
+    this.#framework = withCapabilitiesFor(spec, this.#framework);
     this.#book.want(id, spec);
     this.#changed.abort();
   }

@@ -62,12 +62,11 @@ const SPEC: Fields<TaskSpec> = {
 };
 
 /** Throws `badCall` for a task that would otherwise wait forever, or spoil the calls of others. */
-export function checkSpec(id: string, spec: TaskSpec, framework: FrameworkInfo): void {
+export function checkSpec(id: string, spec: TaskSpec): void {
   checkFields(`task '${id}'`, spec, SPEC);
   const { resources, revocable = {}, attempt = 1 } = spec;
   const amounts = [...Object.entries(resources), ...Object.entries(revocable)];
   const [invalid] = amounts.find(([, value]) => !(Number.isFinite(value) && value >= 0)) ?? [];
-  const has = (name: string) => framework.capabilities?.some(({ type }) => type === name) === true;
   const rules: readonly (readonly [holds: boolean, need: string])[] = [
     [
       /^[^/\\\p{Cc}]+$/u.test(id) && Buffer.byteLength(id) <= 200,
@@ -80,17 +79,24 @@ export function checkSpec(id: string, spec: TaskSpec, framework: FrameworkInfo):
     [amounts.some(([, value]) => value > 0), 'resources with positive amounts'],
     [!('cpu' in resources || 'memory' in resources), "the resource names 'cpus' and 'mem'"],
     [Number.isSafeInteger(attempt) && attempt > 0, 'an attempt that is a positive integer'],
-    [
-      Object.keys(revocable).length === 0 || has('REVOCABLE_RESOURCES'),
-      'REVOCABLE_RESOURCES in framework.capabilities',
-    ],
-    [
-      (resources['gpus'] ?? 0) === 0 || has('GPU_RESOURCES'),
-      'GPU_RESOURCES in framework.capabilities',
-    ],
   ];
   for (const [holds, need] of rules)
     if (!holds) throw new SchedulerError('badCall', `task '${id}' needs ${need}`);
+}
+
+/** Returns the framework with the capabilities without which the task would get no offer. */
+export function withCapabilitiesFor(
+  { resources, revocable = {} }: TaskSpec,
+  framework: FrameworkInfo,
+): FrameworkInfo {
+  const { capabilities = [] } = framework;
+  const lacking = [
+    (resources['gpus'] ?? 0) > 0 ? ('GPU_RESOURCES' as const) : [],
+    Object.keys(revocable).length > 0 ? ('REVOCABLE_RESOURCES' as const) : [],
+  ]
+    .flat()
+    .filter((needed) => !capabilities.some(({ type }) => type === needed));
+  return { ...framework, capabilities: [...capabilities, ...lacking.map((type) => ({ type }))] };
 }
 
 /** Tasks of one shape fit the same offers, and are dropped by the same agents. */
