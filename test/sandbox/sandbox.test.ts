@@ -186,7 +186,9 @@ describe('the calls', () => {
     {
       call: 'POST apply',
       body: objectOf('Framework', 'f', {
-        templates: [{ name: 't', podTemplate: { spec: { containers: [{ name: 'c', image: 'i' }] } } }],
+        templates: [
+          { name: 't', podTemplate: { spec: { containers: [{ name: 'c', image: 'i' }] } } },
+        ],
       }),
       error: '422 Framework/f: spec.principal must name who may use the templates',
     },

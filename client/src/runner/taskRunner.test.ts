@@ -70,10 +70,15 @@ test('refuses capabilities that are strings, and shows their form', () => {
 });
 
 test('adds the capabilities that its tasks need, also after it has subscribed', async () => {
-  const sandbox = await startTestSandbox({ manifests: codeBlocksIn('docs/reference/sandbox.md', 'yaml').slice(0, 1) });
+  const sandbox = await startTestSandbox({
+    manifests: codeBlocksIn('docs/reference/sandbox.md', 'yaml').slice(0, 1),
+  });
   try {
     const ends: string[] = [];
-    const { runner, faults } = start({ url: sandbox.url, onUpdate: ({ id, state }) => ends.push(`${id} ${state}`) });
+    const { runner, faults } = start({
+      url: sandbox.url,
+      onUpdate: ({ id, state }) => ends.push(`${id} ${state}`),
+    });
     runner.want('plain', LONG);
     await until('the first task', () => ends.includes('plain TASK_RUNNING'));
     runner.want('gpu', { ...LONG, resources: { cpus: 1, gpus: 1 } });

@@ -103,16 +103,10 @@ function join(name: string, roles = [WEB], suppressedRoles: (typeof WEB)[] = [])
 
 /** Connects a framework that wants room, but only in portions that no agent has. */
 function joinRival(): void {
-  loop.scheduling.register(
-    {
-      id: frameworkId('rival'),
-      roles: [BATCH],
-      suppressedRoles: [],
-      capabilities: { revocable: false, gpu: true },
-      minAllocatableByRole: { [BATCH]: [{ cpus: 100_000 }] },
-    },
-    new Member(),
-  );
+  const rival = { id: frameworkId('rival'), roles: [BATCH], suppressedRoles: [] };
+  const capabilities = { revocable: false, gpu: true };
+  const minAllocatableByRole = { [BATCH]: [{ cpus: 100_000 }] };
+  loop.scheduling.register({ ...rival, capabilities, minAllocatableByRole }, new Member());
 }
 
 const request = (name: string, resources: Resources): LaunchRequest => ({

@@ -394,7 +394,10 @@ export class Forecast {
     }
     const result = read();
     for (const offer of offers)
-      this.#placedOn.set(offer.agent, on(offer.agent).filter((each) => each !== offer));
+      this.#placedOn.set(
+        offer.agent,
+        on(offer.agent).filter((each) => each !== offer),
+      );
     return result;
   }
 

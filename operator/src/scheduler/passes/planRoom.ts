@@ -106,7 +106,11 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const isWorthIt = needsHold || victims.now || (mayHold && forecast.hasLeaving) || mayRescind;
   const hasOwnRoom = openOwnRoom(state, tasks);
   const search = () =>
-    decidePreemption(state, group, { ...wanted, awaitedOffers: awaited.ids, ...(agents && { agents: agents() }) });
+    decidePreemption(state, group, {
+      ...wanted,
+      awaitedOffers: awaited.ids,
+      ...(agents && { agents: agents() }),
+    });
   const decision = isWorthIt
     ? gathered.beside(kept, search)
     : decidePreemption(state, group, { tasks: 0 });
