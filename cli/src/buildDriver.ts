@@ -32,9 +32,18 @@ function javacArguments(version: string, classPath: string, classes: string): re
     ...(/^javac 1\.8/m.test(version) ? [] : ['--release', '8']),
     // The two exceptions are not about the sources: newer JDKs warn of release 8 itself, and the
     // manifests of a framework's jars may name files that do not exist.
-    ...['-Xlint:all,-options,-path', '-Werror', '-proc:none'],
-    ...['-sourcepath', folderOf('declarations'), '-Xprefer:source', '-implicit:none'],
-    ...['-classpath', classPath, '-d', classes],
+    '-Xlint:all,-options,-path',
+    '-Werror',
+    '-proc:none',
+    // Declarations take precedence over the Mesos jar, and get no class files.
+    '-sourcepath',
+    folderOf('declarations'),
+    '-Xprefer:source',
+    '-implicit:none',
+    '-classpath',
+    classPath,
+    '-d',
+    classes,
     ...sources.toSorted(),
   ];
 }

@@ -5,6 +5,7 @@ import { alerts } from './alerts.ts';
 import { controllers } from './controllers/controllers.ts';
 import { diamond } from './diamond.ts';
 import { type Drill, equal, type Finding } from './drill.ts';
+import { driver } from './driver/driver.ts';
 import { framework } from './framework/framework.ts';
 import { ci } from './guests/ci.ts';
 import { spark } from './guests/spark.ts';
@@ -44,6 +45,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   ci,
   controllers,
   diamond,
+  driver,
   framework,
   guides,
   history,
