@@ -20,6 +20,8 @@ export class PretendFramework extends RecordingSink {
   agents = /./;
   /** True while it answers no offer. */
   isSilent = false;
+  /** True if it keeps the offers that it cannot use, instead of declining them. */
+  keepsUnused = false;
   call: (body: object) => void = () => undefined;
   /** The ids of the tasks that it has launched. It never removes one. */
   protected readonly taskIds = new Set<string>();
@@ -108,6 +110,7 @@ export class PretendFramework extends RecordingSink {
     });
     this.wanted -= tasks.length;
     if (tasks.length > 0) this.call({ type: 'ACCEPT', accept: launchOf([id.value], tasks) });
-    else this.call({ type: 'DECLINE', decline: { offer_ids: [id], filters: this.filters } });
+    else if (!this.keepsUnused)
+      this.call({ type: 'DECLINE', decline: { offer_ids: [id], filters: this.filters } });
   }
 }

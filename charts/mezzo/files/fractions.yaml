@@ -6,7 +6,7 @@ matchConstraints:
     - apiGroups: [mezzo.dev]
       apiVersions: ['*']
       operations: [CREATE, UPDATE]
-      resources: [servicejobs, adhocjobs, cronjobs, quotas, reservations]
+      resources: [servicejobs, adhocjobs, cronjobs, quotas, reservations, frameworks]
 # Limits failures of the policy to objects that the CRD would refuse anyway. In the first seconds of a new CRD the API server
 # does not know its schema yet, and refuses objects in spite of `Ignore`.
 matchConditions:
@@ -16,6 +16,7 @@ matchConditions:
         object.spec.?template.?resources,
         object.spec.?jobTemplate.?spec.?template.?resources,
         object.spec.?resources,
+        object.spec.?taskSize,
         object.spec.?guarantees,
         object.spec.?limits,
         object.spec.?tierLimits[?0].?limits,
@@ -32,6 +33,7 @@ variables:
         '/spec/template/resources': object.spec.?template.?resources,
         '/spec/jobTemplate/spec/template/resources': object.spec.?jobTemplate.?spec.?template.?resources,
         '/spec/resources': object.spec.?resources,
+        '/spec/taskSize': object.spec.?taskSize,
         '/spec/guarantees': object.spec.?guarantees,
         '/spec/limits': object.spec.?limits,
         '/spec/tierLimits/0/limits': object.spec.?tierLimits[?0].?limits,

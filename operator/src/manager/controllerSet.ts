@@ -1,3 +1,4 @@
+import type { OfferId } from '../../../common/model/ids.ts';
 import { jobKeyOf } from '../../../common/model/job.ts';
 import { resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
@@ -222,8 +223,9 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const bindings = new AssumedBindings(world);
   const frameworkReservations = createFrameworkReservations(options, bindings);
   const allocation = (): AllocationState => loop.state;
+  const rescind = (offers: readonly OfferId[]): void => loop.takeBack(offers);
   const readers = { allocation, holds: (): Holds => holds, readClaims: readMovedClaims(options) };
-  const frameworks = new FrameworkWorkloads({ ...options, ...readers });
+  const frameworks = new FrameworkWorkloads({ ...options, ...readers, rescind });
   // Frameworks preempt like other workloads, but the scheduler launches no tasks for them.
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings({ world, clock, workloads: takers });
@@ -277,7 +279,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     ...options,
     protectHolds: standIns.protect,
     ...parts,
-    rescind: (offers) => loop.takeBack(offers),
+    rescind,
     scheduler,
     frameworks: { workloads: frameworks, warnings, trigger: () => loop.trigger() },
     watches: [

@@ -226,7 +226,6 @@ describe('offers', () => {
     await clock.advance(430_000);
     expect(backOffs.map(({ forMs }) => forMs)).toEqual([60_000, 120_000, 240_000]);
     expect(f.offers).toHaveLength(f.rescinded.length + 1);
-    expect(loop.state.member(F)?.active).toBe(false);
     joinRival();
     await clock.advance(20);
     expect(f.offers).toHaveLength(f.rescinded.length);

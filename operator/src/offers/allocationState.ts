@@ -106,10 +106,7 @@ export class AllocationState {
 
   /** Returns the allocator's view of a framework; undefined if it is not connected. */
   member(framework: FrameworkId): AllocatorFramework | undefined {
-    const [member] = this.#parts.members([framework]);
-    // In a back-off it may be offered idle room, but no task is evicted for it.
-    const isBackedOff = this.#parts.backOffs.isBackedOff(framework, this.#parts.nowMs());
-    return member && isBackedOff ? { ...member, active: false } : member;
+    return this.#parts.members([framework])[0];
   }
 
   /** The Pod slots that are free as of the last `snapshot`. It reads no Pod. */

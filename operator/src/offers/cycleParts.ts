@@ -1,6 +1,7 @@
 import { type FrameworkId, frameworkId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
+import { isUsable } from '../capacity/hold.ts';
 import { PastUse } from '../capacity/pastUse.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
@@ -57,6 +58,7 @@ export class CycleParts {
     this.withheld = new WithheldOffers({
       connected,
       backOffs: this.backOffs,
+      hasHeldRoom: (id) => options.holds().some((hold) => hold.framework === id && isUsable(hold)),
       hasPendingTasks: () => (this.scheduler?.roles().size ?? 0) > 0,
     });
     this.#watchBudgets(trigger);

@@ -14,6 +14,7 @@ interface Sources {
   readonly backOffs: Pick<OfferBackOffs, 'all'>;
   /** True if a job or a guest has a pending task. */
   readonly hasPendingTasks: () => boolean;
+  readonly hasHeldRoom: (framework: FrameworkId) => boolean;
 }
 
 /**
@@ -21,6 +22,9 @@ interface Sources {
  * Some frameworks keep their offers until they have work, which harms nobody on an idle cluster.
  * Another framework counts unless it has suppressed its roles, even if it declines every offer,
  * because nothing announces its next task.
+ *
+ * Room that was made for a framework is always offered, or its victims would be lost in vain.
+ * Leaving that room unused has a back-off of its own (`scheduler/frameworks/decideBackOff.ts`).
  */
 export class WithheldOffers {
   readonly #sources: Sources;
@@ -42,7 +46,7 @@ export class WithheldOffers {
 
   /** Returns the frameworks that get no offers from now on. */
   review(nowMs: number): readonly FrameworkId[] {
-    const { connected, backOffs, hasPendingTasks } = this.#sources;
+    const { connected, backOffs, hasPendingTasks, hasHeldRoom } = this.#sources;
     const former = this.#untilMs;
     const backedOff = backOffs.all(nowMs);
     const isWanted =
@@ -52,7 +56,7 @@ export class WithheldOffers {
     this.#untilMs = new Map();
     for (const id of backedOff) {
       const untilMs = isWanted ? nowMs + QUIET_MS : (former.get(id) ?? nowMs);
-      if (untilMs > nowMs) this.#untilMs.set(id, untilMs);
+      if (untilMs > nowMs && !hasHeldRoom(id)) this.#untilMs.set(id, untilMs);
     }
     const begun = [...this.#untilMs.keys()].filter((id) => !former.has(id));
     const ended = [...former.keys()].filter((id) => !this.has(id));

@@ -12,7 +12,7 @@ import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import { GuaranteeTrees } from '../platform/role/guaranteeTrees.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
-import type { WaitingLine } from '../scheduler/frameworks/frameworkDemand.ts';
+import type { WaitingLine } from '../scheduler/frameworks/waitingTasks.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { needsOf } from '../tasks/shortTemplate.ts';

@@ -18,13 +18,9 @@ import { ANSWER_WAIT_MS } from '../../offers/types.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import { maxCopies, SMALLEST_TASK } from '../frameworks/decideAssumed.ts';
 import { hasSearched } from '../frameworks/decideBackOff.ts';
-import {
-  countTasks,
-  type FrameworkDemand,
-  requestedLines,
-  type WaitingLine,
-} from '../frameworks/frameworkDemand.ts';
+import { countTasks, type FrameworkDemand, requestedLines } from '../frameworks/frameworkDemand.ts';
 import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
+import type { WaitingLine } from '../frameworks/waitingTasks.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';

@@ -138,8 +138,8 @@ export class AnswerHistory {
    */
   noteNewPod(size: Resources, isInHeldRoom: boolean): void {
     if (this.backOff === undefined || (this.#wasted && !justifies(size, this.#wasted))) return;
-    // The room that a search or a retry has made was not in vain, so its attempts count no more.
-    const isVindicated = isInHeldRoom && (this.backOff.search ?? this.#wasted) !== undefined;
+    // A larger room or a retry has paid off, so the earlier attempts count no more.
+    const isVindicated = isInHeldRoom && (hasSearched(this.backOff) || this.#wasted !== undefined);
     this.backOff = isVindicated ? undefined : afterSignOfWork(this.backOff, this.#clock.nowMs());
   }
 

@@ -6,7 +6,7 @@ const NOTHING_SHOWN: Evidence = {
   size: undefined,
   total: { cpus: 64_000, mem: 2 ** 36 },
   unused: [],
-  declined: {},
+  declined: undefined,
   isStated: false,
   unusedGuarantee: {},
 };
@@ -41,6 +41,11 @@ test.each<[string, Partial<Evidence>, string[]]>([
     'declined room that others use is only gathered',
     { unused: left(7_000, 0) },
     ['probe 7100 gathered'],
+  ],
+  [
+    'a search goes on from there',
+    { unused: left(200, 0), declined: {} },
+    ['probe 1000', 'probe 400', 'probe 300'],
   ],
   [
     'declined held room doubles, or else grows by less',

@@ -24,8 +24,8 @@ export interface Evidence {
   readonly total: Resources;
   /** The rooms that it has recently left unused, and the part of each that is still free. */
   readonly unused: readonly Record<'resources' | 'stillFree', Resources>[];
-  /** The largest room that it has left unused in the current search. */
-  readonly declined: Resources;
+  /** The largest held room that it has left unused in the current search. Unset before the search. */
+  readonly declined: Resources | undefined;
   readonly unusedGuarantee: Resources;
 }
 
@@ -65,7 +65,7 @@ export const decideAssumed = (evidence: Evidence): readonly Assumed[] =>
       evidence.unused.map(({ resources }) => resources),
       unit,
     );
-    const declined = copiesIn(evidence.declined, unit);
+    const declined = evidence.declined ? Math.max(unused, copiesIn(evidence.declined, unit)) : 0;
     if (isKnown && unused + declined === 0)
       return [{ resources: unit, source: evidence.isStated ? 'stated' : 'assumed' }];
     if (evidence.isStated) return [];
@@ -75,7 +75,7 @@ export const decideAssumed = (evidence: Evidence): readonly Assumed[] =>
     );
     const probeOf = (units: number) =>
       ({ resources: times(unit, units), source: 'probe' }) as const;
-    // More room than it has left unused would now take several victims.
+    // More room than it has left unused would now take several victims, which only a search may cost.
     if (unused > Math.max(free, declined))
       return isKnown ? [] : [{ ...probeOf(unused + 1), onlyGathers: true }];
     return [...new Set(probeSizes(evidence, unit, { free, declined }))]

@@ -1,31 +1,20 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { FrameworkTier, TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
-import {
-  equal,
-  fits,
-  isEmpty,
-  NO_RESOURCES,
-  type Resources,
-} from '../../../../common/model/resources.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { equal, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
-import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
-import { ANSWER_WAIT_MS, type Offer, type OfferAnswer } from '../../offers/types.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
-import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
-import { copiesIn } from '../../placement/roomWhenEmpty.ts';
+import type { OfferAnswer } from '../../offers/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isSameList } from '../holds/holdTable.ts';
 import type { Demand } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
-import { maxCopies, SMALLEST_TASK, unitsOf } from './decideAssumed.ts';
-import type { RoomBackOff, SearchSubject } from './decideBackOff.ts';
-import { type FrameworkSources, gatherAssumed, gatherEvidence } from './gatherAssumed.ts';
+import type { RoomBackOff } from './decideBackOff.ts';
+import { type FrameworkSources, gatherAssumed } from './gatherAssumed.ts';
 import { HeldOffers, PATIENCE_MS } from './heldOffers.ts';
 import {
   frameworkKey,
@@ -37,20 +26,13 @@ import {
   subscriberId,
   templateOf,
 } from './needs.ts';
+import { OfferUse, searchSubjectOf } from './offerUse.ts';
 import { lastStoredInstance, storedTasksOf } from './storedRoom.ts';
 import { TemplateClaims } from './templateClaims.ts';
-import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
+import { type HeldOn, type WaitingLine, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
 
 /** A REQUEST expires, so that a forgotten one does not keep nodes or shares for ever. */
 const REQUEST_MS = 600_000;
-
-/** Equal tasks that a framework waits for. */
-export interface WaitingLine {
-  readonly need: Need;
-  readonly group: TaskGroup;
-  readonly tasks: readonly WaitingTask[];
-  readonly sinceMs: number;
-}
 
 /**
  * Turns the calls of one framework into pending tasks: the entries of its last REQUEST, minus its
@@ -58,6 +40,7 @@ export interface WaitingLine {
  */
 export class FrameworkDemand {
   readonly held: HeldOffers;
+  readonly offers: OfferUse;
   /** The back-offs as the status of the Framework has them. */
   storedBackOffs: readonly RoomBackOff[];
   readonly #sources: FrameworkSources;
@@ -74,8 +57,6 @@ export class FrameworkDemand {
   #requestedUntilMs = 0;
   /** The roles in which it wants offers, and since when. */
   #wantedRoles = new Map<RolePath, number>();
-  /** The unanswered offers that have been counted as unused. */
-  readonly #overdue = new WeakSet<Offer>();
   #lines = new Map<Need, WaitingLine>();
   /** Since when each need has waited. It outlives the line, because a launch may be refused. */
   readonly #sinceMs = new WeakMap<Need, number>();
@@ -88,12 +69,18 @@ export class FrameworkDemand {
     this.#claims = new TemplateClaims(sources);
     this.#subscriber = { object, member: undefined };
     this.#tasks = new WaitingTasks([...storedTasksOf(object).values()], lastStoredInstance(object));
+    this.offers = new OfferUse(sources, {
+      subscriber: () => this.#subscriber,
+      lines: () => this.lines,
+      hasRequested: () => this.hasRequested(),
+      historyOf: this.historyOf,
+    });
     this.held = new HeldOffers(sources, {
       id: subscriberId(object),
       tasks: this.#tasks,
       historyOf: this.historyOf,
       hasRequested: () => this.hasRequested(),
-      noteUnusedGuess: (where, offered) => this.#noteUnusedGuess(where, offered),
+      noteUnusedGuess: (where, offered) => this.offers.noteUnusedGuess(where, offered),
       publish: () => this.#publish(),
     });
     this.#tier = object.status?.reclaim?.tier;
@@ -149,8 +136,8 @@ export class FrameworkDemand {
   noteAnswer(answer: OfferAnswer): void {
     const [offer] = answer.offers;
     const [before, heldOn] = [this.#tasks.all, lazy(() => this.#heldOn())];
-    this.held.noteAnswer(answer, this.#poolOf(offer), (instance) => heldOn()(instance));
-    this.#noteUnused(offer, answer);
+    this.held.noteAnswer(answer, this.offers.poolOf(offer), (instance) => heldOn()(instance));
+    this.offers.noteUnused(offer, answer);
     if (this.#tasks.all !== before) this.#publish();
   }
 
@@ -194,18 +181,19 @@ export class FrameworkDemand {
     const { allocation, clock } = this.#sources;
     const connected = allocation().member(subscriberId(object));
     for (const role of connected?.suppressedRoles ?? []) this.historyOf(role).noteSuppressed();
-    for (const history of this.#histories.values()) history.forgetSearchUnlessOf(subjectOf(object));
+    for (const history of this.#histories.values())
+      history.forgetSearchUnlessOf(searchSubjectOf(object));
     this.#isResuming &&=
       connected?.roles.every((role) => connected.suppressedRoles.includes(role)) ?? true;
     const member = this.#isResuming ? undefined : connected;
     this.#subscriber = { object, member: member ?? this.#subscriber.member };
-    this.#isConnected = member?.active === true;
+    this.#isConnected = member !== undefined;
     if (this.#isConnected) this.#connectedAtMs = clock.nowMs();
     if (this.#tier !== frameworkTierOf(object)) this.#tasks.renumber(() => true);
     this.#tier = frameworkTierOf(object);
-    if (member?.active === true) {
+    if (member !== undefined) {
       this.#readRoles(member);
-      this.#noteOverdue(member.id);
+      for (const offer of this.offers.takeOverdue()) this.held.noteKept(offer);
       this.held.expire();
       if (!this.hasRequested()) this.#assume(member);
     }
@@ -213,35 +201,6 @@ export class FrameworkDemand {
       this.#tasks.all.some(({ need }) => templateOf(object, need) === name),
     );
     this.#publish();
-  }
-
-  /**
-   * Returns the size of the tasks that an offer would become. Returns undefined if the framework is
-   * unlikely to use it: no waiting task fits, or it has recently left such room unused.
-   */
-  taskSizeFor(offer: Offer): Resources | undefined {
-    const [{ member }, { role }] = [this.#subscriber, offer];
-    const history = this.historyOf(role);
-    if (member === undefined || this.#overdue.has(offer)) return undefined;
-    if (this.hasRequested())
-      return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
-    const evidence = gatherEvidence(
-      this.#sources,
-      this.#clientOf(member, role),
-      this.#poolOf(offer),
-    );
-    const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
-    return (
-      evidence &&
-      unitsOf(evidence).find((unit) => copiesIn(offer.resources, unit) > maxCopies(unused, unit))
-    );
-  }
-
-  isScrap(role: RolePath, room: Resources): boolean {
-    const sizes = this.hasRequested()
-      ? this.lines.flatMap(({ need }) => (need.role === role ? [need.resources] : []))
-      : [this.statedSize ?? this.historyOf(role).lastTask ?? SMALLEST_TASK];
-    return sizes.length > 0 && sizes.every((size) => !fits(size, room));
   }
 
   /** False for a task that the framework may not have, or has recently passed over. */
@@ -268,53 +227,6 @@ export class FrameworkDemand {
       if (!suppressed.has(role) && !this.#wantedRoles.has(role)) this.#histories.delete(role);
   }
 
-  #noteOverdue(id: FrameworkId): void {
-    const { allocation, clock } = this.#sources;
-    for (const offer of allocation().offersOf(id)) {
-      if (clock.monotonicMs() - offer.issuedAtMs < ANSWER_WAIT_MS || this.#overdue.has(offer))
-        continue;
-      this.#overdue.add(offer);
-      this.held.noteKept(offer);
-      this.#noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
-    }
-  }
-
-  #noteUnused(offer: Offer, { launches, left, refuseMs }: Omit<OfferAnswer, 'offers'>): void {
-    const [history, { clock }] = [this.historyOf(offer.role), this.#sources];
-    if (isEmpty(offer.fromHold) || launches.length > 0)
-      history.noteUnused(this.#poolOf(offer), { agent: offer.agent, resources: left }, refuseMs);
-    const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
-    for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : []) {
-      if (sinceMs > issuedAtMs) continue;
-      if (need.source === 'requested') history.notePassedOver(need);
-      // The free room may be a node that was added for this task, and must not be added for ever.
-      else if (isEmpty(offer.fromHold)) this.#noteUnusedGuess(offer, offer.resources);
-    }
-  }
-
-  #noteUnusedGuess(where: Pick<Offer, 'role' | 'agent'>, offered: Resources): void {
-    const subject = subjectOf(this.#subscriber.object);
-    this.historyOf(where.role).noteUnusedGuess({ subject, pool: this.#poolOf(where), offered });
-  }
-
-  #clientOf(member: AllocatorFramework, role: RolePath) {
-    return { member, role, history: this.historyOf(role), stated: this.statedSize };
-  }
-
-  /** Returns the lines, other than guesses, of which a task could start on the offer. */
-  #linesFor({ role, agent, resources, revocable }: Offer): readonly WaitingLine[] {
-    const labels = () => this.#sources.world.nodes.get({ name: agent })?.metadata.labels ?? {};
-    return this.lines.filter(
-      ({ need, group }) =>
-        !group.offer?.isGuess &&
-        need.role === role &&
-        (need.agent ?? agent) === agent &&
-        fits(need.resources, resources) &&
-        fits(need.revocable, revocable) &&
-        selectsNode(groupPlacement(group), { name: agent, labels: labels() }),
-    );
-  }
-
   #assume(member: AllocatorFramework): void {
     const heldOn = this.#heldOn();
     const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
@@ -323,7 +235,8 @@ export class FrameworkDemand {
       const own = held.map(({ need }) => need).filter((need) => need.role === role);
       const countOf = ({ source }: Need) =>
         (source === 'probe' ? 1 : this.held.maxOpen) - own.length;
-      const more = isPaused ? [] : gatherAssumed(this.#sources, this.#clientOf(member, role));
+      const client = { member, role, history: this.historyOf(role), stated: this.statedSize };
+      const more = isPaused ? [] : gatherAssumed(this.#sources, client);
       return own.concat(more.flatMap((need) => Array.from({ length: countOf(need) }, () => need)));
     });
     const before = this.#tasks.all;
@@ -407,10 +320,6 @@ export class FrameworkDemand {
     const held = new Map(this.held.list().map(({ instance, agent }) => [instance, agent]));
     return (instance) => held.get(instance) ?? stored.get(instance)?.agent;
   }
-
-  #poolOf({ agent }: Pick<Offer, 'agent'>): string {
-    return poolOfAgentOrDefault(this.#sources.world.nodes, agent);
-  }
 }
 
 /** Returns the lines that count as waiting work, oldest first. An assumed task may not exist. */
@@ -421,10 +330,5 @@ export const requestedLines = (demand: FrameworkDemand | undefined): readonly Wa
 
 export const countTasks = (lines: readonly WaitingLine[]): number =>
   lines.reduce((sum, { tasks }) => sum + tasks.length, 0);
-
-const subjectOf = memoize((object: FrameworkObject): SearchSubject => {
-  const size = statedSizeOf(object);
-  return { frameworkId: subscriberId(object), ...(size && { taskSize: formatResources(size) }) };
-});
 
 const demands = new WeakMap<WaitingTask, Demand>();

@@ -220,11 +220,11 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   }
 
   taskSizeFor(offer: Offer): Resources | undefined {
-    return this.#demands.get(offer.framework)?.taskSizeFor(offer);
+    return this.#demands.get(offer.framework)?.offers.taskSizeFor(offer);
   }
 
   isScrap(offer: Offer, room: Resources): boolean {
-    return this.#demands.get(offer.framework)?.isScrap(offer.role, room) === true;
+    return this.#demands.get(offer.framework)?.offers.isScrap(offer.role, room) === true;
   }
 
   /** Returns the roles in which a budget could keep the framework's tasks from being reclaimed. */

@@ -1,5 +1,5 @@
 import { stableJson } from '../../../../common/model/hash.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
+import type { AgentId, FrameworkId, OfferId, RolePath } from '../../../../common/model/ids.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import {
   fits,
@@ -33,6 +33,7 @@ import type { ClaimSources } from './templateClaims.ts';
 export interface FrameworkSources extends ClaimSources {
   readonly world: World;
   readonly allocation: () => AllocationState;
+  readonly rescind: (offers: readonly OfferId[]) => void;
   readonly holds: () => Pick<Holds, 'list' | 'comingRoom' | 'gathered'>;
 }
 
@@ -81,7 +82,7 @@ export function gatherEvidence(
         return min(room.resources, freeOn(room.agent));
       },
     })),
-    declined: declinedIn(history.backOff, pool),
+    declined: history.backOff?.search && declinedIn(history.backOff, pool),
     unusedGuarantee: unusedGuarantees.reduce(max),
   };
 }

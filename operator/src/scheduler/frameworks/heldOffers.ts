@@ -95,11 +95,17 @@ export class HeldOffers {
 
   /**
    * Some frameworks keep an offer that is too small, and hope to join it with the next one. So a
-   * probe that is not answered in time counts as declined. Room of a known size waits longer.
+   * probe that is not answered in time counts as declined, and is taken back with the framework's
+   * other offers of that agent. Room of a known size waits longer.
    */
   noteKept(offer: Offer): void {
-    for (const hold of this.#holdsIn([offer]).values())
-      if (this.#isProbe(hold)) this.#unusedGuesses.set(hold.instance, offer.resources);
+    const probes = [...this.#holdsIn([offer]).values()].filter((hold) => this.#isProbe(hold));
+    if (probes.length === 0) return;
+    const kept = [...this.#sources.allocation().offersOf(this.#owner.id)].filter(
+      ({ agent, role }) => agent === offer.agent && role === offer.role,
+    );
+    for (const { instance } of probes) this.#unusedGuesses.set(instance, resourcesOf(kept));
+    this.#sources.rescind(kept.map(({ id }) => id));
   }
 
   /** Call this before the pending tasks change. Like a job, a framework may cancel a few in vain. */

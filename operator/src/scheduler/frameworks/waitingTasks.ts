@@ -1,6 +1,7 @@
 import { stableJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { equal, fits, isEmpty, sizeKey } from '../../../../common/model/resources.ts';
 import type { AcceptedLaunch, Offer } from '../../offers/types.ts';
@@ -12,6 +13,14 @@ export interface WaitingTask {
   readonly instance: number;
   /** Equal needs are one object. */
   readonly need: Need;
+}
+
+/** Equal tasks that a framework waits for. */
+export interface WaitingLine {
+  readonly need: Need;
+  readonly group: TaskGroup;
+  readonly tasks: readonly WaitingTask[];
+  readonly sinceMs: number;
 }
 
 /** Returns the agent on which room is held for an instance. */

@@ -113,7 +113,7 @@ const offersBy = memoize(({ allocation, demands }: PlanTools) =>
         ([role, own]) => [role, resourcesOf(own)] as const,
       ),
       expected: offers.flatMap((offer): ExpectedUse[] => {
-        const size = demands.get(offer.framework)?.taskSizeFor(offer);
+        const size = demands.get(offer.framework)?.offers.taskSizeFor(offer);
         return size ? [{ offer, size, total: times(size, copiesIn(offer.resources, size)) }] : [];
       }),
     }));

@@ -1,0 +1,122 @@
+import type { RolePath } from '../../../../common/model/ids.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
+import { ANSWER_WAIT_MS, type Offer, type OfferAnswer } from '../../offers/types.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
+import { copiesIn } from '../../placement/roomWhenEmpty.ts';
+import type { AnswerHistory } from './answerHistory.ts';
+import { maxCopies, SMALLEST_TASK, unitsOf } from './decideAssumed.ts';
+import type { SearchSubject } from './decideBackOff.ts';
+import { type FrameworkSources, gatherEvidence } from './gatherAssumed.ts';
+import { type Subscriber, statedSizeOf, subscriberId } from './needs.ts';
+import type { WaitingLine } from './waitingTasks.ts';
+
+interface Owner {
+  readonly subscriber: () => Subscriber;
+  readonly lines: () => readonly WaitingLine[];
+  readonly hasRequested: () => boolean;
+  readonly historyOf: (role: RolePath) => AnswerHistory;
+}
+
+export const searchSubjectOf = memoize((object: FrameworkObject): SearchSubject => {
+  const size = statedSizeOf(object);
+  return { frameworkId: subscriberId(object), ...(size && { taskSize: formatResources(size) }) };
+});
+
+/** Notes which offers one framework leaves unused, and predicts from that what it does with others. */
+export class OfferUse {
+  readonly #sources: FrameworkSources;
+  readonly #owner: Owner;
+  /** The unanswered offers that have been counted as unused. */
+  readonly #overdue = new WeakSet<Offer>();
+
+  constructor(sources: FrameworkSources, owner: Owner) {
+    this.#sources = sources;
+    this.#owner = owner;
+  }
+
+  /**
+   * Returns the size of the tasks that an offer would become. Returns undefined if the framework is
+   * unlikely to use it: no waiting task fits, or it has recently left such room unused.
+   */
+  taskSizeFor(offer: Offer): Resources | undefined {
+    const [{ object, member }, { role }] = [this.#owner.subscriber(), offer];
+    const history = this.#owner.historyOf(role);
+    if (member === undefined || this.#overdue.has(offer)) return undefined;
+    if (this.#owner.hasRequested())
+      return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
+    const client = { member, role, history, stated: statedSizeOf(object) };
+    const evidence = gatherEvidence(this.#sources, client, this.poolOf(offer));
+    const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
+    return (
+      evidence &&
+      unitsOf(evidence).find((unit) => copiesIn(offer.resources, unit) > maxCopies(unused, unit))
+    );
+  }
+
+  isScrap(role: RolePath, room: Resources): boolean {
+    const { subscriber, lines, hasRequested, historyOf } = this.#owner;
+    const sizes = hasRequested()
+      ? lines().flatMap(({ need }) => (need.role === role ? [need.resources] : []))
+      : [statedSizeOf(subscriber().object) ?? historyOf(role).lastTask ?? SMALLEST_TASK];
+    return sizes.length > 0 && sizes.every((size) => !fits(size, room));
+  }
+
+  /** Counts the offers that the framework has not answered in time as unused, and returns them. */
+  takeOverdue(): readonly Offer[] {
+    const { allocation, clock } = this.#sources;
+    const overdue = [
+      ...allocation().offersOf(subscriberId(this.#owner.subscriber().object)),
+    ].filter(
+      (offer) =>
+        clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS && !this.#overdue.has(offer),
+    );
+    for (const offer of overdue) {
+      this.#overdue.add(offer);
+      this.noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
+    }
+    return overdue;
+  }
+
+  noteUnused(offer: Offer, { launches, left, refuseMs }: Omit<OfferAnswer, 'offers'>): void {
+    const [history, { clock }] = [this.#owner.historyOf(offer.role), this.#sources];
+    if (isEmpty(offer.fromHold) || launches.length > 0)
+      history.noteUnused(this.poolOf(offer), { agent: offer.agent, resources: left }, refuseMs);
+    const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
+    for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : []) {
+      if (sinceMs > issuedAtMs) continue;
+      if (need.source === 'requested') history.notePassedOver(need);
+      // The free room may be a node that was added for this task, and must not be added for ever.
+      else if (isEmpty(offer.fromHold)) this.noteUnusedGuess(offer, offer.resources);
+    }
+  }
+
+  noteUnusedGuess(where: Pick<Offer, 'role' | 'agent'>, offered: Resources): void {
+    const [subject, pool] = [searchSubjectOf(this.#owner.subscriber().object), this.poolOf(where)];
+    this.#owner.historyOf(where.role).noteUnusedGuess({ subject, pool, offered });
+  }
+
+  poolOf({ agent }: Pick<Offer, 'agent'>): string {
+    return poolOfAgentOrDefault(this.#sources.world.nodes, agent);
+  }
+
+  /** Returns the lines, other than guesses, of which a task could start on the offer. */
+  #linesFor({ role, agent, resources, revocable }: Offer): readonly WaitingLine[] {
+    const labels = () => this.#sources.world.nodes.get({ name: agent })?.metadata.labels ?? {};
+    return this.#owner
+      .lines()
+      .filter(
+        ({ need, group }) =>
+          !group.offer?.isGuess &&
+          need.role === role &&
+          (need.agent ?? agent) === agent &&
+          fits(need.resources, resources) &&
+          fits(need.revocable, revocable) &&
+          selectsNode(groupPlacement(group), { name: agent, labels: labels() }),
+      );
+  }
+}
