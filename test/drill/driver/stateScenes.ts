@@ -76,7 +76,11 @@ const zooKeeperState: Scene = async (stage) => {
   relay.loseAnswerToWrite();
   await check('the answer to a write is lost', 'store z once', "'once'");
   const tooLarge = 'a variable in ZooKeeper must be smaller than 1 MiB';
-  await check('too large', 'store z huge', `java.lang.IllegalStateException: ${tooLarge}`);
+  await check(
+    'too large',
+    'fetch z job; store z huge',
+    `java.lang.IllegalStateException: ${tooLarge}`,
+  );
   await first.kill();
   startZooKeeper();
   await check('a restart', 'fetch x job', "'once'");
