@@ -1,7 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import { DEFAULT_SHARING } from '../../common/model/sharing.ts';
-import { FRAMEWORKS, type FrameworkObject, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  FRAMEWORKS,
+  type FrameworkObject,
+  SERVICE_JOBS,
+} from '../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
@@ -99,6 +104,29 @@ describe('a framework with spec.taskSize', () => {
     expect(running('a')).toBe(1);
   });
 
+  test.each([
+    { what: 'a guess', before: {} },
+    { what: 'a smaller size', before: sizeOf(2) },
+  ])('is not backed off for room that was made for $what before the edit', async ({ before }) => {
+    await start({ cpus: 4, wanted: 1, answerMs: 10_000 }, before);
+    await world.clock.runUntil(() => victims.size > 0, MINUTE * 1000);
+    edit(sizeOf(4));
+    await pass(MINUTE);
+    expect(running('a')).toBe(1);
+  });
+
+  test('costs few victims if it is idle, and calls SUPPRESS and REVIVE every minute', async () => {
+    await start({}, sizeOf(1));
+    for (let at = 0; at < 20; at++) {
+      await pass(55);
+      framework.call({ type: 'SUPPRESS' });
+      await pass(5);
+      framework.call({ type: 'REVIVE' });
+    }
+    // A sixteenth of the back-offs is 19 s, 94 s, 8 minutes and 39 minutes.
+    expect(victims.size).toBeLessThanOrEqual(5);
+  });
+
   test('gets room at once in its next run, although the last run left room unused', async () => {
     await start({ cpus: 2 }, sizeOf(2));
     await pass(7 * MINUTE);
@@ -170,6 +198,19 @@ describe('a framework that states nothing', () => {
     await pass(15);
     expect(running('a')).toBe(1);
   });
+});
+
+test.each([
+  { what: 'no member of a gang that needs all', minCount: 16, lost: 0 },
+  { what: 'only the members that a gang can spare', minCount: 14, lost: 2 },
+])('a guess takes $what', async ({ minCount, lost }) => {
+  await start({ cpus: 4, wanted: 1 }, {}, () => {
+    const template = { image: 'train:1', resources: { cpus: '1', mem: '64Mi' } };
+    world.make(ADHOC_JOBS, 'training', { role: 'b', instances: 16, template, gang: { minCount } });
+  });
+  await pass(7 * MINUTE);
+  expect([running('a'), 16 - running('b') <= lost, victims.size > 0]).toEqual([0, true, lost > 0]);
+  expect(victims.size).toBeLessThan(minCount);
 });
 
 const on = (node: string) => ({ attribute: 'hostname', operator: 'In', values: [node] });

@@ -255,6 +255,23 @@ test("a framework's REQUEST counts until it launches the tasks or sends another"
   await expectAsking(world, 0, 2);
 });
 
+test.each([
+  { capabilities: ['GPU_RESOURCES'], nodes: 1 },
+  { capabilities: [], nodes: 0 },
+])(
+  'a taskSize with a GPU asks for $nodes nodes with $capabilities',
+  async ({ capabilities, nodes }) => {
+    const world = await start([]);
+    const framework = new PretendFramework(world.clock, 'batch');
+    framework.capabilities.push(...capabilities);
+    await Promise.all([framework.subscribe(world.leader.operator), world.pass(1)]);
+    const spec = { taskSize: { cpus: 1, mem: '64Mi', gpus: 1 } };
+    for (const { metadata } of world.api.all(FRAMEWORKS))
+      world.api.patch(FRAMEWORKS, metadata, 'merge', { spec });
+    await expectAsking(world, nodes);
+  },
+);
+
 test('tells the job when its placeholders cannot be created, and tries again', async () => {
   const world = await start([]);
   world.api.delete(PRIORITY_CLASSES, { name: 'low' });

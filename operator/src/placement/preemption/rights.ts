@@ -23,7 +23,7 @@ import { serviceOfGuest } from '../../tasks/essential.ts';
 import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
-import { ruleForMember, ruleInFamily } from './ruleInFamily.ts';
+import { isNeededByGang, ruleForMember, ruleInFamily } from './ruleInFamily.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
 import type { Terms } from './terms.ts';
@@ -357,7 +357,7 @@ export class Rights {
     if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
     if (task.key === this.#group.parent) return undefined;
     if (forecast.essentials.awaitsReturnOf(task, this.#group)) return undefined;
-    if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
+    if (this.#mustStay(task)) return undefined;
     const { grade } = forecast.essentials.judge(task);
     if (this.#growth && forecast.essentials.yieldsToGrowth(task)) {
       const rule = ruleForMember(this.#state, task, (each) => this.#ruleForGrowth(each, grade));
@@ -380,6 +380,13 @@ export class Rights {
     // A Pod that is still being created has no timestamps, and counts as started now.
     const sinceMs = order.runsSinceMs(task) || times.nowMs;
     return minRunMs === 0 || this.#hasCome(sinceMs + minRunMs) ? rule : undefined;
+  }
+
+  /** Whether the group's own placement needs the task, or a mere guess would stop its whole gang. */
+  #mustStay(task: TaskView): boolean {
+    const { forecast } = this.#state;
+    if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return true;
+    return this.#group.offer?.isGuess === true && isNeededByGang(this.#state, task);
   }
 
   /**

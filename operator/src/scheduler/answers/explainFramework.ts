@@ -53,7 +53,8 @@ const NO_TIER =
 const NOTHING_WAITS = 'its REQUEST lists no waiting task';
 const HOW_TO_STATE =
   'to state its demand, set spec.taskSize of the Framework, or send a REQUEST with one entry per waiting task';
-const ONLY_SPARE = 'a guess evicts only spare tasks of roles that are above their fair share';
+const ONLY_SPARE =
+  'a guess evicts only spare tasks of roles that are above their fair share, and stops no gang';
 
 /**
  * Explains, by role, why a framework gets no more offers and why its tasks wait. Returns undefined

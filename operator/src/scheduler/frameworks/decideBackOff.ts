@@ -96,11 +96,12 @@ export function afterUnusedGuess(
   before: RoomBackOff | undefined,
   { role, subject, pool, offered, nowMs }: UnusedGuess,
 ): RoomBackOff {
-  if (before?.search === undefined)
-    return {
-      ...backOffFrom(nowMs, role, before?.attempts ?? 1),
-      search: { ...subject, unused: [] },
-    };
+  if (before?.search === undefined) {
+    // SUPPRESS ends a search and leaves its back-off. That attempt counts too, or an idle framework
+    // would cost a victim with each REVIVE. A record without a duration has been counted.
+    const attempts = before ? before.attempts + Number(before.since !== before.until) : 1;
+    return { ...backOffFrom(nowMs, role, attempts), search: { ...subject, unused: [] } };
+  }
   const { search, attempts } = before;
   // Room that never came is no step, so it does not prolong a search that has begun.
   if (isEmpty(offered) && search.unused.length > 0) return before;

@@ -21,6 +21,7 @@ import {
   frameworkTierOf,
   groupOfNeed,
   type Need,
+  restated,
   type Subscriber,
   statedSizeOf,
   subscriberId,
@@ -232,7 +233,9 @@ export class FrameworkDemand {
     const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
     const isPaused = this.#sources.clock.nowMs() < this.held.assumesFromMs;
     const needs = [...this.#wantedRoles.keys()].flatMap((role) => {
-      const own = held.map(({ need }) => need).filter((need) => need.role === role);
+      const own = held.flatMap(
+        ({ need }) => (need.role === role && restated(need, this.statedSize)) || [],
+      );
       const countOf = ({ source }: Need) =>
         (source === 'probe' ? 1 : this.held.maxOpen) - own.length;
       const client = { member, role, history: this.historyOf(role), stated: this.statedSize };

@@ -89,7 +89,9 @@ export function gatherEvidence(
 
 /** Returns one need for each size of task that a framework without a REQUEST may be waiting for. */
 export function gatherAssumed(sources: FrameworkSources, client: Client): readonly Need[] {
-  if (client.history.hasStopped) return [];
+  // It could never use the room, nor the node that its task would bring.
+  const lacksCapability = Boolean(client.stated?.['gpus']) && !client.member.capabilities.gpu;
+  if (lacksCapability || client.history.hasStopped) return [];
   const { pools } = sources.allocation().lastTotals();
   const isReclaimOn = hasReclaim(sources.allocation().roles());
   const assumed = [...(pools?.keys() ?? [DEFAULT_POOL.name])].flatMap((pool) => {

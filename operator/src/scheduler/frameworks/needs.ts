@@ -12,6 +12,7 @@ import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import {
   add,
   amountOf,
+  equal,
   fits,
   isDevice,
   isEmpty,
@@ -78,6 +79,19 @@ const parseSize = memoize((amounts: NonNullable<FrameworkObject['spec']['taskSiz
 );
 export const statedSizeOf = ({ spec }: FrameworkObject): Resources | undefined =>
   spec.taskSize && parseSize(spec.taskSize);
+
+/**
+ * Returns what a task with held room needs under the current `spec.taskSize`. Returns undefined if the
+ * room is too small for that size: the framework would decline it, and be backed off for that.
+ */
+export function restated(need: Need, size: Resources | undefined): Need | undefined {
+  if (need.source === 'requested') return need;
+  if (size === undefined) return need.source === 'stated' ? { ...need, source: 'assumed' } : need;
+  if (need.source === 'stated' && equal(need.resources, size)) return need;
+  const { onlyGathers: _, ...held } = need;
+  return fits(size, need.resources) ? { ...held, resources: size, source: 'stated' } : undefined;
+}
+
 /** The spec may change while a task waits, so its template is looked up at each use. */
 export const templateOf = ({ spec }: FrameworkObject, task: Pick<RequestedTask, 'template'>) =>
   templateFor(spec.templates, task);
