@@ -13,6 +13,8 @@ type Reclaim = NonNullable<FrameworkObject['status']>['reclaim'];
 export interface FrameworkHabits {
   readonly answerMs?: number;
   readonly sendsNoRequest?: boolean;
+  /** If true, the Framework has `spec.taskSize`. It then sends no REQUEST either. */
+  readonly statesSize?: boolean;
   /** If true, the Framework is production by default. */
   readonly omitsTier?: boolean;
 }
@@ -20,8 +22,12 @@ export interface FrameworkHabits {
 export const habitsOf = (job: object = {}) =>
   'framework' in job ? (job.framework as FrameworkHabits | undefined) : undefined;
 
+/** Whether Mezzo has to guess the size of the framework's tasks. */
+export const isGuessed = (habits?: FrameworkHabits): boolean =>
+  habits?.sendsNoRequest === true && !habits.statesSize;
+
 export const onlyReclaims = (habits?: FrameworkHabits): boolean =>
-  Boolean(habits?.sendsNoRequest ?? habits?.omitsTier);
+  isGuessed(habits) || habits?.omitsTier === true;
 
 function asJob(object: KubeObject): KubeObject {
   const { metadata, status: { reclaim } = {} } = object as FrameworkObject;

@@ -68,6 +68,9 @@ export class StoryFramework extends PretendFramework {
     const spec = {
       principal: ALICE.name,
       ...(!this.isRevocable && !plan.framework?.omitsTier && { tier }),
+      ...(plan.framework?.statesSize && {
+        taskSize: { cpus: String(cpus), mem: `${1024 * memGi}Mi`, ...(gpus && { gpus }) },
+      }),
       templates: [{ name: 'main', podTemplate: buildPodTemplate(plan) }],
     };
     const metadata = this.#want(plan.instances);

@@ -1,3 +1,4 @@
+import { isGuessed } from '../frameworkJobs.ts';
 import { copiesIn } from '../safety/facts/amounts.ts';
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import {
@@ -13,6 +14,7 @@ import {
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
 import { guarantee, used } from './entitlements.ts';
+import { breaksGang, takesCoveredTask } from './guesses.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
@@ -46,6 +48,7 @@ export const reclaim: SharingOracle = {
     const victims = records.flatMap(({ tasks }) => tasks);
     const standings = standingsOf(decision, victims, job, 'may');
     const rest = dropping(scene, (pod) => victims.includes(pod));
+    if (isGuessed(job.framework)) yield* judgeGuess(decision, victims);
     let isLastResort = false;
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
@@ -119,6 +122,12 @@ export const reclaim: SharingOracle = {
     if (isKept) yield `a ${job.tier} task gets a guarantee that cannot be taken back from it`;
   },
 };
+
+/** `swarm/judges/judgeEssential.ts` checks that a guess takes no essential task. */
+function* judgeGuess({ scene, job }: Decision, victims: readonly LivePod[]) {
+  if (takesCoveredTask(scene, job, victims)) yield 'a guess takes a task within a fair share';
+  if (breaksGang(scene, victims)) yield 'a guess breaks a gang';
+}
 
 /**
  * A gang has run as long as `minCount` of its members. The unready Pod of a stalled rollout has no

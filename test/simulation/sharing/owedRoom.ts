@@ -1,8 +1,9 @@
-import { onlyReclaims } from '../frameworkJobs.ts';
+import { isGuessed, onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { outranks, ranksAbove } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
 import { COVERS } from './entitlements.ts';
+import { isOwedToGuess } from './guesses.ts';
 import { type Past, SLACK_SECONDS, type Suspicion } from './oracle.ts';
 import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
 import {
@@ -97,6 +98,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       isCandidate: (pod) =>
         pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
       mayGoTogether: (set) =>
+        (!isGuessed(job.framework) || isOwedToGuess(scene, job, set)) &&
         (right === 'guarantee' ||
           !(
             mayFairSharesPause(moment) ||

@@ -259,6 +259,29 @@
   replacement: ''
   scenario: swarm
 
+- name: taskSizeIsIgnored
+  bug: Mezzo guesses although the Framework has spec.taskSize
+  file: scheduler/frameworks/needs.ts
+  text: spec.taskSize && parseSize(spec.taskSize);
+  replacement: undefined;
+  scenario: swarm
+
+- name: guessTakesEssential
+  bug: a guess evicts an essential task
+  file: placement/preemption/rights.ts
+  text: (isEssential(victim.grade) || !taker.isBorrowed(victim))
+  replacement: '!taker.isBorrowed(victim)'
+  scenario: swarm
+  caughtBy: 'essential: a guess takes an essential task'
+
+- name: guessHasLastResort
+  bug: a guess has the rights of a stated size, and evicts a task within its role's share
+  file: scheduler/frameworks/needs.ts
+  text: "      isGuess,"
+  replacement: "      isGuess: false,"
+  scenario: sharing
+  caughtBy: 'reclaim: a guess takes a task within a fair share'
+
 - name: budgetFrameworkBorrows
   bug: a framework under a budget borrows a guarantee
   file: scheduler/frameworks/needs.ts

@@ -30,3 +30,13 @@ export const drawFrameworks = (author: Author, actions: readonly Action[]): read
     const fields = Object.entries(action).filter(([field]) => !ONLY_OF_JOBS.test(field));
     return { ...Object.fromEntries(fields), framework: drawHabits(author, action.tier) } as Action;
   });
+
+/** Lets some frameworks state `spec.taskSize` in place of their REQUEST. That size is never revocable. */
+export const drawStatedSizes = (author: Author, actions: readonly Action[]): readonly Action[] =>
+  actions.map((action) => {
+    if (action.kind !== 'framework' && action.kind !== 'job') return action;
+    const { framework, tier } = action;
+    if (!framework || framework.sendsNoRequest || tier === 'revocable' || !author.chance(0.2))
+      return action;
+    return { ...action, framework: { ...framework, sendsNoRequest: true, statesSize: true } };
+  });

@@ -3,7 +3,7 @@ import type { Action, Story } from '../story.ts';
 import { Author, REST, wait } from './author.ts';
 import { drawAdditions } from './drawAdditions.ts';
 import { drawDuel } from './drawDuel.ts';
-import { drawFrameworks } from './drawFrameworks.ts';
+import { drawFrameworks, drawStatedSizes } from './drawFrameworks.ts';
 import { drawHalfLives } from './drawHalfLives.ts';
 import { drawNight } from './drawNight.ts';
 import { drawStandoff } from './drawStandoff.ts';
@@ -27,7 +27,7 @@ import { drawCron } from './work.ts';
  * 1. An opening builds a cluster that is full or fragmented.
  * 2. In each of one or two contests, new work needs room, and events disturb it.
  * 3. Endings ask the questions that need a cluster at rest.
- * 4. Some jobs become frameworks. That has its own random numbers, so the rest of the story stays.
+ * 4. Some jobs become frameworks, and some of these state a size. That has its own random numbers, so the rest of the story stays.
  * 5. Some levels get a half-life, likewise.
  * 6. Additions bring further kinds of work, broken rollouts and long waits, likewise.
  */
@@ -75,9 +75,10 @@ function drawWithFixedWeights(
   ];
   const story = { ...settings(author), actions };
   const second = new Author(createSeededRng(`${seed}/frameworks`), { throughFrameworks });
+  const sizes = new Author(createSeededRng(`${seed}/task-sizes`), {});
   return story.reference === 'untidy'
     ? story
-    : { ...story, actions: drawFrameworks(second, actions) };
+    : { ...story, actions: drawStatedSizes(sizes, drawFrameworks(second, actions)) };
 }
 
 function pause(author: Author): Action {

@@ -1,3 +1,4 @@
+import { isGuessed } from '../../frameworkJobs.ts';
 import { isGated } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { namesIn } from '../../safety/facts/amounts.ts';
@@ -5,6 +6,7 @@ import type { Facts } from '../../safety/facts/facts.ts';
 import { isOperator, isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
 import { burstOf, passesBursts } from '../../sharing/bursts.ts';
+import { isOwedToGuess } from '../../sharing/guesses.ts';
 import { mayBorrow, placing } from '../../sharing/room.ts';
 import {
   activeTasks,
@@ -62,7 +64,7 @@ function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
         role === job.role && consumed(part, role, unit) + wanted <= (guarantees[unit] ?? 0),
     );
   const guaranteed = guaranteesIn(scene);
-  const after = dropping(scene, (pod) => {
+  const borrowers = scene.pods.filter((pod) => {
     const owner = ownerOf(scene, pod);
     if (!owner || !isPlainVictim(rest, pod) || namesIn(pod.reserved).length > 0) return false;
     return (
@@ -70,11 +72,22 @@ function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
       guaranteed.every(({ role }) => !branch(owner.role, job.role).includes(role))
     );
   });
-  return canStart(
-    rest,
-    demand,
-    after,
-    (agent) => covers(scene) || covers(onlyPool(scene, poolOf(agent).name)),
+  const victimsOn = (node: string): readonly LivePod[] => {
+    const victims: LivePod[] = [];
+    for (const pod of borrowers.filter((each) => each.node === node))
+      if (isOwedToGuess(scene, job, [...victims, pod])) victims.push(pod);
+    return victims;
+  };
+  const choices = isGuessed(job.framework)
+    ? scene.agents.map(({ name }) => victimsOn(name))
+    : [borrowers];
+  return choices.some((victims) =>
+    canStart(
+      rest,
+      demand,
+      dropping(scene, (pod) => victims.includes(pod)),
+      (agent) => covers(scene) || covers(onlyPool(scene, poolOf(agent).name)),
+    ),
   );
 }
 
@@ -131,7 +144,7 @@ function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
 }
 
 const mayMoveFor = ({ run }: Rest, { job: { mayPreempt, tier, framework } }: Demand): boolean =>
-  run.story.moves === true && mayPreempt && tier !== 'revocable' && !framework?.sendsNoRequest;
+  run.story.moves === true && mayPreempt && tier !== 'revocable' && !isGuessed(framework);
 
 /** Returns a task whose move would start the demand. A job gets three attempts an hour. */
 function helperOf(rest: Rest, demand: Demand): LivePod | undefined {
