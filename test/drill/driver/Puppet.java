@@ -158,7 +158,9 @@ public class Puppet implements Scheduler {
 
   public void statusUpdate(SchedulerDriver from, TaskStatus status) {
     lastUpdate = status;
-    called("status", status.getTaskId().getValue() + " " + status.getState());
+    // Spark looks up the agent of each update, and fails if there is none.
+    String lack = status.hasSlaveId() ? "" : " without an agent";
+    called("status", status.getTaskId().getValue() + " " + status.getState() + lack);
   }
 
   public void frameworkMessage(SchedulerDriver from, ExecutorID executor, SlaveID agent, byte[] data) {

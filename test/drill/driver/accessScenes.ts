@@ -91,4 +91,17 @@ const redirects: Scene = async (stage) => {
   leader.close();
 };
 
-export const ACCESS_SCENES = { addresses, tokens, basic, redirects };
+/** Behind a Service, SUBSCRIBE may reach the leader, and a later call the standby. */
+const redirectedCalls: Scene = async (stage) => {
+  const puppet = await stage.offered();
+  const leader = await new Relay(stage.sandbox.url).listen();
+  const location = `//127.0.0.1:${leader.port}/api/v1/scheduler`;
+  stage.relay.decide = () => ({ status: 307, location });
+  puppet.send('launch a');
+  await until(() => leader.count('ACKNOWLEDGE') > 1 || puppet.log.includes('answered with'));
+  stage.check('tasks after a 307 for their launch', await stage.runningTasks(), 'a');
+  stage.check('later calls to the standby', stage.relay.count('ACKNOWLEDGE'), 0);
+  leader.close();
+};
+
+export const ACCESS_SCENES = { addresses, tokens, basic, redirects, redirectedCalls };

@@ -29,8 +29,8 @@ public final class Call {
   private static final int UUID_OF_TASK_STATUS = 11;
 
   final Type type;
-  /** The tasks that this call launches. */
-  final List<TaskID> tasks = new ArrayList<>();
+  /** The tasks that this call launches. Each names its agent: Spark fails on an update without. */
+  final List<TaskStatus> tasks = new ArrayList<>();
   private final Message body;
 
   Call(Type type, Message body) {
@@ -55,7 +55,10 @@ public final class Call {
     for (Offer.Operation operation : operations) {
       List<TaskInfo> launched = new ArrayList<>(operation.getLaunch().getTaskInfosList());
       launched.addAll(operation.getLaunchGroup().getTaskGroup().getTasksList());
-      for (TaskInfo task : launched) call.tasks.add(task.getTaskId());
+      for (TaskInfo task : launched) {
+        call.tasks.add(TaskStatus.newBuilder().setTaskId(task.getTaskId())
+            .setSlaveId(task.getSlaveId()).setState(TaskState.TASK_STAGING).build());
+      }
     }
     return call;
   }

@@ -3,12 +3,11 @@ package dev.mezzo.driver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.mesos.Protos.TaskID;
-import org.apache.mesos.Protos.TaskState;
 import org.apache.mesos.Protos.TaskStatus;
 
 /**
@@ -22,7 +21,7 @@ final class Sender {
   private final ExecutorService thread = Threads.newQueue("mezzo-calls");
   private final Session session;
   /** Tasks whose launch was sent, and that have had no update yet. */
-  private final Set<TaskID> unconfirmed = ConcurrentHashMap.newKeySet();
+  private final Map<TaskID, TaskStatus> unconfirmed = new ConcurrentHashMap<>();
 
   Sender(Session session) {
     this.session = session;
@@ -39,7 +38,7 @@ final class Sender {
 
   /** Asks for the tasks whose launch may have been lost with the previous leader. */
   void onSubscribed(Subscription subscription) {
-    thread.execute(() -> reconcile(new ArrayList<>(unconfirmed), subscription));
+    thread.execute(() -> reconcile(new ArrayList<>(unconfirmed.values()), subscription));
   }
 
   /** Waits until the earlier calls are sent, and ends the thread. Returns false at the timeout. */
@@ -49,7 +48,7 @@ final class Sender {
   }
 
   private void deliver(Call call, Subscription subscription) {
-    unconfirmed.addAll(call.tasks);
+    for (TaskStatus task : call.tasks) unconfirmed.put(task.getTaskId(), task);
     while (subscription != null && subscription.isOpen()) {
       try {
         String answer = subscription.post(call);
@@ -85,12 +84,8 @@ final class Sender {
     return call.type != Call.Type.ACCEPT && call.type != Call.Type.MESSAGE;
   }
 
-  private void reconcile(List<TaskID> tasks, Subscription subscription) {
-    List<TaskStatus> statuses = new ArrayList<>();
-    for (TaskID task : tasks) {
-      statuses.add(TaskStatus.newBuilder().setTaskId(task).setState(TaskState.TASK_STAGING).build());
-    }
+  private void reconcile(List<TaskStatus> tasks, Subscription subscription) {
     // An empty list would ask for all tasks.
-    if (!statuses.isEmpty()) deliver(Call.reconcile(statuses), subscription);
+    if (!tasks.isEmpty()) deliver(Call.reconcile(tasks), subscription);
   }
 }

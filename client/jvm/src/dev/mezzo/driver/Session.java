@@ -189,8 +189,8 @@ public final class Session {
   }
 
   private void endTasks(Call call, TaskState state, Reason reason, String message) {
-    for (TaskID task : call.tasks) {
-      onUpdate(TaskStatus.newBuilder().setTaskId(task).setState(state).setReason(reason)
+    for (TaskStatus task : call.tasks) {
+      onUpdate(task.toBuilder().setState(state).setReason(reason)
           .setSource(TaskStatus.Source.SOURCE_MASTER).setMessage(message)
           .setTimestamp(System.currentTimeMillis() / 1000.0).build());
     }

@@ -23,7 +23,7 @@ final class Subscriber implements Runnable {
   private static final int ERROR = 7;
 
   private static final int MISSED_HEARTBEATS = 5;
-  private static final int MAX_REDIRECTS = 9;
+  static final int MAX_REDIRECTS = 9;
   private static final int MIN_PAUSE_MS = 250;
   private static final int MAX_PAUSE_MS = 4_000;
 

@@ -20,7 +20,8 @@ final class Subscription {
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Endpoint endpoint;
-  private final URI leader;
+  /** Where calls go. If it is the address of the Service, a call may reach a standby. */
+  private URI leader;
   private final HttpConnection stream;
   private final String streamId;
   private final FrameworkID framework;
@@ -43,6 +44,21 @@ final class Subscription {
 
   /** Returns the status and the text of the answer, such as "202". Only one thread may call it. */
   String post(Call call) throws IOException {
+    for (int redirects = 0; ; redirects++) {
+      HttpResponse response = postOnce(call);
+      String answer = response.readText();
+      if (response.status == 307 && redirects < Subscriber.MAX_REDIRECTS) {
+        leader = leader.resolve(response.headers.getOrDefault("Location", ""));
+        continue;
+      }
+      if (response.status < 300 && !"close".equalsIgnoreCase(response.headers.get("Connection"))) {
+        reusableUntilNanos = System.nanoTime() + MAX_IDLE_NANOS;
+      }
+      return answer;
+    }
+  }
+
+  private HttpResponse postOnce(Call call) throws IOException {
     String authorization;
     try {
       authorization = endpoint.authorization();
@@ -58,12 +74,7 @@ final class Subscription {
       throw new NotSentException(e);
     }
     reusableUntilNanos = System.nanoTime();
-    HttpResponse response = calls.post(call.encode(framework), authorization, streamId);
-    String answer = response.readText();
-    if (response.status < 300 && !"close".equalsIgnoreCase(response.headers.get("Connection"))) {
-      reusableUntilNanos = System.nanoTime() + MAX_IDLE_NANOS;
-    }
-    return answer;
+    return calls.post(call.encode(framework), authorization, streamId);
   }
 
   void close() {
