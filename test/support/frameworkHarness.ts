@@ -150,6 +150,8 @@ export class FrameworkHarness {
   readonly clock: Clock;
   scheduling: HandScheduling;
   hub: FrameworkHub;
+  /** Whether failed Pods stay for their logs. It takes effect with `restart`. */
+  keepsPods = false;
   readonly #config: FrameworkHubConfig;
   #stopFeeds: (() => void)[] = [];
 
@@ -204,6 +206,7 @@ export class FrameworkHarness {
       rng: createSeededRng('frameworks'),
       log: judgedLog(this.api.clock),
       config: { ...this.#config, epoch },
+      keepsPods: this.keepsPods,
     });
   }
 

@@ -7,6 +7,7 @@ import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isMarkedAsTask, ownerOf } from './jobOfPod.ts';
+import { isLingering, isWindingDown } from './program.ts';
 import { taskViewOf } from './taskView.ts';
 import { otherFinalizersOf } from './terminating.ts';
 
@@ -44,6 +45,16 @@ export const isWorthKeeping = (pod: Pod): boolean =>
   (isOfRun(pod) || hasFailed(pod)) &&
   hasLog(pod) &&
   !holdsSomething(pod);
+
+/**
+ * True if the Pod lacks only its final phase to be worth keeping. A kubelet reports the end of the
+ * last container first, and the phase a second or two later.
+ */
+export const willBeWorthKeeping = (pod: Pod): boolean =>
+  !hasFinalPhase(pod) &&
+  isWindingDown(pod) &&
+  !isLingering(pod) &&
+  isWorthKeeping({ ...pod, status: { ...pod.status, phase: 'Failed' } });
 
 /** `namespace/uid` of the Pod's job or Framework. The orphans of a namespace share one key. */
 export const ownerKeyOf = ({ metadata }: KubeObject): string =>

@@ -1,10 +1,15 @@
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { launchFailureOf } from '../../../tasks/containerFacts.ts';
 import { LAUNCH_FAILED_PREFIX } from '../../../tasks/endCause.ts';
+import { willBeWorthKeeping } from '../../../tasks/keptPod.ts';
 import type { PodWriter } from './podWriter.ts';
 
-/** Deletes a Pod whose updates are no longer needed. A running Pod gets its grace period. */
+/**
+ * Deletes a Pod whose updates are no longer needed. A running Pod gets its grace period. A failed
+ * Pod is left until its next change brings the final phase, so that it can stay for its log.
+ */
 export function releasePod(writer: Pick<PodWriter, 'request'>, pod: Pod): void {
+  if (willBeWorthKeeping(pod)) return;
   const { finalizers, deletionTimestamp } = pod.metadata;
   if (deletionTimestamp === undefined || (finalizers?.length ?? 0) > 0)
     writer.request(pod, { release: true });

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { frameworkId } from '../../../../../common/model/ids.ts';
+import { LABEL } from '../../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { ContainerStatus, Pod } from '../../../../../common/schema/kubeObjects.ts';
@@ -83,6 +84,21 @@ test('a lost container counts as having run, even before the acknowledgement is 
   report({ phase: 'Failed', containerStatuses: [{ name: 'task', state: { terminated } }] });
   await clock.settle();
   expect(lastOf(who, 'web')?.reason).toBe('REASON_EXECUTOR_TERMINATED');
+});
+
+test('a Pod stays for its log if its failure is acknowledged before the kubelet sets the phase', async () => {
+  all.keepsPods = true;
+  all.restart();
+  const who = await all.subscribe();
+  create(taskToPod(parsedTask('web', {}), contextOf(who)));
+  const containerStatuses = [exits('task', 1)];
+  report({ phase: 'Running', containerStatuses });
+  await clock.settle();
+  await acknowledgeAll(who);
+  expect(lastOf(who, 'web')?.state).toBe('TASK_FAILED');
+  report({ phase: 'Failed', containerStatuses });
+  await clock.settle();
+  expect(stored().metadata).toMatchObject({ labels: { [LABEL.kept]: '0' } });
 });
 
 describe('health', () => {
