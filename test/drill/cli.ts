@@ -29,6 +29,7 @@ import { readers } from './readers.ts';
 import { restore } from './restore.ts';
 import { secondDay } from './secondDay/secondDay.ts';
 import { soak } from './soak/soak.ts';
+import { sparkFlink } from './sparkFlink/sparkFlink.ts';
 import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA, OPENSEARCH } from './stores/stores.ts';
@@ -67,6 +68,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   'second-day': secondDay,
   soak,
   spark,
+  'spark-flink': sparkFlink,
   stage,
   training,
   unchanged,

@@ -1,19 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LABEL } from '../../../common/model/labels.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import {
-  type ChartCluster,
-  killInPod,
-  NAMESPACE,
-  startChartCluster,
-} from '../../e2e/chart/cluster.ts';
+import { type ChartCluster, killInPod, startChartCluster } from '../../e2e/chart/cluster.ts';
 import { atMost, between, type Drill, equal, type Finding } from '../drill.ts';
 import { type ExampleRun, watchRun } from '../guests/exampleDrill.ts';
 import {
   everSeen,
-  heldCpuMillis,
   inNamespace,
   isEvicted,
   isRunning,
@@ -27,24 +19,13 @@ import {
   installSweep,
   WEB_CPU_MILLIS,
 } from './install.ts';
+import { findLeader, isFull, isTask, isWeb, NODES, runningCpuMillis } from './sharedCluster.ts';
 
 const ITEMS = Array.from({ length: 40 }, (_, index) => `item${index + 10}`);
-const NODES = ['mezzo-node-1', 'mezzo-node-2'];
-const NODE_CPU_MILLIS = 2_000;
 /** Longer than `afterSeconds`, so that a needless eviction would show. */
 const SETTLE_MS = 40_000;
 
-const isTask: PodFilter = ({ metadata }) => metadata.labels?.[LABEL.framework] !== undefined;
 const isWorker: PodFilter = (pod) => inNamespace('work-queue')(pod) && isTask(pod);
-const isWeb = inNamespace('shop');
-const runningCpuMillis = (pods: readonly Pod[], filter: PodFilter): number =>
-  heldCpuMillis(pods.filter(isRunning).filter(filter));
-const isFull = (pods: readonly Pod[]): boolean =>
-  NODES.every(
-    (node) =>
-      runningCpuMillis(pods, ({ spec }) => spec.nodeName === node) >
-      NODE_CPU_MILLIS - WEB_CPU_MILLIS,
-  );
 
 const inQueue = ({ kubectl }: ExampleRun, command: string): Promise<string> =>
   kubectl([
@@ -90,21 +71,13 @@ async function survive(
 ): Promise<readonly Finding[]> {
   const runs = () => readFileSync(join(folder, 'runs'), 'utf8').trim().split('\n');
   const end = (id: string) => writeFileSync(join(folder, `end-${id}`), '');
-  const kill = (program: string, isNamed: (name: string) => boolean) => {
-    const pod = run.history.at(-1)?.pods.find(({ metadata }) => isNamed(metadata.name));
-    return killInPod(cluster, pod?.metadata.uid ?? '', program);
+  const program = () => {
+    const pod = run.history
+      .at(-1)
+      ?.pods.find(({ metadata }) => metadata.name.startsWith('scheduler-'));
+    return killInPod(cluster, pod?.metadata.uid ?? '', 'main.mjs');
   };
-  const program = () => kill('main.mjs', (name) => name.startsWith('scheduler-'));
-  const leader = async () => {
-    const holders = await run.kubectl([
-      'get',
-      'lease',
-      '-n',
-      NAMESPACE,
-      '--output=jsonpath={..holderIdentity}',
-    ]);
-    await kill('operator.mjs', (name) => holders.includes(name));
-  };
+  const leader = async () => (await findLeader(cluster, run)).kill();
   const both = () => leader().then(program);
   for (const [name, outage] of Object.entries({ program, leader, both })) {
     const before = runs();

@@ -32,7 +32,7 @@ const running = (pods: readonly Pod[], filter: PodFilter): number =>
 export const spark = exampleDrill({
   judges:
     'examples/spark stays within its limit, shares with a service by weight, loses executors to a production job, and ends with the right result',
-  image: sparkImage,
+  image: () => sparkImage('4.3.0'),
   async play(run) {
     await run.kubectl(['apply', exampleFile('spark/roles.yaml')]);
     const findings: Finding[] = [];
