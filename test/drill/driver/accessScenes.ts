@@ -104,4 +104,22 @@ const redirectedCalls: Scene = async (stage) => {
   leader.close();
 };
 
-export const ACCESS_SCENES = { addresses, tokens, basic, redirects, redirectedCalls };
+/** For a moment after a change of leader, a standby may still name the former one. */
+const outdatedRedirect: Scene = async (stage) => {
+  const puppet = await stage.offered();
+  const former = await new Relay(stage.sandbox.url).listen();
+  stage.relay.once('ACCEPT', { status: 307, location: `//127.0.0.1:${former.port}/` });
+  former.close();
+  puppet.send('launch a');
+  await puppet.next('status a TASK_RUNNING');
+  stage.check('tasks after a 307 to a leader that is gone', await stage.runningTasks(), 'a');
+};
+
+export const ACCESS_SCENES = {
+  addresses,
+  tokens,
+  basic,
+  redirects,
+  redirectedCalls,
+  outdatedRedirect,
+};

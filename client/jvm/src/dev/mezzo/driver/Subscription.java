@@ -20,19 +20,22 @@ final class Subscription {
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Endpoint endpoint;
-  /** Where calls go. If it is the address of the Service, a call may reach a standby. */
-  private URI leader;
+  /** Where SUBSCRIBE worked. If it is the address of the Service, a call may reach a standby. */
+  private final URI leader;
   private final HttpConnection stream;
   private final String streamId;
   private final FrameworkID framework;
   private volatile boolean isOpen = true;
   private volatile HttpConnection calls;
+  /** Where calls go: the target of the last redirect, for as long as it can be reached. */
+  private URI target;
   private long reusableUntilNanos = System.nanoTime();
 
   Subscription(
       Endpoint endpoint, URI leader, HttpConnection stream, String streamId, FrameworkID framework) {
     this.endpoint = endpoint;
     this.leader = leader;
+    this.target = leader;
     this.stream = stream;
     this.streamId = streamId;
     this.framework = framework;
@@ -48,7 +51,7 @@ final class Subscription {
       HttpResponse response = postOnce(call);
       String answer = response.readText();
       if (response.status == 307 && redirects < Subscriber.MAX_REDIRECTS) {
-        leader = leader.resolve(response.headers.getOrDefault("Location", ""));
+        target = target.resolve(response.headers.getOrDefault("Location", ""));
         continue;
       }
       if (response.status < 300 && !"close".equalsIgnoreCase(response.headers.get("Connection"))) {
@@ -64,13 +67,14 @@ final class Subscription {
       authorization = endpoint.authorization();
       if (System.nanoTime() - reusableUntilNanos >= 0) {
         if (calls != null) calls.close();
-        calls = endpoint.connect(leader);
+        calls = endpoint.connect(target);
       }
       if (!isOpen) {
         calls.close();
         throw new IOException("the subscription has ended");
       }
     } catch (IOException e) {
+      target = leader;
       throw new NotSentException(e);
     }
     reusableUntilNanos = System.nanoTime();
