@@ -1,3 +1,5 @@
+import { isGuessed } from '../frameworkJobs.ts';
+import { readAmounts } from '../safety/facts/amounts.ts';
 import { freeOn } from '../untidy/books.ts';
 import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
 import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
@@ -169,6 +171,12 @@ function freePlacesElsewhere(scene: Scene, gatherer: SharedJob, node: string): n
     .reduce((sum, count) => sum + count, 0);
 }
 
+/** A guess holds the size that Mezzo tries, which may be less than the framework's task. */
+const heldCpus = (job: SharedJob): number =>
+  isGuessed(job.framework)
+    ? Math.min(cpus(job), readAmounts(job.status.gathering?.resources).cpus ?? 0)
+    : cpus(job);
+
 export const holds: SharingOracle = {
   *onLaunch({ scene, job, pod }) {
     const agent = scene.agents.find(({ name }) => name === pod.node);
@@ -182,7 +190,10 @@ export const holds: SharingOracle = {
       const started = activeTasks(scene, gatherer).filter(({ node }) => node === pod.node).length;
       const places = gatherer.places.filter((name) => name === pod.node).length - started;
       const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
-      if (left >= Math.min(places, lacking) * cpus(gatherer) || scene.nowMs - sinceMs < NOTICE_MS)
+      if (
+        left >= Math.min(places, lacking) * heldCpus(gatherer) ||
+        scene.nowMs - sinceMs < NOTICE_MS
+      )
         continue;
       if (hasOlderOffer({ scene, job }, sinceMs)) continue;
       if (!mayTakeHeldRoom(scene, job, gatherer) && !isBackfill(scene, job, gatherer))

@@ -137,10 +137,17 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
   const owner = ownerOf(scene, victim);
   const { minRunSeconds } = policyBetween(scene, taker.role, owner?.role ?? '');
   const hasRun = (pod: LivePod): boolean => ageSeconds(scene, pod) >= minRunSeconds;
+  // The decisions of one pass all see the gang as it was before the first of them.
+  const takenNow = scene.jobs
+    .flatMap((job) => (job === taker ? [] : openRecords(job)))
+    .filter(({ startedAt }) => scene.nowMs - Date.parse(startedAt) < 1000)
+    .flatMap(({ victims }) => victims.filter(({ job }) => job.endsWith(`/${owner?.name}`)))
+    .map(({ pod }) => ({ ...victim, name: pod.slice(pod.indexOf('/') + 1) }));
+  const members = owner?.gang ? [...activeTasks(scene, owner), ...takenNow] : [];
   return (
     hasRun(victim) ||
     (owner?.rollout?.stalledReplicas !== undefined && victim.state === 'starting') ||
-    (owner?.gang !== undefined && activeTasks(scene, owner).filter(hasRun).length >= quorum(owner))
+    (owner?.gang !== undefined && members.filter(hasRun).length >= quorum(owner))
   );
 }
 

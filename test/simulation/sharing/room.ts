@@ -157,5 +157,7 @@ export const afterAdhocTasks = (scene: Scene, job: SharedJob): Scene =>
     const owner = ownerOf(scene, pod);
     // Nobody waits for the burst of another role.
     if (burstOf(owner) && owner?.role !== job.role) return false;
+    // A framework counts as a service until one of its tasks has finished.
+    if (owner?.framework && owner.finished === 0) return false;
     return pod.task?.job !== job.name && owner?.isAdhoc !== false;
   });

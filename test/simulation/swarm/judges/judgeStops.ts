@@ -137,6 +137,17 @@ function hasWithdrawn({ frameworks }: Run, job: KubeObject, sinceMs: number): bo
   );
 }
 
+/**
+ * The places of a gang are searched again as a whole after a framework's warning, also those whose
+ * victims needed no warning and are gone. Source: docs/reference/scheduling-rules.md.
+ */
+const sparesWarnedTask = (facts: Facts, owner: KubeObject, startedAt: string): boolean =>
+  recordsOf((owner as ServiceJobObject).status?.gathering?.phase === 'Starting' ? owner : undefined)
+    .filter((record) => record.startedAt === startedAt && record.phase === 'Abandoned')
+    .flatMap(({ victims }) => victims)
+    .flatMap(({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? [])
+    .some((victim) => !stopIntent(victim) && habitsOf(facts.jobs.get(victim.owner ?? '')?.latest));
+
 /** When each owner last went from no serving Pod to one. */
 type Recoveries = ReadonlyMap<string | undefined, number>;
 
@@ -175,6 +186,8 @@ function judgeOutcome(
       message?.includes('no longer needed') && hasWithdrawn(run, owner, sinceMs),
     'a Deployment that was down serves again, and withdraws its waiting Pod':
       message?.includes('no longer needed') && hasRecovered(facts, owner, recoveries, sinceMs),
+    'a gang spares a warned task, because room has come free':
+      message?.includes('room has come free') && sparesWarnedTask(facts, owner, startedAt),
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
       (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
