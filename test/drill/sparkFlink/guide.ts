@@ -7,6 +7,7 @@ import { faultOf, type Notes, type Step, stepsOf } from '../guideSteps.ts';
 const PAGE = 'docs/guide/spark-and-flink.md';
 const NOTES: Notes = {
   commands: { 'docker build…': { why: 'there is no registry; `flinkImage` stands in' } },
+  leftOut: { 'When it does not start': 'its commands need a fault' },
 };
 
 /** The headings of the guide whose commands the drill runs. */
