@@ -47,7 +47,8 @@ export class StoryFramework extends PretendFramework {
   readonly #reported = new Set<string>();
   readonly #killed = new Set<string>();
   readonly #offers = new Map<string, Offer>();
-  #finished = 0;
+  /** A new leader repeats the updates whose acknowledgement was not stored. */
+  readonly #finished = new Set<string>();
   #generation = 0;
   #requestedMs = -Infinity;
   #leader: Operator | undefined;
@@ -131,13 +132,13 @@ export class StoryFramework extends PretendFramework {
     const { task_id, state } = event.update.status;
     this.#reported.add(task_id.value);
     // A task that returns with its node may have been replaced.
-    if (state === 'TASK_RUNNING' && this.#ended.delete(task_id.value)) {
+    if (state === 'TASK_RUNNING' && !this.#finished.has(task_id.value) && this.#ended.delete(task_id.value)) {
       if (this.wanted > 0) this.withdrawnMs = this.#api.clock.monotonicMs();
       this.#recount();
     }
     if (!ENDED.test(state) || this.#ended.has(task_id.value)) return;
     this.#ended.add(task_id.value);
-    if (state === 'TASK_FINISHED' && this.plan.isAdhoc) this.#finished += 1;
+    if (state === 'TASK_FINISHED' && this.plan.isAdhoc) this.#finished.add(task_id.value);
     this.#recount();
   }
 
@@ -174,7 +175,7 @@ export class StoryFramework extends PretendFramework {
 
   #recount(): void {
     const live = [...this.taskIds].filter((id) => !this.#ended.has(id));
-    const left = Math.max(0, this.instances - this.#finished);
+    const left = Math.max(0, this.instances - this.#finished.size);
     for (const id of live.slice(left)) this.#killed.add(id);
     this.wanted = Math.max(0, left - live.length);
     this.#requestedMs = -Infinity;
