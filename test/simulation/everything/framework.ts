@@ -132,7 +132,11 @@ export class StoryFramework extends PretendFramework {
     const { task_id, state } = event.update.status;
     this.#reported.add(task_id.value);
     // A task that returns with its node may have been replaced.
-    if (state === 'TASK_RUNNING' && !this.#finished.has(task_id.value) && this.#ended.delete(task_id.value)) {
+    if (
+      state === 'TASK_RUNNING' &&
+      !this.#finished.has(task_id.value) &&
+      this.#ended.delete(task_id.value)
+    ) {
       if (this.wanted > 0) this.withdrawnMs = this.#api.clock.monotonicMs();
       this.#recount();
     }

@@ -151,6 +151,16 @@ function hasFailedEverywhere({ facts }: Rest, job: SharedJob): boolean {
   return new Set(failed.map(instanceOf)).size >= job.instances;
 }
 
+/** The default of `update.maxWaitSeconds`. */
+const MAX_WAIT_MS = 3_600_000;
+
+/** An update fails for good after an hour without room. The status may say so only of a template that old. */
+function hasWaitedInVain({ facts }: Rest, job: SharedJob): boolean {
+  const versions = facts.jobs.get(objectOf(facts, job)?.metadata.uid ?? '');
+  const specs = (versions?.since(facts.nowMs - MAX_WAIT_MS) ?? []) as ServiceJobObject[];
+  return describe(job).includes('(maxWaitSeconds)') && new Set(specs.map(templateOf)).size === 1;
+}
+
 function faultOfService(rest: Rest, job: SharedJob): Verdict['fault'] {
   const { scene } = rest;
   const missing = waitingCount(scene, job);
@@ -164,6 +174,7 @@ function faultOfService(rest: Rest, job: SharedJob): Verdict['fault'] {
   const goesOn =
     old.length > 0 &&
     !hasFailedEverywhere(rest, job) &&
+    !hasWaitedInVain(rest, job) &&
     !isPausedForDeadNodes(rest.facts, objectOf(rest.facts, job) as ServiceJobObject);
   const room = goesOn && roomOfUpdate(rest, job, old);
   return room && `an update does not use ${room}`;
