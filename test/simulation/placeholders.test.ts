@@ -262,8 +262,7 @@ test.each([
   'a taskSize with a GPU asks for $nodes nodes with $capabilities',
   async ({ capabilities, nodes }) => {
     const world = await start([]);
-    const framework = new PretendFramework(world.clock, 'batch');
-    framework.capabilities.push(...capabilities);
+    const framework = Object.assign(new PretendFramework(world.clock, 'batch'), { capabilities });
     await Promise.all([framework.subscribe(world.leader.operator), world.pass(1)]);
     const spec = { taskSize: { cpus: 1, mem: '64Mi', gpus: 1 } };
     for (const { metadata } of world.api.all(FRAMEWORKS))
