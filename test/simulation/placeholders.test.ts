@@ -262,7 +262,8 @@ test.each([
   'a taskSize with a GPU asks for $nodes nodes with $capabilities',
   async ({ capabilities, nodes }) => {
     const world = await start([]);
-    const framework = Object.assign(new PretendFramework(world.clock, 'batch'), { capabilities });
+    const framework = new PretendFramework(world.clock, 'batch');
+    Object.assign(framework, { capabilities: ['MULTI_ROLE', ...capabilities] });
     await Promise.all([framework.subscribe(world.leader.operator), world.pass(1)]);
     const spec = { taskSize: { cpus: 1, mem: '64Mi', gpus: 1 } };
     for (const { metadata } of world.api.all(FRAMEWORKS))
