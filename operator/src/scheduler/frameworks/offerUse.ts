@@ -49,6 +49,8 @@ export class OfferUse {
     if (member === undefined || this.#overdue.has(offer)) return undefined;
     if (this.#owner.hasRequested())
       return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
+    // No task is assumed in a role that the framework has suppressed since the offer.
+    if (member.suppressedRoles?.includes(role)) return undefined;
     const client = { member, role, history, stated: statedSizeOf(object) };
     const evidence = gatherEvidence(this.#sources, client, this.poolOf(offer));
     const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
