@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { isKeptPod, isWorthKeeping } from './keptPod.ts';
+import { isKeptPod, isWorthKeeping, willBeWorthKeeping } from './keptPod.ts';
 
 const failed = ({ metadata = {}, spec = {}, status = {} } = {}): Pod => ({
   metadata: {
@@ -27,6 +27,18 @@ test.each([
   ['never ran', { status: { containerStatuses: [] } }],
 ])('a failed Pod is kept unless it %s', (_name, change) => {
   expect([failed(), failed(change)].map(isWorthKeeping)).toEqual([true, false]);
+});
+
+test('only a Pod whose container has failed is worth waiting for its final phase', () => {
+  const exited = (exitCode: number): Pod =>
+    failed({
+      spec: { restartPolicy: 'Never' },
+      status: {
+        phase: 'Running',
+        containerStatuses: [{ name: 'task', state: { terminated: { exitCode } } }],
+      },
+    });
+  expect([exited(3), exited(0)].map(willBeWorthKeeping)).toEqual([true, false]);
 });
 
 test.each([

@@ -47,13 +47,14 @@ export const isWorthKeeping = (pod: Pod): boolean =>
   !holdsSomething(pod);
 
 /**
- * True if the Pod lacks only its final phase to be worth keeping. A kubelet reports the end of the
+ * True if a failed Pod lacks only its final phase to be worth keeping. A kubelet reports the end of the
  * last container first, and the phase a second or two later.
  */
 export const willBeWorthKeeping = (pod: Pod): boolean =>
   !hasFinalPhase(pod) &&
   isWindingDown(pod) &&
   !isLingering(pod) &&
+  pod.status?.containerStatuses?.some(({ state }) => state?.terminated?.exitCode) === true &&
   isWorthKeeping({ ...pod, status: { ...pod.status, phase: 'Failed' } });
 
 /** `namespace/uid` of the Pod's job or Framework. The orphans of a namespace share one key. */
