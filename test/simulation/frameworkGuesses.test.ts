@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import { DEFAULT_SHARING } from '../../common/model/sharing.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   FRAMEWORKS,
@@ -27,6 +28,8 @@ let operator: Operator;
 let framework: PretendFramework;
 let leaders: number;
 let victims: Set<string | undefined>;
+const slowToStop = new Set<string | undefined>();
+const stopMsOf = ({ metadata }: Pod) => (slowToStop.has(metadata.uid) ? 25_000 : 300);
 
 const pass = (seconds: number) => world.clock.advance(seconds * 1000);
 const running = (role: string) =>
@@ -60,7 +63,8 @@ async function start(
   spec: object = {},
   fill = () => addService('shop', 16),
 ): Promise<void> {
-  [world, victims, leaders] = [plainWorld([8, 8]), new Set(), 0];
+  [world, victims, leaders] = [plainWorld([8, 8], { stopMsOf }), new Set(), 0];
+  slowToStop.clear();
   for (const role of ['a', 'b']) world.role(role);
   world.api.onCommit(({ change: { object: pod } }) => {
     if (pod.metadata.annotations?.[ANNOTATION.preemptedBy]) victims.add(pod.metadata.uid);
@@ -99,6 +103,7 @@ describe('a framework with spec.taskSize', () => {
     await pass(7 * MINUTE);
     expect([running('a'), victims.size]).toEqual([0, 2 + 2]);
     expect(why()).toContain('left room of its spec.taskSize unused twice');
+    expect(why()).toContain('if its tasks are larger than spec.taskSize, raise');
     edit(sizeOf(4));
     await pass(15);
     expect(running('a')).toBe(1);
@@ -284,4 +289,25 @@ test('a small launch does not end the back-off of a large task that is requested
   framework.call({ type: 'REQUEST', request: { requests } });
   await pass(2 * MINUTE);
   expect([running('a'), victims.size]).toEqual([1, 4]);
+});
+
+test('room that counts on a slowly ending task is not offered in part, and rescinds nothing', async () => {
+  await start({ cpus: 4, wanted: 1 }, sizeOf(4));
+  const keeper = Object.assign(new PretendFramework(world.clock, 'b'), { keepsUnused: true });
+  await keeper.subscribe(operator);
+  const slow = world.live.find(({ metadata }) => metadata.labels?.[LABEL.instance] === '15') as Pod;
+  world.cordon(slow.spec.nodeName === 'node-1' ? 'node-2' : 'node-1');
+  slowToStop.add(slow.metadata.uid);
+  await pass(29);
+  world.editService('shop', { instances: 15 });
+  await pass(20);
+  expect(keeper.types().filter((type) => type === 'RESCIND').length).toBeLessThan(5);
+  await pass(8);
+  expect([running('a'), victims.size]).toEqual([1, 3]);
+});
+
+test('a framework with spec.taskSize is told that it has its share', async () => {
+  await start({ cpus: 4, wanted: 9 }, sizeOf(4));
+  await pass(MINUTE);
+  expect(why()).toContain('already has its share');
 });

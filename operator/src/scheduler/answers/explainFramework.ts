@@ -47,7 +47,7 @@ const MAX_EXPLAINED = 5;
 const IN_TIME = `within ${ANSWER_WAIT_MS / 1000} s`;
 const HAS_ROOM = 'there is room for such a task, which starts when the framework accepts an offer';
 const PASSED_OVER = `the framework did not use a fitting offer ${IN_TIME}, so other work may rescind its offers: accept the next one in time, or remove the tasks from the REQUEST`;
-const LEFT_UNUSED = `it recently did not use offered room ${IN_TIME}, so other work may rescind offers up to that size: answer in time, and call REVIVE when there is new work`;
+const LEFT_UNUSED = `it recently declined offered room or did not use it ${IN_TIME}, so other work may rescind offers up to that size: call REVIVE when there is new work`;
 const NO_TIER =
   'tasks of lower tiers could make room, but the Framework has no spec.tier: set it to production to preempt them';
 const NOTHING_WAITS = 'its REQUEST lists no waiting task';
@@ -204,14 +204,17 @@ function describeAssumed(subject: Subject, role: RolePath, line: WaitingLine | u
   }
   const unused = hasSearched(backOff)
     ? 'it left room of its spec.taskSize unused twice, so no more is made until it launches a task, calls REVIVE or gets another spec.taskSize'
-    : 'Mezzo assumes no task of its spec.taskSize for now';
+    : hasLeftRoomUnused(subject, role)
+      ? 'it recently left an offer unused in which spec.taskSize fits, so Mezzo assumes no such task until that is five minutes or refuse_seconds ago'
+      : 'Mezzo assumes its next task of spec.taskSize a few seconds after its last launch';
   return [
     line
       ? `it asks for offers, so Mezzo assumes that it can use a task of ${describeNeeds(line)} (spec.taskSize)`
       : unused,
-    lastTask &&
-      !fits(lastTask, statedSize) &&
-      `its last task needed ${describeAmounts(lastTask).join(', ')}, which is more than spec.taskSize: raise that field`,
+    lastTask === undefined
+      ? backOff?.search && 'if its tasks are larger than spec.taskSize, raise that field'
+      : !fits(lastTask, statedSize) &&
+        `its last task needed ${describeAmounts(lastTask).join(', ')}, which is more than spec.taskSize: raise that field`,
     amountOf(statedSize, 'gpus') > 0 &&
       !subject.member.capabilities.gpu &&
       'spec.taskSize has gpus, but it is offered none: subscribe with the capability GPU_RESOURCES',

@@ -120,7 +120,8 @@ const rolesOf = memoize(
 function usedUpIn(books: ShareBooks, pool: string, group: TaskGroup, { heldBack }: Figures) {
   const { role, resources } = group;
   // An entitlement ends at the demand that is counted, so it says nothing about other tasks.
-  if (!rolesOf(books.waitingIn(pool)).has(role)) return [];
+  // Assumed tasks are counted, although they are not listed as waiting.
+  if (!group.offer?.isAssumed && !rolesOf(books.waitingIn(pool)).has(role)) return [];
   const [book, waiting] = [books.in(pool), books.classOfWaiting(group)];
   const count = book.nextCountOf(waiting);
   const free = subtract(book.entitlements.input.capacity, book.heldByAll());

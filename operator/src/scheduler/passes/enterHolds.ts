@@ -228,7 +228,12 @@ function placeWhole(
     awaitsQuota && (request.victims.length > 0 || !handovers.allows(group, agent, request.purpose));
   const placed = forecast.place(group, agent);
   handovers.add(placed, request.victims);
-  return waits ? { state: 'waiting', placed } : { state: 'usable', isFree: !awaitsTasks, placed };
+  // A job starts only when all of its room is free, but a framework would be offered a part of it.
+  const awaitsOthers =
+    request.framework !== undefined && request.victims.length === 0 && awaitsTasks;
+  return waits || awaitsOthers
+    ? { state: 'waiting', placed }
+    : { state: 'usable', isFree: !awaitsTasks, placed };
 }
 
 const OTHER_THAN_ROOM = checksReading('agent', 'otherPods');
