@@ -5,7 +5,7 @@ import { isWorkload, WORKLOAD_KINDS } from '../../common/schema/workloadKinds.ts
 import { type Call, type CommandEntry, listOf } from './command.ts';
 import { templatesIn, tryWorkload, writtenName } from './guest/tryWorkload.ts';
 import { isJob } from './job/findJob.ts';
-import { FILE_OPTION, manifestOf } from './job/manifest.ts';
+import { FILE_OPTIONS, readManifests } from './manifests.ts';
 import type { CronObject, KubeObject } from './objects.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 import { printNote } from './terminal.ts';
@@ -59,8 +59,7 @@ async function workloadQuestions({ cluster, options }: Call, objects: readonly K
 }
 
 async function whatIf(call: Call) {
-  const { cluster, options } = call;
-  const objects = await cluster.parse(await manifestOf(options));
+  const objects = await readManifests(call);
   const jobs = await jobQuestions(call, objects.filter(isOfMezzo));
   const others = await workloadQuestions(
     call,
@@ -109,7 +108,7 @@ export const WHAT_IF_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'what-if',
     does: 'whether a job, Deployment or other workload would run now, where, which tasks it would preempt, and which resources are lacking; or which tasks reclaim would stop',
-    options: [FILE_OPTION, ...RECLAIM_OPTIONS, ...OPERATOR_OPTIONS],
+    options: [...FILE_OPTIONS, ...RECLAIM_OPTIONS, ...OPERATOR_OPTIONS],
     run: (call) =>
       (call.options['reclaim'] ?? call.options['role']) === undefined
         ? whatIf(call)
