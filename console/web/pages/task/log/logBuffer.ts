@@ -7,10 +7,16 @@ import type { LogLine } from '../../../../wire.ts';
  */
 export const MAX_LINES = 50_000;
 
-/** The newest lines of one or more logs. */
+interface OrderedLine extends LogLine {
+  /** The latest time in its log so far. So the lines of one log never change their order. */
+  readonly order: number;
+}
+
+/** The newest lines of one or more logs, in the order of time. */
 export class LogBuffer {
   readonly #maxLines: number;
-  #lines: LogLine[] = [];
+  readonly #latest = new Map<string, number>();
+  #lines: OrderedLine[] = [];
   #dropped = 0;
 
   constructor(maxLines: number = MAX_LINES) {
@@ -29,13 +35,23 @@ export class LogBuffer {
     this.#dropped += lines;
   }
 
-  /** Appends lines. Old lines are dropped in batches, because each trim copies the array. */
+  /** Merges lines in. Old lines are dropped in batches, because each trim copies the array. */
   add(lines: readonly LogLine[]): void {
-    for (const line of lines) this.#lines.push(line);
+    const added = lines.map((line) => this.#ordered(line));
+    const first = added.reduce((least, { order }) => Math.min(least, order), Infinity);
+    const later = this.#lines.splice(this.#lines.findLastIndex(({ order }) => order <= first) + 1);
+    for (const line of [...later, ...added].toSorted((left, right) => left.order - right.order))
+      this.#lines.push(line);
     if (this.#lines.length <= this.#maxLines * 1.1) return;
     const extra = this.#lines.length - this.#maxLines;
     this.#lines = this.#lines.slice(extra);
     this.#dropped += extra;
+  }
+
+  #ordered(line: LogLine): OrderedLine {
+    const order = Math.max(line.time ?? 0, this.#latest.get(line.pod) ?? 0);
+    this.#latest.set(line.pod, order);
+    return { ...line, order };
   }
 }
 
