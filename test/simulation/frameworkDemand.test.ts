@@ -431,3 +431,32 @@ test.each([
   await pass(3);
   expect(running('a')).toBe(runs);
 });
+
+test('a borrower gathers no room while a framework tells a new leader what it waits for', async () => {
+  let tasks = 0;
+  // Only the first task ends, while no operator leads.
+  const stepsOf = ({ metadata }: Pod) =>
+    metadata.labels?.[LABEL.role] === 'a' && tasks++ === 0
+      ? [{ afterMs: 68_000, exitCode: 0 }]
+      : [];
+  world = plainWorld([4, 5], { stepsOf });
+  for (const role of ['a', 'b']) world.role(role);
+  const sharing = { reclaim: 'FairShare', afterMs: 30_000, minRunMs: 0 } as const;
+  operator = await world.startLeader({ config: { sharing } });
+  await addJob(2, '2');
+  const framework = await subscribe({ wanted: 100 }, { tier: 'preemptible' });
+  framework.request(100);
+  await pass(1);
+  world.editService('job', { instances: 3 });
+  await pass(65);
+  void operator.stop();
+  await pass(5);
+  operator = await world.startLeader({ config: { identity: 'second', sharing } });
+  const seen = new Set<string | undefined>();
+  for (let second = 0; second < 40; second++) {
+    if (second === 5) await framework.subscribe(operator).then(() => framework.request(50));
+    await pass(1);
+    seen.add(world.serviceStatus('job').gathering?.phase);
+  }
+  expect([[...seen], running('b')]).toEqual([[undefined], 2]);
+});

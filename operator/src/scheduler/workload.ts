@@ -121,6 +121,8 @@ export interface OfferTaker {
   roleOf(instance: number): RolePath;
   /** The number of unfinished preemptions that it may have now. */
   maxOpen(): number;
+  /** Whether a task that this leader has known since then may have waited under the former one. */
+  mayHaveWaitedBefore(sinceMs: number): boolean;
   /** Its Pods have no instance numbers, so its answer to an offer says how a hold has ended. */
   outcomeOf(instance: number): OfferOutcome | undefined;
 }

@@ -70,6 +70,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly #preempted = new Map<FrameworkId, Workload['records']['preempted']>();
   /** The frameworks of the former leader, and until when this one waits to learn their demand. */
   readonly #awaitedUntilMs = new Map<FrameworkId, number>();
+  /** The frameworks of the former leader, and by when they return. Unlike above, an entry stays. */
+  #returnsByMs: ReadonlyMap<FrameworkId, number> = new Map();
 
   constructor(options: Options) {
     this.#options = options;
@@ -94,6 +96,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       if (seenMs !== undefined && !status?.completed)
         this.#awaitedUntilMs.set(id, Math.min(seenMs, clock.nowMs()) + PATIENCE_MS);
     }
+    this.#returnsByMs = new Map(this.#awaitedUntilMs);
     const noteEnd = (pod: Pod): void => {
       if (!isOfFramework(pod) || !hasEnded(pod) || !hasReclaim(allocation().roles())) return;
       const task = taskViewOf(pod);
@@ -274,6 +277,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
         id,
         roleOf,
         maxOpen: () => demand?.held.maxOpen ?? 1,
+        mayHaveWaitedBefore: (sinceMs) => sinceMs < (this.#returnsByMs.get(id) ?? 0),
         outcomeOf: (instance) => demand?.held.outcomes.get(instance),
       },
       tier: frameworkTierOf(object),

@@ -164,7 +164,10 @@ export class GatheringPasses {
     return gangs.length > 0;
   }
 
-  /** Work that waits only for a moment is no reclaimer, or it would end each gathering. */
+  /**
+   * Work that waits only for a moment is no reclaimer, or it would end each gathering. A new leader
+   * cannot see how long a framework has waited, and takes it to have waited long enough.
+   */
   #outlook(pass: Pass): Outlook {
     const { clock, workloads, shares } = this.#tools;
     const nowMs = clock.nowMs();
@@ -174,7 +177,8 @@ export class GatheringPasses {
         .flatMap(({ tasks: [{ group, sinceMs }], tasks, stopsNothing }) =>
           !stopsNothing &&
           needsReclaim(group) &&
-          nowMs - sinceMs >= GATHER_AFTER_MS &&
+          (nowMs - sinceMs >= GATHER_AFTER_MS ||
+            workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs)) &&
           shares.runnable(group, tasks.length) > 0
             ? group
             : [],
