@@ -43,7 +43,7 @@ export function decideLastEnd(facts: Facts): (startMs: number) => number {
     const { ownMs, endMs } = job.deadline;
     // A Job that was resumed since it was read has a new start, and new Pods.
     if (waiting.length === 0) return Math.max(endMs, createdMsOf(pod) + ownMs);
-    // The deadline moves for as long as one Pod waits.
+    // While one Pod waits, the deadline moves whenever no other runs.
     const startsWhole =
       waiting.length === pods.length && Math.max(job.pods, pods.length) <= minCount;
     return startsWhole ? Math.max(endMs, startMs + ownMs + maxAheadMs(nowMs - sinceMs)) : Infinity;

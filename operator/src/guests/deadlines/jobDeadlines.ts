@@ -8,15 +8,16 @@ import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
 import type { OwnerObject } from '../../tasks/ownerKinds.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
+import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import { FIRST_REPORT_MS } from '../explainGated.ts';
 import type { GuestTools } from '../guestTools.ts';
 import type { PodEvents } from '../podEvents.ts';
 import type { PodSetQueue } from '../podSetQueues.ts';
 import type { PodSetWorkloads } from '../podSetWorkloads.ts';
-import type { GuestPod } from '../rules/members.ts';
+import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import type { DeadlineController } from './deadlineController.ts';
-import { endMsOf, nextCreditMs } from './decideDeadline.ts';
+import { deadlineOf, endMsOf, nextCreditMs } from './decideDeadline.ts';
+import { decideWaitStart } from './decideWaitStart.ts';
 
 export interface DeadlineOptions extends GuestTools {
   readonly workloads: Pick<PodSetWorkloads, 'noteJob'>;
@@ -26,6 +27,8 @@ export interface DeadlineOptions extends GuestTools {
 const CHECK_MS = 5_000;
 /** A Job that has no deadline, or whose deadline cannot be extended, is read again after this time. */
 const RECHECK_MS = 300_000;
+/** A Job that gets no credit because a Pod of it runs is checked again within this time. */
+const RUNNING_MS = 60_000;
 const MAX_JOBS = 10_000;
 
 /** A Job may create the replacement only once this Pod has ended. */
@@ -37,12 +40,15 @@ export class JobDeadlines {
   readonly #options: DeadlineOptions;
   readonly #events: PodEvents;
   /** The Jobs that need nothing for now, by uid, and the warning for their Pods. */
-  readonly #settled: ExpiringCache<{ readonly warning?: JobFault }>;
+  readonly #settled: ExpiringCache<{ readonly warning?: JobFault; readonly isRunning?: true }>;
+  /** When each Job was last seen with a running Pod beside a waiting one. */
+  readonly #seenRunningMs: ExpiringCache<number>;
 
   constructor(options: DeadlineOptions, events: PodEvents) {
     this.#options = options;
     this.#events = events;
     this.#settled = new ExpiringCache(options.clock, MAX_JOBS);
+    this.#seenRunningMs = new ExpiringCache(options.clock, MAX_JOBS);
   }
 
   readonly extend = async ({ tickets, members }: PodSetQueue): Promise<void> => {
@@ -56,7 +62,9 @@ export class JobDeadlines {
         (pod) => controllerOf(pod)?.uid ?? '',
       ),
       async ([uid, pods]) => {
-        if (this.#settled.get(uid) === undefined) await this.#extend(uid, pods[0] as GuestPod);
+        const [settled, first] = [this.#settled.get(uid), pods[0] as GuestPod];
+        if (settled === undefined || (settled.isRunning && isPreempted(first)))
+          await this.#extend(uid, first);
         const { warning } = this.#settled.get(uid) ?? {};
         for (const pod of pods) if (warning) this.#events.report(pod, warning, 'deadline');
       },
@@ -70,6 +78,11 @@ export class JobDeadlines {
     return this.#settled.get(uid)?.warning ? CHECK_MS : this.#settled.leftMs(uid);
   }
 
+  #podsOf(uid: string, pod: GuestPod): readonly GuestPod[] {
+    const ofOwner = this.#options.world.pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '');
+    return ofOwner.filter(isGuestPod).filter((each) => controllerOf(each)?.uid === uid);
+  }
+
   async #extend(uid: string, oldest: GuestPod): Promise<void> {
     const { kube, clock, deadlines, workloads } = this.#options;
     const job = await readJobOf(kube, oldest);
@@ -81,8 +94,20 @@ export class JobDeadlines {
       this.#settled.set(uid, { warning: deadlineWarning(job, why) }, forMs);
     // Such a Pod waits for its author, and the deadline may be all that ends its Job.
     if (oldest.guest.fault !== undefined) return warn("the Pod's settings are refused", CHECK_MS);
-    // The work of a preempted Pod is lost, so all its life counts as a wait.
-    const sinceMs = timeOf(oldest.metadata.creationTimestamp) ?? nowMs;
+    const sinceMs = decideWaitStart({
+      pod: oldest,
+      isPreempted: isPreempted(oldest),
+      pods: this.#podsOf(uid, oldest),
+      ownMs: deadlineOf(job)?.ownMs ?? 0,
+      seenRunningMs: this.#seenRunningMs.get(uid),
+      nowMs,
+    });
+    if (sinceMs === undefined) {
+      // A credit may be given late, as long as the deadline has not passed.
+      const forMs = Math.max(FIRST_REPORT_MS, Math.min(RUNNING_MS, (endMsOf(job) - nowMs) / 2));
+      this.#seenRunningMs.set(uid, nowMs, RECHECK_MS);
+      return this.#settled.set(uid, { isRunning: true }, forMs);
+    }
     try {
       const credited = await deadlines.credit(job, sinceMs);
       workloads.noteJob(oldest, credited);

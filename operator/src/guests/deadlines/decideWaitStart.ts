@@ -1,0 +1,48 @@
+import { killRequestedMs, timeOf } from '../../tasks/podTimes.ts';
+import { exitOf } from '../../tasks/program.ts';
+import { createdMsOf, type GuestPod, stateOf } from '../rules/members.ts';
+
+interface WaitFacts {
+  /** A Pod of the Job that waits, or is being preempted. */
+  readonly pod: GuestPod;
+  readonly isPreempted: boolean;
+  /** All Pods of the Job. */
+  readonly pods: readonly GuestPod[];
+  /** The deadline that the Job's author has set. */
+  readonly ownMs: number;
+  /** When a Pod of the Job was last seen running. That Pod may be gone by now. */
+  readonly seenRunningMs: number | undefined;
+  readonly nowMs: number;
+}
+
+/** A shorter time without a running Pod is only the change from one Pod to the next. */
+const CHANGE_MS = 2_000;
+
+const startMsOf = (pod: GuestPod): number | undefined => timeOf(pod.status?.startTime);
+
+function endMsOf(pod: GuestPod): number {
+  const startMs = startMsOf(pod);
+  if (startMs === undefined) return 0;
+  return killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
+}
+
+/**
+ * Returns since when a Job is owed time, or undefined while its deadline must run on.
+ *
+ * A wait counts only while no Pod of the Job runs. Otherwise a Job with quota for five of its ten Pods
+ * would never end if those five hang, because the others wait for them.
+ * The work of a preempted Pod is lost, so its run counts whatever the others do. That stops once
+ * another Pod has run for the whole deadline, because the Job would then have failed without Mezzo too.
+ */
+export function decideWaitStart(facts: WaitFacts): number | undefined {
+  const { pod, pods, ownMs, seenRunningMs = 0, nowMs } = facts;
+  const running = pods.filter((each) => stateOf(each) === 'staying');
+  if (facts.isPreempted) {
+    const isOverdue = running.some((each) => nowMs - (startMsOf(each) ?? nowMs) >= ownMs);
+    return isOverdue ? undefined : (startMsOf(pod) ?? createdMsOf(pod));
+  }
+  const ranMs = pods.reduce((last, each) => Math.max(last, endMsOf(each)), 0);
+  // The clock of a node may be ahead, so an end in the future delays no credit.
+  if (running.length > 0 || (ranMs <= nowMs && nowMs - ranMs < CHANGE_MS)) return undefined;
+  return Math.min(nowMs, Math.max(createdMsOf(pod), ranMs, seenRunningMs));
+}
