@@ -133,6 +133,8 @@ rules:
   - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs]}
 namespaceSelector:
   matchLabels: {mezzo.dev/admit: "true"}
+  matchExpressions:
+    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}
 conditions:
   - name: undoes-extension
     expression: >-

@@ -5,6 +5,11 @@
 {{- $host := printf "%s.%s.svc" $name .Release.Namespace }}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "gate") }}
 {{- $match := include "mezzo.guests.match" . | fromYaml }}
+{{- /* AKS would add terms to each namespaceSelector, with which the next server-side apply conflicts. */}}
+{{- $annotations := dict "admissions.enforcer/disabled" "true" }}
+{{- if $values.certManager }}
+{{- $_ := set $annotations "cert-manager.io/inject-ca-from" (printf "%s/%s" .Release.Namespace $name) }}
+{{- end }}
 {{- $caBundle := "" }}
 {{- if and $values.caBundle (or $values.certManager (not $values.secretName)) }}
 {{- fail "guests.webhook.caBundle is only for your own certificate: set guests.webhook.secretName, and leave guests.webhook.certManager off" }}
@@ -77,10 +82,8 @@ metadata:
   name: {{ $cluster }}-gate
   labels:
     {{- $labels | nindent 4 }}
-  {{- if $values.certManager }}
   annotations:
-    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
-  {{- end }}
+    {{- toYaml $annotations | nindent 4 }}
 webhooks:
   - name: gate.mezzo.dev
     admissionReviewVersions: [v1]
@@ -142,10 +145,8 @@ metadata:
   name: 0-{{ $cluster }}-resume
   labels:
     {{- $labels | nindent 4 }}
-  {{- if $values.certManager }}
   annotations:
-    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
-  {{- end }}
+    {{- toYaml $annotations | nindent 4 }}
 webhooks:
   - name: resume.mezzo.dev
     admissionReviewVersions: [v1]
