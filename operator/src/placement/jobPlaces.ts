@@ -6,6 +6,7 @@ import { amountOf, NO_RESOURCES } from '../../../common/model/resources.ts';
 import { type DeviceFit, isPackedService } from './deviceFit.ts';
 import { blameOn, failuresOn } from './failures.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
+import { mustBeJoined } from './joinedPods.ts';
 import { stepRank } from './poolSteps.ts';
 import { compareDamage } from './preemption/damage.ts';
 import { unusedDevices } from './scarceDevices.ts';
@@ -90,7 +91,7 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
  * 8. Reservations cover more of the task (`reservedPart`).
  * 9. The agent's pool comes first within its step (`byOrder`).
  * 10. The host has the better `DeviceFit`.
- * 11. The host has less room left after the task is placed (best fit).
+ * 11. The host has less room left after the task is placed (best fit), or more if `mustBeJoined`.
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
@@ -219,9 +220,10 @@ export function reservedPart({ reserved = NO_RESOURCES }: Host, { resources }: T
 /**
  * Returns the best-fit score: the CPU and memory that the host has left after one task of the
  * group. Lower is better. One core counts about as much as 4 GiB, the ratio of common machines.
+ * The score is negated for a task that others must join.
  */
 export function leftOver({ resources }: Host, group: TaskGroup): number {
   const cpus = amountOf(resources, 'cpus') - amountOf(group.resources, 'cpus');
   const mem = amountOf(resources, 'mem') - amountOf(group.resources, 'mem');
-  return cpus * 4 + mem / 2 ** 20;
+  return (cpus * 4 + mem / 2 ** 20) * (mustBeJoined(group) ? -1 : 1);
 }

@@ -7,6 +7,7 @@ import { brokenConstraint } from './constraints.ts';
 import { breaksWholeAgent } from './deviceFit.ts';
 import { failuresOn } from './failures.ts';
 import { checksReading, failedCheck } from './fitChecks.ts';
+import { mustBeJoined } from './joinedPods.ts';
 import { mayBorrow } from './quotaChecks.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
@@ -33,11 +34,12 @@ const isDefault = ({ key, effect }: Toleration): boolean =>
   effect === 'NoExecute' &&
   (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');
 
-/** Returns how many good hosts to find. A sample could miss a preferred agent, or a small zone. */
-export function sampleSize({ placement }: TaskGroup, tasks: number): number {
-  const { nodes = [], pods = [], spread = [] } = placement?.preferred ?? {};
+/** Returns how many good hosts to find. A sample could miss a preferred or the emptiest agent, or a small zone. */
+export function sampleSize(group: TaskGroup, tasks: number): number {
+  const { nodes = [], pods = [], spread = [] } = group.placement?.preferred ?? {};
   const apart = [...spread, ...pods.map(({ term }) => term)];
   const seesAll =
+    mustBeJoined(group) ||
     [...nodes, ...pods].some(({ weight }) => weight > 0) ||
     apart.some(({ topologyKey }) => topologyKey !== 'kubernetes.io/hostname');
   return seesAll ? Number.POSITIVE_INFINITY : tasks + SPARE_AGENTS;

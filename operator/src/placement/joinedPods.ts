@@ -1,0 +1,23 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { selects } from '../../../common/model/labelSelector.ts';
+import { memoize } from '../../../common/model/memo.ts';
+import { HOSTNAME_LABEL } from './nodeTerms.ts';
+
+/**
+ * True if later Pods must start on the node of the group's task. Such a task takes the node with the
+ * most room, because in the smallest gap that fits it, none could follow.
+ *
+ * Mezzo knows this of a Pod that requires the node of Pods like itself. It cannot know the affinity of
+ * Pods that do not exist yet, so Tekton's affinity assistant is recognised by its label.
+ * Source: Tekton, `pkg/reconciler/pipelinerun/affinity_assistant.go`.
+ */
+export const mustBeJoined = memoize(({ placement }: TaskGroup): boolean => {
+  if (placement === undefined) return false;
+  const { labels, podAffinity } = placement;
+  return (
+    labels['app.kubernetes.io/component'] === 'affinity-assistant' ||
+    podAffinity.some(
+      (term) => term.topologyKey === HOSTNAME_LABEL && selects(term.selector, labels),
+    )
+  );
+});
