@@ -146,6 +146,8 @@ export interface Guest {
   readonly isTierNamed?: true | undefined;
   /** True while it owns a Pod that has not ended. */
   readonly ownsPods?: true | undefined;
+  /** When the duration in the Pod's `karpenter.sh/do-not-disrupt` ran out. */
+  readonly hintEndedMs?: number | undefined;
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
   /** The value of Kueue's priority class, if that sets `priority`. The release records it. */

@@ -137,7 +137,7 @@ function withTerms(
   const { namespace = '' } = pod.metadata;
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
   const reading = (former ?? pod).guest?.reading;
-  const guest = decideGuest(pod, {
+  const decided = decideGuest(pod, {
     ...namespaceSettingsOf(world, pod),
     roles: () => gatherRoles(world),
     parent: parentOf(world, pod, reading),
@@ -150,6 +150,8 @@ function withTerms(
     hasParents: () => world.pods.byIndex('parents', namespace).length > 0,
     ...supposed,
   });
+  const hintEndedMs = (former ?? pod).guest?.hintEndedMs;
+  const guest = decided && hintEndedMs !== undefined ? { ...decided, hintEndedMs } : decided;
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };

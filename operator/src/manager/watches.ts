@@ -31,6 +31,7 @@ import { PauseBook } from '../capacity/devices/pauseBook.ts';
 import { FailureBook } from '../capacity/failureBook.ts';
 import { PoolBook } from '../capacity/poolBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
+import { followHintEnds } from '../guests/hintEnds.ts';
 import { OwnerReads } from '../guests/ownerReads.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AUTOSCALER_CACHE } from '../jobs/sizing/autoscalerBook.ts';
@@ -119,6 +120,7 @@ export class Watches {
     };
     this.revisePod = (key, revised) => nodesAndPods.pods.revise(key, revised);
     followGuests(this.world, nodesAndPods.pods);
+    followHintEnds(nodesAndPods.pods, options.clock);
     this.ownerReads = new OwnerReads({ ...options, world: this.world, pods: nodesAndPods.pods });
     this.causes = new ChangeCauses(mezzoCaches(this.world));
   }

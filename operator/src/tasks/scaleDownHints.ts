@@ -1,6 +1,8 @@
+import { parseGoDuration } from '../../../common/model/goDuration.ts';
 import { isWritten, type TaskGroup } from '../../../common/model/job.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { timeOf } from './podTimes.ts';
 
 /**
  * Cluster Autoscaler does not know Mezzo's kinds of jobs, so it evicts their Pods only if they have
@@ -12,8 +14,31 @@ const DAEMON_POD = 'cluster-autoscaler.kubernetes.io/daemonset-pod';
 /** Karpenter may evict any Pod that does not have this annotation. */
 const DO_NOT_DISRUPT = 'karpenter.sh/do-not-disrupt';
 
-export const forbidsDisruption = ({ metadata: { annotations = {} } }: Pod): boolean =>
-  annotations[SAFE_TO_EVICT] === 'false' || annotations[DO_NOT_DISRUPT] === 'true';
+/** Like Karpenter, this ignores a value that is no positive duration. */
+function hintDurationMsOf({ metadata }: Pod): number | undefined {
+  const text = metadata.annotations?.[DO_NOT_DISRUPT];
+  const ms = text === undefined ? undefined : parseGoDuration(text);
+  return ms !== undefined && ms > 0 ? ms : undefined;
+}
+
+/** Returns when the duration in `DO_NOT_DISRUPT` runs out. It counts from the start of the Pod. */
+export function hintEndMsOf(pod: Pod): number | undefined {
+  const durationMs = hintDurationMsOf(pod);
+  if (durationMs === undefined) return undefined;
+  const startMs = timeOf(pod.status?.startTime);
+  return startMs === undefined ? undefined : startMs + durationMs;
+}
+
+/**
+ * True if a guest tells an autoscaler not to evict it now. `followHintEnds` records the end of a duration.
+ * Source: Karpenter, `IsDoNotDisruptActive`; Cluster Autoscaler, the drainability rule `oncompletion`.
+ */
+export function forbidsDisruption(pod: Pod): boolean {
+  const { [SAFE_TO_EVICT]: safe, [DO_NOT_DISRUPT]: disrupt } = pod.metadata.annotations ?? {};
+  if (safe === 'false' || safe === 'on-completion' || disrupt === 'true') return true;
+  if (hintDurationMsOf(pod) === undefined) return false;
+  return (hintEndMsOf(pod) ?? Infinity) > (pod.guest?.hintEndedMs ?? -Infinity);
+}
 
 /**
  * True if the task has placement rules that an autoscaler cannot see in the Pod. Evicting such a

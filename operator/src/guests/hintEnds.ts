@@ -1,0 +1,37 @@
+import { keyOf } from '../../../common/model/keys.ts';
+import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Cache } from '../runtime/cache.ts';
+import { hintEndMsOf } from '../tasks/scaleDownHints.ts';
+import { isLive } from './rules/members.ts';
+
+/** The wall clock may step, so a long wait is checked against it again. */
+const LONGEST_DELAY_MS = 60_000;
+
+/**
+ * Sets `Guest.hintEndedMs` when the duration in a guest's `do-not-disrupt` has run out. The grade of
+ * a Pod is cached in many places, and all of them follow changes of the Pod, so the end becomes one.
+ */
+export function followHintEnds(pods: Pick<Cache<Pod>, 'subscribe' | 'revise'>, clock: Clock): void {
+  const timers = new Map<string | undefined, CancelTimer>();
+  const wait = (pod: Pod, endMs: number): void => {
+    const { uid } = pod.metadata;
+    const delayMs = Math.min(LONGEST_DELAY_MS, Math.max(0, endMs - clock.nowMs()));
+    const fire = (): void => {
+      if (clock.nowMs() < endMs) return wait(pod, endMs);
+      timers.delete(uid);
+      pods.revise(keyOf(pod), (held) =>
+        held.guest && held.metadata.uid === uid
+          ? { ...held, guest: { ...held.guest, hintEndedMs: endMs } }
+          : held,
+      );
+    };
+    timers.set(uid, clock.setTimer(delayMs, fire));
+  };
+  pods.subscribe(({ kind, object: pod }) => {
+    timers.get(pod.metadata.uid)?.();
+    timers.delete(pod.metadata.uid);
+    const endMs = kind !== 'deleted' && pod.guest ? hintEndMsOf(pod) : undefined;
+    if (endMs !== undefined && endMs !== pod.guest?.hintEndedMs && isLive(pod)) wait(pod, endMs);
+  });
+}
