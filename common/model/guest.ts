@@ -207,3 +207,6 @@ export const isInfrastructure = ({ metadata }: PodOutline): boolean =>
 /** True for a Pod that its node or the cluster needs. Mezzo neither gates nor preempts it. */
 export const isSystemPod = (pod: PodOutline): boolean =>
   isInfrastructure(pod) || pod.spec.priorityClassName?.startsWith('system-') === true;
+
+/** The value of `protectedBy` for a step that an eviction would fail. No budget can have this name. */
+export const NOT_REPEATED = 'the lack of a retry';

@@ -99,7 +99,7 @@ export interface TaskGroup {
   readonly service?: string;
   /** The `namespace/name` of the Pod with which a guest ends. That Pod is no victim either. */
   readonly parent?: string;
-  /** The PodDisruptionBudget or namespace label that could keep the tasks from being reclaimed. They borrow no guarantee. */
+  /** The PodDisruptionBudget, namespace label or other cause that speaks against reclaiming the tasks. They borrow no guarantee. */
   readonly protectedBy?: string | undefined;
   /** Set for the tasks of an external framework. They start only where it gets an offer. */
   readonly offer?: {

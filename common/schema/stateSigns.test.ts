@@ -6,6 +6,7 @@ interface Given {
   readonly image?: string;
   readonly kind?: string;
   readonly apiVersion?: string;
+  readonly restartPolicy?: 'Never';
   readonly volumes?: readonly PodVolume[];
 }
 
@@ -29,9 +30,16 @@ test.each<[Given, string | undefined]>([
   [{ volumes: claim(false) }, 'mounts the claim data'],
   [{ volumes: claim(true) }, undefined],
   [{ kind: 'Job', image: 'postgres', volumes: claim(false) }, undefined],
+  [{ kind: 'TaskRun', restartPolicy: 'Never', volumes: claim(false) }, undefined],
+  [{ kind: 'Store', restartPolicy: 'Never', image: 'redis' }, 'runs the image redis'],
+  [
+    { kind: 'VirtualMachineInstance', apiVersion: 'kubevirt.io/v1', restartPolicy: 'Never' },
+    'is managed by kubevirt.io',
+  ],
 ])('the sign of state in %j is: %s', (given, sign) => {
   const { image = 'web:1', kind = 'ReplicaSet', apiVersion = 'apps/v1', volumes = [] } = given;
   const ownerReferences = [{ apiVersion, kind, name: 'a', uid: 'a', controller: true }];
-  const spec = { containers: [{ name: 'a', image }], volumes };
+  const { restartPolicy = 'Always' } = given;
+  const spec = { containers: [{ name: 'a', image }], volumes, restartPolicy };
   expect(stateSignOf({ metadata: { name: 'a', ownerReferences }, spec })).toBe(sign);
 });

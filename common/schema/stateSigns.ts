@@ -1,6 +1,7 @@
 import { GUEST_SETTING } from '../model/guest.ts';
 import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
+import { isStep, startsAsStep } from './steps.ts';
 
 /** The last part of the image names of databases, brokers and stores. */
 const STORE_NAMES = `
@@ -24,7 +25,7 @@ const STORE_OPERATOR =
 const repositoryOf = (image = ''): string => image.replace(/@.*/, '').replace(/:[^:/]*$/, '');
 
 /** Each sign returns its reason, which continues the sentence "The Pod …". */
-const STATE_SIGNS: readonly ((pod: Pod) => string | undefined)[] = [
+const STATE_SIGNS: readonly ((pod: Pod, asStep: boolean) => string | undefined)[] = [
   (pod) => (controllerOf(pod)?.kind === 'StatefulSet' ? 'belongs to a StatefulSet' : undefined),
   (pod) => {
     const { apiVersion = '' } = controllerOf(pod) ?? {};
@@ -36,7 +37,9 @@ const STATE_SIGNS: readonly ((pod: Pod) => string | undefined)[] = [
     const store = spec.containers.find(({ image }) => STORE_IMAGE.test(repositoryOf(image)));
     return store && `runs the image ${repositoryOf(store.image)}`;
   },
-  ({ spec: { volumes = [] } }) => {
+  ({ spec: { volumes = [] } }, asStep) => {
+    // Steps pass files to each other in claims.
+    if (asStep) return undefined;
     const claims = volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim ?? []);
     const written = claims.find(({ readOnly }) => readOnly !== true);
     return written && `mounts the claim ${written.claimName}`;
@@ -47,10 +50,10 @@ const STATE_SIGNS: readonly ((pod: Pod) => string | undefined)[] = [
  * Returns why a Pod looks like a database or holds other state, such as `belongs to a StatefulSet`.
  * A Job's Pod never does: it is made to run again, and backups use the images of their databases.
  */
-export function stateSignOf(pod: Pod): string | undefined {
+export function stateSignOf(pod: Pod, asStep = isStep(pod)): string | undefined {
   if (controllerOf(pod)?.kind === 'Job') return undefined;
   for (const sign of STATE_SIGNS) {
-    const reason = sign(pod);
+    const reason = sign(pod, asStep);
     if (reason !== undefined) return reason;
   }
   return undefined;
@@ -64,5 +67,6 @@ export function isProtectedStateful(pod: Pod, namespaceHasLabel: boolean): boole
   if (!namespaceHasLabel) return false;
   const { labels, annotations } = pod.metadata;
   const tier = (labels?.[GUEST_SETTING.tier] ?? annotations?.[GUEST_SETTING.tier])?.trim();
-  return tier !== 'preemptible' && tier !== 'revocable' && stateSignOf(pod) !== undefined;
+  if (tier === 'preemptible' || tier === 'revocable') return false;
+  return stateSignOf(pod, startsAsStep(pod)) !== undefined;
 }

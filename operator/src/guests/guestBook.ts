@@ -6,6 +6,7 @@ import {
   NAMESPACE_PROTECT_STATEFUL,
   NAMESPACE_TIER,
   NO_AGENT,
+  NOT_REPEATED,
   podSetKeyOf,
 } from '../../../common/model/guest.ts';
 import { equalJson } from '../../../common/model/hash.ts';
@@ -23,6 +24,7 @@ import { owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts'
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
+import { startsAsStep } from '../../../common/schema/steps.ts';
 import { isNodeReady } from '../capacity/agents.ts';
 import { gatherRoles } from '../capacity/namespaceRoles.ts';
 import { budgetOfPod, protectingBudget } from '../placement/protectingBudget.ts';
@@ -33,6 +35,7 @@ import type { World } from '../runtime/world.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
+import { isRepeated } from '../tasks/essential.ts';
 import { isReplica, leavesRoom } from '../tasks/ownerKinds.ts';
 import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
@@ -175,6 +178,7 @@ function protectionOf(world: Sources, pod: Pod): string | undefined {
   if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod))) return 'its template';
   if (guest && isProtectedStateful(pod, namespaceSettingsOf(world, pod).protectsStateful))
     return NAMESPACE_PROTECT_STATEFUL;
+  if (guest && !guest.isTierNamed && startsAsStep(pod) && !isRepeated(pod)) return NOT_REPEATED;
   if (agentOfPod(pod) === NO_AGENT) return 'the lack of a node';
   return protectingBudget(world, metadata.namespace ?? '', metadata.labels);
 }

@@ -1,4 +1,4 @@
-import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
+import { NAMESPACE_PROTECT_STATEFUL, NOT_REPEATED } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import {
@@ -196,9 +196,21 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
   };
 }
 
+/** What to say for each value of `protectedBy` that is no PodDisruptionBudget. */
+const PROTECTIONS: ReadonlyMap<string, string> = new Map([
+  [
+    NAMESPACE_PROTECT_STATEFUL,
+    `the label ${NAMESPACE_PROTECT_STATEFUL} of their namespace protects these;`,
+  ],
+  [
+    NOT_REPEATED,
+    'no controller is known to repeat these; label them mezzo.dev/tier=preemptible if they may be evicted, or',
+  ],
+]);
+
 /**
- * Returns a remark if the task's PodDisruptionBudget is the only obstacle. A task with such a
- * budget may not borrow room that is guaranteed to another role.
+ * Returns a remark if the task's protection is the only obstacle. A protected
+ * task may not borrow room that is guaranteed to another role.
  */
 function budgetRemark(
   { quota }: Simulation,
@@ -208,9 +220,8 @@ function budgetRemark(
   const { protectedBy, ...unprotected } = group;
   if (protectedBy === undefined || quotaVeto(quota, requestOn(host, unprotected))) return undefined;
   const cause =
-    protectedBy === NAMESPACE_PROTECT_STATEFUL
-      ? `the label ${protectedBy} of their namespace protects these;`
-      : `PodDisruptionBudget ${protectedBy} protects these; remove the budget, or`;
+    PROTECTIONS.get(protectedBy) ??
+    `PodDisruptionBudget ${protectedBy} protects these; remove the budget, or`;
   return `that capacity is lent only to tasks that can be evicted at any time, and ${cause} give role ${group.role} a guarantee`;
 }
 

@@ -17,6 +17,8 @@ const AdmittedAs = z.object({
   unplaced: z.literal(true).optional(),
   /** Set for members of gangs. Those of older releases lack it, so an upgrade evicts none as stuck. */
   timesOut: z.literal(true).optional(),
+  /** Set if the rules for steps apply; see `startsAsStep`. */
+  isStep: z.literal(true).optional(),
   /** The requirements that the release adds to each term of the Pod's node affinity. */
   pin: z
     .array(

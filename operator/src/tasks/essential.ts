@@ -77,7 +77,7 @@ const BY_ITSELF: readonly (readonly [why: string, applies: (guest: Pod) => boole
   ['has no controller that is known to repeat it', (pod) => !isRepeated(pod)],
 ];
 
-function isRepeated(pod: Pod): boolean {
+export function isRepeated(pod: Pod): boolean {
   const controller = controllerOf(pod);
   const isExecutor = controller?.kind === 'Pod' && pod.metadata.labels?.[SPARK_RUN] !== undefined;
   return (

@@ -159,6 +159,7 @@ export const eventsAbout = (
 export const DO_NOT_DISRUPT = [
   ['karpenter.sh/do-not-disrupt', 'true'],
   ['cluster-autoscaler.kubernetes.io/safe-to-evict', 'false'],
+  ['cluster-autoscaler.kubernetes.io/safe-to-evict', 'on-completion'],
 ] as const;
 
 /** Whether a guest belongs to a service. A RayCluster's Pods never end either, but without a RayService they are a training gang. */
@@ -169,17 +170,31 @@ export const isOfService = ({ metadata, spec }: Pod): boolean =>
 
 const REPEATERS = /^(Job|ReplicaSet|StatefulSet|RayCluster|PyTorchJob|MPIJob)$/;
 
+const isRepeated = ({ metadata, spec }: Pod): boolean =>
+  spec.restartPolicy === 'Always' ||
+  REPEATERS.test(metadata.ownerReferences?.[0]?.kind ?? '') ||
+  metadata.labels?.['spark-role'] === 'executor';
+
+/** Whether a guest is a step that nobody repeats, and names no tier. It borrows no guarantee. */
+export const isFragileStep = (api: FakeApiServer, pod: Pod): boolean =>
+  pod.metadata.ownerReferences !== undefined && !isRepeated(pod) && !hasNamedTier(api, pod);
+
+function forbidsDisruption({ metadata: { annotations = {} }, status }: Pod, nowMs: number) {
+  if (DO_NOT_DISRUPT.some(([key, value]) => annotations[key] === value)) return true;
+  const duration = /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/;
+  const [, h = 0, m = 0, s = 0] =
+    duration.exec(annotations['karpenter.sh/do-not-disrupt'] ?? '') ?? [];
+  const ms = 1000 * (3600 * Number(h) + 60 * Number(m) + Number(s));
+  return ms > 0 && (!status?.startTime || nowMs < Date.parse(status.startTime) + ms);
+}
+
 /** Whether a guest is essential however many Pods its owner has. */
-export function isIrreplaceable(api: FakeApiServer, { metadata, spec }: Pod): boolean {
-  const [owner] = metadata.ownerReferences ?? [];
-  const isRepeated =
-    spec.restartPolicy === 'Always' ||
-    REPEATERS.test(owner?.kind ?? '') ||
-    metadata.labels?.['spark-role'] === 'executor';
+export function isIrreplaceable(api: FakeApiServer, guest: Pod): boolean {
+  const { metadata } = guest;
   return (
-    !owner ||
-    !isRepeated ||
-    DO_NOT_DISRUPT.some(([key, value]) => metadata.annotations?.[key] === value) ||
+    !metadata.ownerReferences?.[0] ||
+    !isRepeated(guest) ||
+    forbidsDisruption(guest, api.clock.nowMs()) ||
     podsIn(api).some(
       (pod) => pod.metadata.ownerReferences?.[0]?.uid === metadata.uid && isActive(pod),
     )

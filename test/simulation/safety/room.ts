@@ -95,9 +95,9 @@ function withNeed(cluster: Cluster, need: Need): Cluster {
 /** Counts the waiting tasks that fit after those of the rivals. */
 export function countPlaced(moment: Moment, need: Need): number {
   const { facts, quotas, rivals } = moment;
-  const mayBorrow = need.ranks.some(
-    (rank) => rank.tier === 'preemptible' && hasReclaim(facts, rank, facts.nowMs),
-  );
+  const mayBorrow =
+    !need.shapes.every(({ isFragile }) => isFragile) &&
+    need.ranks.some((rank) => rank.tier === 'preemptible' && hasReclaim(facts, rank, facts.nowMs));
   const lent = <T>(quota: T): T => ({ ...quota, guarantees: {} });
   const onlyLimits = ({ pools = {}, ...quota }: Quota): Quota => ({
     ...lent(quota),

@@ -109,11 +109,13 @@ export const reclaim: SharingOracle = {
     // The room of borrowers comes back, so it backs a guarantee as free room does.
     const reclaimed = dropping(
       view,
-      ({ task, state, labels }) =>
+      ({ task, state, labels, isFragile }) =>
         state === 'terminating' ||
         view.quotas.some(
           (quota) =>
-            task && hasGuarantee(quota) && mayBorrow(view, { ...task, labels }, quota.role),
+            task &&
+            hasGuarantee(quota) &&
+            mayBorrow(view, { ...task, labels, isFragile }, quota.role),
         ),
     );
     const isKept = [view, reclaimed].every((cluster) =>

@@ -28,13 +28,14 @@ import {
 
 // Extends the untidy scenario's answer to "does a task fit?" to lent guarantees and to gangs.
 
-/** A guarantee is lent as far up the tree as reclaim is on without a gap, but not against a budget. */
+/** A guarantee is lent as far up the tree as reclaim is on without a gap, but not against a budget, nor to a fragile step. */
 export const mayBorrow = (
   scene: Scene,
-  task: { role: string; tier: string; labels: Labels },
+  task: { role: string; tier: string; labels: Labels; isFragile?: boolean | undefined },
   lender: string,
 ): boolean =>
   task.tier === 'preemptible' &&
+  !task.isFragile &&
   !scene.budgets.some((budget) => !budget.allowsAll && matches(budget.labels, task.labels)) &&
   !isWithin(task.role, lender) &&
   policyBetween(scene, task.role, lender).reclaim !== 'Never' &&
@@ -124,11 +125,11 @@ export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
 export function backedByBorrowers(scene: Scene): Scene {
   const lenders = scene.quotas.filter(hasGuarantee);
   const borrowers = scene.pods.filter(
-    ({ task, node, state, labels }) =>
+    ({ task, node, state, labels, isFragile }) =>
       task !== undefined &&
       state === 'running' &&
       scene.agents.some(({ name, isCordoned }) => name === node && !isCordoned) &&
-      lenders.every(({ role }) => mayBorrow(scene, { ...task, labels }, role)),
+      lenders.every(({ role }) => mayBorrow(scene, { ...task, labels, isFragile }, role)),
   );
   const allocatable = perResource((name) => sum(borrowers, ({ amounts }) => amounts[name]));
   const lent = { name: '', labels: {}, allocatable, isReady: true, isCordoned: false, taints: [] };

@@ -22,6 +22,7 @@ import { type FrameworkHabits, frameworkJobs, habitsOf } from '../frameworkJobs.
 import {
   hasNamedTier,
   hasPromisedQuota,
+  isFragileStep,
   isGated,
   isIrreplaceable,
   isLostGuest,
@@ -87,6 +88,8 @@ export interface Job extends Shape {
   readonly rollout?: RolloutFacts | undefined;
   /** True for guests whose tier nobody has named. */
   readonly isUnnamed?: boolean;
+  /** See `isFragileStep`. */
+  readonly isFragile?: boolean;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
   readonly nodeSelector?: Labels | undefined;
@@ -118,6 +121,7 @@ export interface LivePod extends Shape {
   readonly holdFor?: string;
   /** True for a guest that is essential by itself. */
   readonly isIrreplaceable?: boolean;
+  readonly isFragile?: boolean;
 
   /** The part of `amounts` that is charged to reservations. */
   readonly reserved: Amounts;
@@ -246,6 +250,7 @@ export function readCluster(api: FakeApiServer): Cluster {
           .map(({ job, rollout }) => ({
             ...readJob(job, roles),
             isGuest: true,
+            isFragile: isFragileStep(api, job.spec.podTemplate as unknown as Pod),
             isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
             needed: Math.max(
               isOfService(job.spec.podTemplate as unknown as Pod) ? neededBy(job) : 0,
@@ -318,6 +323,7 @@ export function readPod(pod: Pod, api: FakeApiServer): LivePod {
     ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? 'preemptible' } }),
     ...(isReleased(pod) && {
       isIrreplaceable: isIrreplaceable(api, pod),
+      isFragile: isFragileStep(api, pod),
     }),
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Labels),
     state: isLostGuest(api, pod) ? 'lost' : readState(pod, api.clock.nowMs()),

@@ -14,6 +14,7 @@ import { controllerOf, parentNameOf } from '../../../../common/schema/guestOwner
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
+import { startsAsStep } from '../../../../common/schema/steps.ts';
 import { poolListOf } from '../../placement/guestRules.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { type AdmittedAs, admittedAsOf } from '../../tasks/admittedAs.ts';
@@ -133,6 +134,7 @@ export function releasedPod(
     pin,
     unplaced,
     timesOut: pod.guest.gang && true,
+    isStep: startsAsStep(pod) || undefined,
   };
   const devices = group.devices && JSON.stringify(formatResources(group.devices));
   return {

@@ -7,6 +7,7 @@ import {
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
+import { isFragileStep } from '../../guests/guestFacts.ts';
 import { type Job, readJob } from '../../untidy/cluster.ts';
 import { readRequests } from './amounts.ts';
 import {
@@ -76,6 +77,7 @@ function ofGuests(facts: Facts, waiter: Waiter, guests: readonly PodRecord[]): N
       pools: listedPools(pod),
     }),
     isGuest: true,
+    isFragile: isFragileStep(facts.api, pod),
   });
   const members = neededMembers(facts, first).map((spec) => ({ ...first.pod, spec }));
   const pods = guests.map(({ pod }) => pod);

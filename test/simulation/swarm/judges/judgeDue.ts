@@ -68,7 +68,8 @@ function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
     const owner = ownerOf(scene, pod);
     if (!owner || !isPlainVictim(rest, pod) || namesIn(pod.reserved).length > 0) return false;
     return (
-      mayBorrow(scene, owner, job.role) &&
+      // A step borrows nothing new, but a guarantee still takes the room that it has.
+      mayBorrow(scene, { ...owner, isFragile: false }, job.role) &&
       guaranteed.every(({ role }) => !branch(owner.role, job.role).includes(role))
     );
   });
