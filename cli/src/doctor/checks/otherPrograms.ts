@@ -71,7 +71,7 @@ export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
     problem:
       'Pods were recently deleted after a long wait behind the gate. Their creator may have given up.',
     remedy:
-      "Raise its start timeout (Airflow: `startup_timeout_seconds`; GitLab's runner: `poll_timeout`; JupyterHub: `singleuser.startTimeout`), or give the role a guarantee.",
+      "Raise its start timeout (Airflow's Pod operator: `startup_timeout_seconds`; its KubernetesExecutor: `task_queued_timeout`; Tekton: `timeouts`; Argo Workflows: `activeDeadlineSeconds`; GitLab's runner: `poll_timeout`; JupyterHub: `singleuser.startTimeout`), or give the role a guarantee.",
     needs: ['abandoned'],
     find: ({ abandoned }) =>
       Array.from(
