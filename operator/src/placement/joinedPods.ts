@@ -1,6 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { selects } from '../../../common/model/labelSelector.ts';
-import { memoize } from '../../../common/model/memo.ts';
 import { HOSTNAME_LABEL } from './nodeTerms.ts';
 
 /**
@@ -11,7 +10,7 @@ import { HOSTNAME_LABEL } from './nodeTerms.ts';
  * Pods that do not exist yet, so Tekton's affinity assistant is recognised by its label.
  * Source: Tekton, `pkg/reconciler/pipelinerun/affinity_assistant.go`.
  */
-export const mustBeJoined = memoize(({ placement }: TaskGroup): boolean => {
+export function mustBeJoined({ placement }: TaskGroup): boolean {
   if (placement === undefined) return false;
   const { labels, podAffinity } = placement;
   return (
@@ -20,4 +19,4 @@ export const mustBeJoined = memoize(({ placement }: TaskGroup): boolean => {
       (term) => term.topologyKey === HOSTNAME_LABEL && selects(term.selector, labels),
     )
   );
-});
+}
