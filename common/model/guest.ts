@@ -1,5 +1,6 @@
 import type { RolePath } from './ids.ts';
 import type { JobFault, Tier } from './job.ts';
+import type { Marked } from './queues.ts';
 import type { Resources } from './resources.ts';
 
 /** The scheduling gate behind which a guest waits for Mezzo. */
@@ -64,19 +65,38 @@ export interface GuestOwner {
 /** The owner of all Pods of a namespace that have no controller. */
 export const UNOWNED: GuestOwner = { kind: 'Pod', name: 'unowned' };
 
-/** What the operator has read of the owner of a guest. */
-export interface OwnerReading {
-  readonly of: GuestOwner;
-  /** False while the guest's terms are not final. Unset if they do not depend on the owner now. */
-  readonly isRead?: boolean;
+/** What the owner of a guest says about it. */
+export interface OwnerTerms {
   /** The queue that the owner names in Kueue's label. */
   readonly queue?: string | undefined;
   readonly priorityClass?: string | undefined;
-  /** Kueue's limit on the run time of a gang's owner. */
+  /** Kueue's limit on the run time of the owner. */
   readonly maxRunSeconds?: number | undefined;
   /** The Pod that owns the owner. */
   readonly parent?: string | undefined;
+  /** The gang and its topology, if the owner's kind describes gangs. */
   readonly member?: Membership | undefined;
+  /** The size of the gang, if the owner is a Job that asks for one. */
+  readonly gangSize?: number | undefined;
+  /** Set while a member of the guest's gang runs. These terms replace the queue and the class. */
+  readonly started?: { readonly role: string; readonly priority: number } | undefined;
+  /** The object that the user wrote, with only Kueue's keys. Unset if the namespace has no queues. */
+  readonly source?: OwnerSource | undefined;
+}
+
+interface OwnerSource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: Marked & Readonly<Record<'namespace' | 'name' | 'uid', string>>;
+  /** The number of Pods that Kueue would admit together, if the kind describes no gangs. */
+  readonly together: number;
+}
+
+/** What the operator has read of the owner of a guest. */
+export interface OwnerReading extends OwnerTerms {
+  readonly of: GuestOwner;
+  /** False while the guest's terms are not final. Unset if they do not depend on the owner now. */
+  readonly isRead?: boolean;
   readonly group?: GroupReading;
   /** Why the owner cannot be read, and since which monotonic time. */
   readonly error?: string;

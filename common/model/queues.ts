@@ -1,3 +1,5 @@
+export const KUEUE_PREFIX = 'kueue.x-k8s.io/';
+
 /** The label by which a Pod, or its owner, names a LocalQueue of Kueue. */
 export const QUEUE_LABEL = 'kueue.x-k8s.io/queue-name';
 
@@ -7,6 +9,7 @@ export const KUEUE_SETTING = {
   groupSize: 'kueue.x-k8s.io/pod-group-total-count',
   requiredTopology: 'kueue.x-k8s.io/podset-required-topology',
   preferredTopology: 'kueue.x-k8s.io/podset-preferred-topology',
+  podSetGroup: 'kueue.x-k8s.io/podset-group-name',
 } as const;
 
 /** Kueue's labels of a workload that mean what `priority` and `maxRunSeconds` of a job mean. */
@@ -14,6 +17,29 @@ export const KUEUE_LABEL = {
   priorityClass: 'kueue.x-k8s.io/priority-class',
   maxRunSeconds: 'kueue.x-k8s.io/max-exec-time-seconds',
 } as const;
+
+/** Kueue's annotation of a Job with the fewest Pods that it can start with. */
+export const KUEUE_MIN_PARALLELISM = 'kueue.x-k8s.io/job-min-parallelism';
+
+/** The labels and annotations of an object. */
+export interface Marked {
+  readonly labels?: { readonly [key: string]: string };
+  readonly annotations?: { readonly [key: string]: string };
+}
+
+export const isKueueKey = (key: string): boolean =>
+  key.startsWith(KUEUE_PREFIX) || key.includes(`.${KUEUE_PREFIX}`);
+
+const kueueKeysIn = (all: Marked['labels'] = {}) =>
+  Object.fromEntries(Object.entries(all).filter(([key]) => isKueueKey(key)));
+
+export const kueueMarksOf = ({ labels, annotations }: Marked): Marked => ({
+  labels: kueueKeysIn(labels),
+  annotations: kueueKeysIn(annotations),
+});
+
+export const positiveNumber = (text = ''): number | undefined =>
+  /^[1-9]\d{0,9}$/.test(text) ? Number(text) : undefined;
 
 /** The annotation of an object that was resumed at its creation: the field manager that created it. */
 export const RESUMED_FOR = 'mezzo.dev/resumed-for';

@@ -27,6 +27,15 @@ export const QUEUED_KINDS: readonly ResourceRef[] = [
   ),
 ];
 
+/** The kinds that Kueue queues, and whose labels Mezzo never reads. */
+export const UNREAD_KINDS: readonly ResourceRef[] = [
+  custom('AppWrapper', 'workload.codeflare.dev', 'v1beta2'),
+  custom('RayService', 'ray.io'),
+  custom('SparkApplication', 'sparkoperator.k8s.io', 'v1beta2'),
+];
+
+export const LEADER_WORKER_SETS = custom('LeaderWorkerSet', 'leaderworkerset.x-k8s.io');
+
 export type QueuedKind = (typeof QUEUED_KINDS)[number];
 
 export interface QueuedObject extends KubeObject {

@@ -119,5 +119,6 @@ export const HEALTHY: Basics & Facts = {
   work: [],
   outsideQueues: [],
   suspended: [],
+  ignoredSettings: [],
   agents: [],
 };

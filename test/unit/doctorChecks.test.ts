@@ -115,6 +115,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
   ['NoLeader', { leaders: [] }],
   ['NoLeader StrandedPods', { leaders: [], pods: [pod({ isGated: true })] }],
+  ['KueueSettingIgnored', { ignoredSettings: [{ title: 'Job shop/a', message: 'managed' }] }],
   ['SuspendedInQueue', { suspended: [{ ref: BATCH_JOBS, namespace: 'shop', name: 'a' }] }],
   [
     'OutsideQueues',

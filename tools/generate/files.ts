@@ -7,6 +7,7 @@ import { flagsPage } from './flagsPage.ts';
 import { argoHealthPatch } from './gitops/argoHealth.ts';
 import { kustomizeComponent } from './gitops/kustomizeComponent.ts';
 import { knownFieldsPolicy } from './knownFieldsPolicy.ts';
+import { kueuePage } from './kueuePage.ts';
 import { wireTableFiles } from './mesos/wireTables.ts';
 import { metricsPage } from './metricsPage.ts';
 import { reasonsPage } from './reasons/reasonsPage.ts';
@@ -73,6 +74,7 @@ export function generatedFiles(): readonly GeneratedFile[] {
     { path: 'docs/reference/README.md', text: referenceIndex(KIND_TABLE) },
     { path: 'docs/reference/reasons.md', text: reasonsPage() },
     { path: 'docs/reference/doctor.md', text: doctorPage() },
+    { path: 'docs/reference/kueue.md', text: kueuePage() },
     { path: 'docs/reference/flags.md', text: flagsPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage() },
   ];

@@ -71,10 +71,11 @@ tests:
     set: {guests.gangsOf: [JobSet, TFJob]}
     documentSelector: {path: 'rules[1].resources[0]', value: pods/eviction}
     asserts:
-      - contains: {path: rules, content: {apiGroups: [batch], resources: [jobs], verbs: [get, list, patch]}}
+      - contains: {path: rules, content: {apiGroups: [batch], resources: [jobs], verbs: [get, list, watch, patch]}}
+      - contains: {path: rules, content: {apiGroups: [apps], resources: [deployments, statefulsets], verbs: [list, watch]}}
       - contains: {path: rules, content: {apiGroups: [scheduling.k8s.io], resources: [podgroups], verbs: [get]}}
       - contains: {path: rules, content: {apiGroups: [trainer.kubeflow.org], resources: [trainjobs], verbs: [get]}}
-      - contains: {path: rules, content: {apiGroups: [kubeflow.org], resources: [tfjobs], verbs: [get]}}
+      - contains: {path: rules, content: {apiGroups: [kubeflow.org], resources: [tfjobs], verbs: [get, list, watch]}}
   - it: binds the right to write in each task namespace
     template: templates/rbac/operator.yaml
     set: {operator.watchNamespaces: [web, batch]}

@@ -174,6 +174,8 @@ export interface Facts {
     readonly namespace: string;
     readonly name: string;
   }[];
+  /** The workloads with settings of Kueue that Mezzo does not honour, in namespaces with queues. */
+  readonly ignoredSettings: readonly { readonly title: string; readonly message: string }[];
   /** The conditions `Ready`, `DevicesReady` and `Lending` of agents that are false. */
   readonly agents: readonly { readonly name: string; readonly ready: Condition }[];
 }

@@ -100,6 +100,8 @@ export const SCHEDULING_REASONS = [
       DeadlineExtended: 'On the Job: Mezzo adds the waiting time to its `activeDeadlineSeconds`.',
       JobDeadline:
         "Waiting counts against the Job's deadline. Move `activeDeadlineSeconds` into its Pod template.",
+      KueueSettingIgnored:
+        "On the owner, and in the PodSet's condition `SettingsHonoured`: Mezzo does not follow [a label or default of Kueue](kueue.md). The message says what to do.",
       RunLimitIgnored: "Mezzo cannot enforce Kueue's limit on run time. The message says why.",
       PodSetRefused:
         "Mezzo cannot store the PodSet, which gangs and preemption need. Upgrade the CRDs and the operator's ClusterRole.",

@@ -78,15 +78,17 @@ export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefine
   const parts = decideParts(head, head.guest.gang, members);
   const gang = schedulerGang(head.guest.gang, parts);
   // A head with only elastic workers is a gang too, because they end with it.
-  if (gang.minCount < (gang.needsEachPart ? 1 : 2)) return undefined;
+  const isNeeded = gang.minCount >= (gang.needsEachPart ? 1 : 2);
   const isForming = staying.length === 0;
+  // Once enough members have finished, further Pods start alone, but in the domain of those that run.
+  if (!isNeeded && (isForming || gang.topologyKey === undefined)) return undefined;
   const startMs = staying.reduce(
     (first, { guest }) => Math.min(first, guest.releasedAtMs ?? 0),
     nowMs,
   );
   const plan = {
     head,
-    gang: isForming || childResources === undefined ? gang : undefined,
+    gang: isNeeded && (isForming || childResources === undefined) ? gang : undefined,
     parts,
     isForming,
     expected: parts.reduce((sum, part) => sum + part.expected, 0),

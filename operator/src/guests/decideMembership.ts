@@ -3,11 +3,11 @@ import { memoize } from '../../../common/model/memo.ts';
 import { KUEUE_SETTING } from '../../../common/model/queues.ts';
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
+import { settingOf } from '../../../common/schema/guestTier.ts';
 import type { Container, Pod } from '../../../common/schema/kubeObjects.ts';
+import { mayJoinGang } from '../../../common/schema/kueue/kueueWork.ts';
 import type { OwnedPart, Template } from '../tasks/gangKinds/gangKind.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
-import { hasGangSetting } from './rules/settings.ts';
 
 /** A member that lacks one of these settings takes it from the first template of its gang that has it. */
 const SHARED_SETTINGS = [
@@ -48,18 +48,12 @@ export const asPod = memoize(
   }),
 );
 
-/** False for a Pod that names its own gang, or that cannot wait for held room. */
-const mayJoin = (pod: Pod): boolean =>
-  !hasGangSetting(pod) &&
-  !hasOtherScheduler(pod) &&
-  settingOf(pod, GUEST_SETTING.tier) !== 'revocable';
-
 function joiningParts(parts: readonly OwnedPart[]) {
   return parts.flatMap(({ name, template, count, minCount = count, startsLater }) => {
     if (template?.spec === undefined || template.spec.nodeName) return [];
     const pod = asPod(template);
     const minimum = Math.max(0, Math.min(minCount, count));
-    return mayJoin(pod) ? { name, minCount: minimum, template: pod, startsLater } : [];
+    return mayJoinGang(pod) ? { name, minCount: minimum, template: pod, startsLater } : [];
   });
 }
 
@@ -71,7 +65,7 @@ export function decideMembership(
   partName?: string,
 ): Membership | undefined {
   const gang = ownerKindOf(owner).gangs?.gangOf(object, pod.metadata);
-  if (gang === undefined || !mayJoin(pod)) return undefined;
+  if (gang === undefined || !mayJoinGang(pod)) return undefined;
   const joining = joiningParts(gang.parts);
   const own = joining.find(({ name }) => name === (partName ?? gang.part));
   if (own === undefined) return undefined;

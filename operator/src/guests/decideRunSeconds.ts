@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { KUEUE_LABEL, QUEUE_LABEL, RUN_TIME } from '../../../common/model/queues.ts';
+import {
+  KUEUE_LABEL,
+  positiveNumber,
+  QUEUE_LABEL,
+  RUN_TIME,
+} from '../../../common/model/queues.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { parseJson } from '../../../common/schema/parseJson.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -21,7 +26,7 @@ export const runRecord = ({ metadata }: KubeObject, seconds: number, untilMs: nu
 export function maxRunSecondsOf({ metadata: { labels = {} } }: KubeObject): number | undefined {
   const text = labels[KUEUE_LABEL.maxRunSeconds];
   if (text === undefined || !labels[QUEUE_LABEL]) return undefined;
-  return /^[1-9]\d{0,9}$/.test(text) ? Number(text) : Number.NaN;
+  return positiveNumber(text) ?? Number.NaN;
 }
 
 /** Returns for how long at least one Pod of the object has run: the recorded time, and that since. */

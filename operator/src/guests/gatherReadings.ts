@@ -1,4 +1,4 @@
-import type { GroupReading, GuestOwner, OwnerReading } from '../../../common/model/guest.ts';
+import type { GroupReading, GuestOwner, OwnerTerms } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import {
   ignoring,
@@ -6,20 +6,18 @@ import {
   type KubeApi,
   type KubeObject,
 } from '../../../common/ports/kubeApi.ts';
-import { controllerOf, guestOwnerOf, owningPodOf } from '../../../common/schema/guestOwner.ts';
+import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { World } from '../runtime/world.ts';
 import { customKind } from '../tasks/gangKinds/gangKind.ts';
 import { TRAIN_JOBS } from '../tasks/gangKinds/jobSet.ts';
 import { RAY_CLUSTER, RAY_JOBS, type RayCluster, type RayJob } from '../tasks/gangKinds/ray.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
-import { decideMembership } from './decideMembership.ts';
-import { maxRunSecondsOf } from './decideRunSeconds.ts';
+import { namespaceSettingsOf } from './guestBook.ts';
+import { decideOwnerTerms, type ReadOwner } from './owners/decideOwnerTerms.ts';
 import { decidePodGroup, type PodGroupSpec } from './podGroups/decidePodGroup.ts';
-import { isLive } from './rules/members.ts';
-import { isInGang, readableOwnerOf } from './rules/owners.ts';
+import { readableOwnerOf } from './rules/owners.ts';
 import { needsPodGroup, POD_GROUP, podGroupOf } from './rules/podGroups.ts';
-import { priorityClassOf, queueLabelOf } from './rules/queues.ts';
 import { enabledGangOwnerOf } from './rules/readings.ts';
 
 export interface ReadingSources {
@@ -27,77 +25,49 @@ export interface ReadingSources {
   readonly world: World;
 }
 
-type Answer = (
-  pod: Pod,
-) => Pick<OwnerReading, 'queue' | 'priorityClass' | 'parent' | 'member' | 'maxRunSeconds'>;
-
 /**
  * Reads the owner of a Pod, and returns what it means for each of its Pods.
  * Errors: those of the API server. Only for the owner of a gang is `notFound` one of them.
  */
-export async function gatherReadings(sources: ReadingSources, first: Pod): Promise<Answer> {
-  const { api, world } = sources;
-  const { namespace = '' } = first.metadata;
-  const source = enabledGangOwnerOf(first, world.gangsOf);
-  if (source === undefined) {
-    const controller = await readController(api, first);
-    const parent = controller && owningPodOf(controller);
-    return () => ({
-      queue: queueLabelOf(controller),
-      priorityClass: priorityClassOf(controller),
-      parent,
-    });
-  }
-  const { owner, object } = await readGangOwner(api, namespace, source);
-  const labelled = await withTrainJobLabels(api, object);
-  // Pods that run outside their gang would be expected for ever, so their replacements start alone.
-  const scattered = new Set(
-    world.pods
-      .byIndex('reading', ownerKeyOf(namespace, owner))
-      .filter((pod) => isLive(pod) && !isInGang(pod))
-      .map((pod) => decideMembership(pod, owner, object)?.name),
-  );
-  return (pod) => {
-    const member = isInGang(pod) ? decideMembership(pod, owner, object) : undefined;
-    return {
-      queue: queueLabelOf(labelled),
-      priorityClass: priorityClassOf(labelled),
-      maxRunSeconds: maxRunSecondsOf(labelled) || undefined,
-      member: scattered.has(member?.name) ? undefined : member,
-    };
-  };
+export async function gatherReadings(
+  sources: ReadingSources,
+  first: Pod,
+): Promise<(pod: Pod) => OwnerTerms> {
+  const read = await readOwner(sources, first);
+  if (read === undefined) return () => ({});
+  const { world } = sources;
+  const key = ownerKeyOf(first.metadata.namespace ?? '', read.owner);
+  return decideOwnerTerms({
+    ...read,
+    pods: world.pods.byIndex(read.describesGangs ? 'reading' : 'guestOwner', key),
+    hasQueues: namespaceSettingsOf(world, first).queues !== undefined,
+  });
 }
 
-/** Returns the labels of the object from which a Pod comes, as far as Mezzo reads its kind. */
-export async function readOwnerLabels({ api, world }: ReadingSources, pod: Pod) {
+/** Reads the objects from which a Pod comes, as far as Mezzo reads their kinds. */
+export async function readOwner(
+  { api, world }: ReadingSources,
+  pod: Pod,
+): Promise<ReadOwner | undefined> {
+  const { namespace = '' } = pod.metadata;
   const source = enabledGangOwnerOf(pod, world.gangsOf);
-  if (source === undefined) return (await readController(api, pod))?.metadata.labels;
-  const { object } = await readGangOwner(api, pod.metadata.namespace ?? '', source);
-  return (await withTrainJobLabels(api, object)).metadata.labels;
+  if (source !== undefined) {
+    const { owner, object } = await readGangOwner(api, namespace, source);
+    const above = (object as RayCluster).job ?? (await readTrainJob(api, object));
+    return { owner, object, above, describesGangs: true };
+  }
+  const [ref, owner] = [readableOwnerOf(pod), guestOwnerOf(pod)];
+  const object =
+    ref && (await api.get(ref, { namespace, name: owner.name }).catch(ignoring('notFound')));
+  return object && { owner, object, describesGangs: false };
 }
 
-async function readController(api: ReadingSources['api'], pod: Pod) {
-  const ref = readableOwnerOf(pod);
-  if (ref === undefined) return undefined;
-  const key = { namespace: pod.metadata.namespace ?? '', name: guestOwnerOf(pod).name };
-  return await api.get(ref, key).catch(ignoring('notFound'));
-}
-
-/** Adds the labels of the TrainJob that controls an owner, if there is one that may be read. */
-async function withTrainJobLabels(
-  api: ReadingSources['api'],
-  object: KubeObject,
-): Promise<KubeObject> {
+/** Reads the TrainJob that controls an owner, if there is one that may be read. */
+async function readTrainJob(api: ReadingSources['api'], object: KubeObject) {
   const { kind, name = '' } = controllerOf(object) ?? {};
-  if (kind !== TRAIN_JOBS.kind) return object;
-  const { namespace = '', labels } = object.metadata;
-  const job = await api
-    .get(TRAIN_JOBS, { namespace, name })
-    .catch(ignoring('notFound', 'forbidden'));
-  return {
-    ...object,
-    metadata: { ...object.metadata, labels: { ...labels, ...job?.metadata.labels } },
-  };
+  if (kind !== TRAIN_JOBS.kind) return undefined;
+  const { namespace = '' } = object.metadata;
+  return await api.get(TRAIN_JOBS, { namespace, name }).catch(ignoring('notFound', 'forbidden'));
 }
 
 /** A RayJob and its RayCluster describe one gang together, whose owner is the cluster. */

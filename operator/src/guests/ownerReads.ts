@@ -1,7 +1,10 @@
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { OwnerReading } from '../../../common/model/guest.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import { isKubeError } from '../../../common/ports/kubeApi.ts';
+import { KUEUE_SETTING } from '../../../common/model/queues.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import type { Cache } from '../runtime/cache.ts';
@@ -12,25 +15,37 @@ import {
   type WorkQueueStats,
   type WorkResult,
 } from '../runtime/workQueue.ts';
+import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { gatherPodGroups, gatherReadings, type ReadingSources } from './gatherReadings.ts';
-import { withGuest } from './guestBook.ts';
+import { namespaceSettingsOf, withGuest } from './guestBook.ts';
+import { OwnerWatches } from './owners/ownerWatches.ts';
 import { isLive } from './rules/members.ts';
 import { isInGang } from './rules/owners.ts';
 import { needsPodGroup } from './rules/podGroups.ts';
-import { awaitsOwner, enabledGangOwnerOf, mayDescend, readingKeysOf } from './rules/readings.ts';
+import { needsOwnerLabels } from './rules/queues.ts';
+import {
+  awaitsOwner,
+  enabledGangOwnerOf,
+  mayDescend,
+  readingKeysOf,
+  waitsInQueue,
+} from './rules/readings.ts';
 
 interface Options extends Pick<WorkQueueOptions, 'clock' | 'rng' | 'log'>, ReadingSources {
+  readonly api: Pick<KubeApi, 'get' | 'list' | 'watch'>;
   readonly pods: Pick<Cache<Pod>, 'revise'>;
 }
 
 const CONCURRENT_READS = 8;
-/** An owner is read again after this time, because its label or its sizes may have changed. */
+/** A gang also depends on the status of its owner and on its other members, so it is read this often. */
 const RECHECK_MS = 30_000;
 /** A manifest may have its PodGroup after the owner of the Pods. */
 const MISSING_GROUP_MS = 5_000;
 const RETRY = { firstMs: 200, longestMs: RECHECK_MS };
-/** If the owner of a gang cannot be read for this long, its Pods start one by one. */
+/** If the owner that may describe a gang cannot be read for this long, its Pods start one by one. */
 const PATIENCE_MS = 120_000;
+
+const isWaiting = (pod: Pod): boolean => pod.guest?.isWaiting === true && isLive(pod);
 
 function describeFailure(error: unknown): string {
   if (isKubeError(error, 'forbidden'))
@@ -42,14 +57,23 @@ function describeFailure(error: unknown): string {
 
 /**
  * Reads the owners on which the role or gang of guests depends, and records them in the cached Pods.
+ * If Kueue's labels on an owner change, it is read again for the Pods that still wait.
  * Guarantees: a Pod gets only a reading that began after the Pod was seen, which a watch could not.
  */
 export class OwnerReads {
   readonly #options: Options;
+  readonly #watches: OwnerWatches;
+  /** The owners with waiting Pods that have changed since they were read. */
+  readonly #changed = new Set<string>();
   #queue: WorkQueue | undefined;
 
   constructor(options: Options) {
     this.#options = options;
+    this.#watches = new OwnerWatches(options, (key) => {
+      if (!options.world.pods.byIndex('reading', key).some(isWaiting)) return;
+      this.#changed.add(key);
+      this.#queue?.add(key);
+    });
     options.world.pods.subscribe((event) => {
       const { object: pod } = event;
       // A member that leaves may be the sign of a scale-down.
@@ -82,11 +106,13 @@ export class OwnerReads {
     const descendants = world.pods.byIndex('unboundGuest', 'gated').filter(this.#mayHaveParent);
     for (const pod of descendants) this.#record(pod, (reading) => reading);
     const due = world.pods.list().filter(this.#isDue);
-    for (const key of due.flatMap(readingKeysOf)) queue.add(key);
+    for (const key of [...due.flatMap(readingKeysOf), ...this.#changed]) queue.add(key);
+    for (const pod of world.pods.byIndex('unboundGuest', 'gated')) this.#watchOwnerOf(pod);
     const urgent = due.filter(
       (pod) =>
         !pod.guest?.isWaiting ||
         this.#hasGangOwner(pod) ||
+        settingOf(pod, KUEUE_SETTING.requiredTopology) !== undefined ||
         needsPodGroup(pod) ||
         this.#mayHaveParent(pod),
     );
@@ -104,6 +130,7 @@ export class OwnerReads {
   }
 
   stop(): void {
+    this.#watches.stop();
     void this.#queue?.stop();
     this.#queue = undefined;
   }
@@ -116,29 +143,48 @@ export class OwnerReads {
     return enabledGangOwnerOf(pod, this.#options.world.gangsOf) !== undefined;
   }
 
+  #watchOwnerOf(pod: Pod): void {
+    const { queues, priorityClasses } = namespaceSettingsOf(this.#options.world, pod);
+    const { ref } = ownerKindOf(pod.guest?.reading?.of).succession;
+    if (ref && this.#queue && (queues ?? priorityClasses) !== undefined) this.#watches.watch(ref);
+  }
+
+  /** True if the Pod needs its owner for a gang, or for nothing without which it must not start. */
+  readonly #mayStartUnread = (pod: Pod): boolean => {
+    const facts = namespaceSettingsOf(this.#options.world, pod);
+    const needsMore =
+      needsOwnerLabels(pod, facts) || needsPodGroup(pod) || this.#mayHaveParent(pod);
+    return this.#hasGangOwner(pod) || (waitsInQueue(pod, facts) && !needsMore);
+  };
+
   readonly #isDue = (pod: Pod): boolean => {
-    const { reading, fault, isWaiting } = pod.guest ?? {};
+    const { reading, fault, gang } = pod.guest ?? {};
     if (reading === undefined) return false;
     if (needsPodGroup(pod) && isLive(pod)) return true;
-    if (!this.#hasGangOwner(pod)) return !reading.isRead || Boolean(fault && isWaiting);
+    if (!this.#hasGangOwner(pod))
+      return !reading.isRead || (isWaiting(pod) && Boolean(fault ?? (reading.source && gang)));
     return awaitsOwner(pod) ? !hasEnded(pod) : isLive(pod) && isInGang(pod);
   };
 
   readonly #read = async (key: string): Promise<WorkResult> => {
     const ofOwner = () => this.#options.world.pods.byIndex('reading', key);
-    const pods = ofOwner().filter((pod) => this.#isDue(pod) || awaitsOwner(pod));
-    const first = pods.find(this.#isDue);
+    const isChanged = this.#changed.delete(key);
+    const pods = ofOwner().filter((pod) => this.#isDue(pod) || awaitsOwner(pod) || isWaiting(pod));
+    const first = pods.find((pod) => this.#isDue(pod) || (isChanged && isWaiting(pod)));
     if (first === undefined) return { kind: 'awaitChange' };
+    for (const pod of pods.filter(isWaiting).slice(0, 1)) this.#watchOwnerOf(pod);
     const answer = await gatherReadings(this.#options, first).catch((error: unknown) => {
-      if (this.#hasGangOwner(first)) this.#noteFailure(pods, describeFailure(error));
+      if (isChanged) this.#changed.add(key);
+      this.#noteFailure(pods.filter(this.#mayStartUnread), describeFailure(error));
       throw error;
     });
     const groupOf = await gatherPodGroups(this.#options, pods);
-    for (const pod of pods)
-      this.#record(
-        pod,
-        (reading) => reading && { of: reading.of, isRead: true, ...answer(pod), ...groupOf(pod) },
-      );
+    for (const pod of pods) {
+      const terms = { isRead: true, ...answer(pod), ...groupOf(pod) };
+      const former = pod.guest?.reading;
+      if (!equalJson(former, { of: former?.of, ...terms }))
+        this.#record(pod, (reading) => reading && { of: reading.of, ...terms });
+    }
     const isMissing = pods.some((pod) => groupOf(pod)?.group.kind === 'missing');
     return ofOwner().some(this.#isDue)
       ? { kind: 'requeueAfter', delayMs: isMissing ? MISSING_GROUP_MS : RECHECK_MS }

@@ -4,12 +4,16 @@ import { hasEnded } from '../capacity/ledger.ts';
 import { gatherRoles } from '../capacity/namespaceRoles.ts';
 import { userLabelOf } from '../scheduler/queue/userUse.ts';
 import type { Workload } from '../scheduler/workload.ts';
-import { readOwnerLabels } from './gatherReadings.ts';
+import { readOwner } from './gatherReadings.ts';
 import type { ReadTools } from './guestTools.ts';
+import type { ReadOwner } from './owners/decideOwnerTerms.ts';
 
-/** Owners are not watched, so a label is read again after this time. */
+/** A change of this label is not watched, so a label is read again after this time. */
 const RECHECK_MS = { read: 300_000, failed: 30_000 };
 const MAX_OWNERS = 50_000;
+
+const labelOf = (read: ReadOwner | undefined, key: string): string =>
+  read?.above?.metadata.labels?.[key] ?? read?.object.metadata.labels?.[key] ?? '';
 
 /** Reads the user of guests from their owner, if their role has a `userLabel` that the Pods lack. */
 export class OwnerUsers {
@@ -31,8 +35,8 @@ export class OwnerUsers {
     if (!key || !uid || pod.metadata.labels?.[key] !== undefined) return undefined;
     const id = `${uid} ${key}`;
     if (this.#known.get(id) === undefined)
-      await readOwnerLabels({ api, world }, pod).then(
-        (all) => this.#known.set(id, { labels: { [key]: all?.[key] ?? '' } }, RECHECK_MS.read),
+      await readOwner({ api, world }, pod).then(
+        (read) => this.#known.set(id, { labels: { [key]: labelOf(read, key) } }, RECHECK_MS.read),
         () => this.#known.set(id, {}, RECHECK_MS.failed),
       );
     return this.#known.get(id)?.labels;

@@ -2,12 +2,13 @@ import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { PENDING } from './decideDemand.ts';
 import type { GuestTools } from './guestTools.ts';
 
-const TOPICS = ['wait', 'deadline', 'gang', 'stuck', 'size', 'store'] as const;
+const TOPICS = ['wait', 'deadline', 'gang', 'stuck', 'size', 'store', 'kueue'] as const;
 const EVENTS_PER_SECOND = 50;
 const BURST = 400;
 /** The pause before a Pod gets another message with the same reason. */
@@ -36,7 +37,11 @@ export class PodEvents {
    * Records the event if it is due. Each topic has its own latest event.
    * Output: the time after which to call again, if the event still holds.
    */
-  report(pod: Pod, { reason, message }: JobFault, topic: (typeof TOPICS)[number] = 'wait'): number {
+  report(
+    pod: KubeObject,
+    { reason, message }: JobFault,
+    topic: (typeof TOPICS)[number] = 'wait',
+  ): number {
     const key = `${pod.metadata.uid} ${topic}`;
     const [last, atMs] = [this.#last.get(key), this.#clock.monotonicMs()];
     const isRepeat = last?.reason === reason;

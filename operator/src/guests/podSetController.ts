@@ -8,6 +8,7 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../common/schema/crd/podSet.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { poolOfNode } from '../placement/gather/possibleNodes.ts';
 import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
@@ -32,6 +33,7 @@ import {
   deletePodSet,
   isBeingCreated,
   neededUntilMs,
+  newPodSet,
   type PodSetStatus,
   savePodSet,
   waitingStatus,
@@ -134,6 +136,7 @@ export class PodSetController implements Controller {
       this.#trackAgain,
       this.#rollouts.makeRoom,
       this.#report,
+      this.#showPriority,
       this.#stopIncomplete,
       this.#stuck.maybeStop,
       this.#evictStuck,
@@ -220,6 +223,7 @@ export class PodSetController implements Controller {
     const { key, tickets, gang, stuck } = queue;
     const { status = {} } = workloads.objectOf(key) ?? {};
     this.#reports.reportUnclearSize(queue);
+    const ignored = this.#reports.reportIgnoredSettings(queue);
     this.#reports.reportUngated(queue, status);
     if (tickets.size > 0) {
       if (this.#justReported.get(key)) return;
@@ -242,6 +246,7 @@ export class PodSetController implements Controller {
             nowMs: clock.nowMs(),
             hold: describeHold(queue),
             fault: stuck.fault ?? stuck.warning,
+            ignored,
           })),
       gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
       stuck: stuck.record,
@@ -260,6 +265,16 @@ export class PodSetController implements Controller {
         .finally(() => this.#writing.delete(key));
     } else if (tickets.size === 0 && !isBeingCreated(object, clock.nowMs()))
       await deletePodSet(kube, object);
+  };
+
+  /** Other Pods move to another PodSet when their priority changes, but a gang keeps its PodSet. */
+  readonly #showPriority = async ({ key, gang }: PodSetQueue): Promise<void> => {
+    const { world, kube } = this.#options;
+    const stored = gang?.isForming && world.podSets.get(parseJobKey(key));
+    if (!stored) return;
+    const { priority } = newPodSet(key, gang.head).spec;
+    if (priority !== stored.spec.priority)
+      await kube.patch(POD_SETS, parseJobKey(key), 'merge', { spec: { priority } });
   };
 
   /** Evicts the released part of a gang whose other members were preempted, or got no room in time. */

@@ -15,6 +15,11 @@ export type PodSetStatus = NonNullable<PodSetObject['status']>;
 /** How long the object stays for its finished preemptions: as long as Kubernetes keeps events. */
 const RECORDS_KEPT_MS = 3_600_000;
 const CREATION_MS = 10_000;
+const IGNORED = {
+  type: 'SettingsHonoured',
+  status: 'False',
+  reason: 'KueueSettingIgnored',
+} as const;
 
 /** Returns the object of a PodSet that is not stored yet. */
 export function newPodSet(key: string, { guest }: GuestPod): PodSetObject {
@@ -60,10 +65,13 @@ export function waitingStatus(
     nowMs,
     hold,
     fault,
+    ignored,
   }: {
     readonly nowMs: number;
     readonly hold: string | undefined;
     readonly fault: JobFault | undefined;
+    /** Names the settings of Kueue that Mezzo does not follow for the waiting Pods. */
+    readonly ignored: string | undefined;
   },
 ): PodSetStatus {
   const cause = waiting ? { reason: waiting.reason, message: waiting.pending.summary } : fault;
@@ -74,14 +82,19 @@ export function waitingStatus(
         reason: hold ? 'ExpectingMembers' : 'NoPodHeldBack',
         message: hold ?? 'Mezzo holds no Pod back',
       };
+  const now = isoTime(nowMs);
+  const conditions = withCondition(
+    status?.conditions,
+    { type: 'Ready', ...ready },
+    generation,
+    now,
+  );
   return {
     observedGeneration: generation,
-    conditions: withCondition(
-      status?.conditions,
-      { type: 'Ready', ...ready },
-      generation,
-      isoTime(nowMs),
-    ),
+    conditions:
+      ignored === undefined
+        ? conditions.filter(({ type }) => type !== IGNORED.type)
+        : withCondition(conditions, { ...IGNORED, message: ignored }, generation, now),
     pending: waiting?.pending,
   };
 }

@@ -13,7 +13,9 @@ import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
+import { namespaceSettingsOf } from './guestBook.ts';
 import type { GuestTools } from './guestTools.ts';
+import { decideIgnoredSettings } from './owners/ignoredSettings.ts';
 import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
@@ -93,6 +95,16 @@ export class PodSetReports {
     const message = whySizeIsUnclear(pods);
     if (message === undefined) return;
     for (const pod of pods) this.events.report(pod, { reason: 'GangSizeUnclear', message }, 'size');
+  }
+
+  /** Reports the settings of Kueue that Mezzo does not follow, and returns the first message. */
+  reportIgnoredSettings({ members: { gated } }: PodSetQueue): string | undefined {
+    const settings = gated[0] && namespaceSettingsOf(this.#options.world, gated[0]);
+    if (settings?.queues === undefined) return undefined;
+    const ignored = decideIgnoredSettings(gated, { ...settings, queues: settings.queues });
+    for (const { object, message } of ignored)
+      this.events.report(object, { reason: 'KueueSettingIgnored', message }, 'kueue');
+    return ignored[0]?.message;
   }
 
   /** Reports that the API server refuses the object of the PodSet. */

@@ -16,6 +16,7 @@ import {
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
+import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { isJobStopped } from '../tasks/ownerKinds.ts';
 import { killRequestedMs, timeOf } from '../tasks/podTimes.ts';
 import { exitOf } from '../tasks/program.ts';
@@ -160,21 +161,37 @@ export class RunLimits implements Controller {
   }
 
   /** Records the runs that have ended, or stops the object. Returns the delay of the next check. */
-  async #enforce(limited: Limited, runs: readonly Run[], nowMs: number) {
-    const { ref, object, maxSeconds } = limited;
-    if (Number.isNaN(maxSeconds))
+  async #enforce(limited: Limited, runs: readonly PodRun[], nowMs: number) {
+    const { ref, object } = limited;
+    if (Number.isNaN(limited.maxSeconds))
       return this.#warn(
         limited,
         'write its value as a positive number without a unit, such as "600"',
       );
+    const maxSeconds = Math.max(limited.maxSeconds, ...this.#limitsAtRelease(limited, runs));
     const seconds = decideRunSeconds(object, runs, nowMs);
     const isRunning = runs.some(({ endMs }) => endMs === undefined) && !isStopped(object);
-    if (isRunning && seconds >= maxSeconds) return await this.#stop(limited, nowMs);
+    if (isRunning && seconds >= maxSeconds)
+      return await this.#stop({ ...limited, maxSeconds }, nowMs);
     const mayGoOn = ref !== PODS && (isSuspended(object) || !isStopped(object));
     if (mayGoOn && runs.some(({ endMs }) => endMs !== undefined))
       await this.#patch(limited, runRecord(object, seconds, nowMs));
     const leftMs = Math.ceil((maxSeconds - seconds) * 1000);
     return isRunning ? Math.min(leftMs, LONGEST_DELAY_MS) : undefined;
+  }
+
+  /** Returns the limits with which the running Pods were released. A later, lower label spares them. */
+  #limitsAtRelease({ ref }: Limited, runs: readonly PodRun[]): ReadonlySet<number> {
+    const running = runs.filter(({ endMs }) => endMs === undefined);
+    return new Set(
+      running.flatMap(({ pod }) => {
+        // The record of a gang's member has the limit of its owner, not that of a Job in between.
+        const isBetween =
+          ref === BATCH_JOBS && enabledGangOwnerOf(pod, this.#options.world.gangsOf);
+        const seconds = ref === PODS || isBetween ? undefined : admittedAsOf(pod)?.maxRunSeconds;
+        return seconds === undefined ? [] : seconds || Number.POSITIVE_INFINITY;
+      }),
+    );
   }
 
   /** A Job fails. Other kinds offer no way to fail them, and are suspended as under Kueue. */

@@ -19,6 +19,10 @@ const AdmittedAs = z.object({
   timesOut: z.literal(true).optional(),
   /** Set if the rules for steps apply; see `startsAsStep`. */
   isStep: z.literal(true).optional(),
+  /** The size of the gang, if the Pod's Job asked for one. */
+  gangSize: z.int().min(1).optional(),
+  /** Kueue's limit on the run time of the owner; 0 if it had none. Unset if the owner was not read. */
+  maxRunSeconds: z.int().min(0).optional(),
   /** The requirements that the release adds to each term of the Pod's node affinity. */
   pin: z
     .array(

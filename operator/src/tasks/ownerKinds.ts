@@ -39,6 +39,7 @@ export interface OwnerObject extends KubeObject {
     readonly updatedReplicas?: number;
     readonly availableReplicas?: number;
     readonly succeeded?: number;
+    readonly failedIndexes?: string;
     readonly startTime?: string;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
   };
@@ -92,7 +93,7 @@ export const isJobStopped = ({ spec, status }: OwnerObject): boolean =>
   (status?.conditions ?? []).some((each) => JOB_ENDS.has(each.type) && each.status === 'True');
 
 /** Source: Kubernetes `pkg/controller/job/job_controller.go`, `manageJob`. */
-function activePodsOf(job: OwnerObject): number {
+export function activePodsOf(job: OwnerObject): number {
   const { parallelism = 1, completions } = job.spec ?? {};
   const { succeeded = 0 } = job.status ?? {};
   if (isJobStopped(job)) return 0;

@@ -208,10 +208,14 @@ rules:
   # To extend and restore the deadline of a Job whose Pod waits, and to learn whether a successor of a Pod will come.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, list, patch]
+    verbs: [get, list, watch, patch]
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
     verbs: [get]
+  # To see when Kueue's labels change on the owner of a waiting Pod.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets]
+    verbs: [list, watch]
   # To read the minimum of a gang that Kubernetes describes.
   - apiGroups: [scheduling.k8s.io]
     resources: [podgroups]
@@ -221,7 +225,7 @@ rules:
   # To read the parts of its gangs.
   - apiGroups: [{{ get $groups . | default "kubeflow.org" }}]
     resources: [{{ lower . }}s{{ if eq . "RayCluster" }}, rayjobs{{ end }}]
-    verbs: [get]
+    verbs: [get, list, watch]
   {{- if eq . "JobSet" }}
   # To read the queue label of the TrainJob that owns a JobSet.
   - apiGroups: [trainer.kubeflow.org]

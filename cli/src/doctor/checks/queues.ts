@@ -37,4 +37,14 @@ export const QUEUE_CHECKS: readonly Check[] = [
         command: resumeCommand(ref, namespace, [name]),
       })),
   }),
+  check({
+    name: 'KueueSettingIgnored',
+    severity: 'warning',
+    problem:
+      'Workloads have labels of Kueue, or rely on defaults of it, that Mezzo does not honour.',
+    remedy: 'Follow the advice for each workload. `docs/reference/kueue.md` has all rules.',
+    needs: ['ignoredSettings'],
+    find: ({ ignoredSettings }) =>
+      ignoredSettings.map(({ title, message }) => ({ where: title, detail: message })),
+  }),
 ];

@@ -7,6 +7,7 @@ import {
   type QueuedObject,
 } from '../../../../common/schema/queuedKinds.ts';
 import type { Facts } from '../facts.ts';
+import { readIgnoredSettings } from './gatherKueueSettings.ts';
 import type { List } from './lister.ts';
 
 /** Reads the facts about the namespaces whose queues Mezzo has taken over. Without one, it reads nothing. */
@@ -28,6 +29,7 @@ export function readQueues(
     });
   return {
     suspended: within(async () => (await Promise.all(QUEUED_KINDS.map(suspendedOf))).flat()),
+    ignoredSettings: namespaces.then((all) => readIgnoredSettings(list, all)),
     outsideQueues: within(async () =>
       (await askJobs()).jobs.filter(({ role, tasks }) => role === '*' && tasks > 0),
     ),

@@ -6,6 +6,7 @@ import {
   type PendingTask,
   type TaskGroup,
 } from '../../../../common/model/job.ts';
+import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import type { ClaimsVerdict } from '../../jobs/claims/decideClaims.ts';
 import { exceedsLimit, gangExcess } from '../../jobs/gang/decideGangFault.ts';
@@ -70,12 +71,14 @@ export function guestGangExcess(
   { policy, bounds }: { readonly policy: JobPolicy; readonly bounds: GangBounds },
 ): JobFault | undefined {
   const { parts, childResources } = guest.gang ?? {};
-  const field = parts
-    ? `${guest.owner.kind} ${guest.owner.name}`
-    : GUEST_SETTING[childResources ? 'children' : 'gangSize'];
+  const isOfJob = guest.reading?.gangSize !== undefined;
+  const field =
+    parts || isOfJob
+      ? `${guest.owner.kind} ${guest.owner.name}`
+      : GUEST_SETTING[childResources ? 'children' : 'gangSize'];
   const words = {
     field,
-    keyField: GUEST_SETTING.topologyKey,
+    keyField: isOfJob ? KUEUE_SETTING.requiredTopology : GUEST_SETTING.topologyKey,
     count: 'that number',
     members: 'Pods',
   };

@@ -22,7 +22,7 @@ import { needsActuator } from '../../tasks/borrowerShape.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
-import { readSettings } from './settings.ts';
+import { jobGangSizeOf, readSettings } from './settings.ts';
 
 /** What a gated guest needs of an agent, apart from its claims and its gang. */
 interface Needs {
@@ -108,6 +108,10 @@ const namedPriorityOf = (pod: Pod): number | undefined =>
   pod.guest?.classPriority ??
   (admittedAsOf(pod)?.priority || undefined);
 
+const runLimitOf = (pod: GuestPod): number | undefined =>
+  admittedAsOf(pod)?.maxRunSeconds ??
+  (pod.guest.reading?.source && (pod.guest.reading.maxRunSeconds ?? 0));
+
 /** Returns the guest as it will be after its release, except for its agent. */
 export function releasedPod(
   pod: GuestPod,
@@ -134,6 +138,8 @@ export function releasedPod(
     pin,
     unplaced,
     timesOut: pod.guest.gang && true,
+    gangSize: jobGangSizeOf(pod),
+    maxRunSeconds: runLimitOf(pod),
     isStep: startsAsStep(pod) || undefined,
   };
   const devices = group.devices && JSON.stringify(formatResources(group.devices));

@@ -43,15 +43,20 @@ export const needsOwnerLabels = (pod: Pod, facts: QueueFacts): boolean =>
   (facts.priorityClasses !== undefined &&
     !(admittedAsOf(pod) ?? settingOf(pod, GUEST_SETTING.priority) ?? priorityClassOf(pod)));
 
+/** In the record of a release, 0 stands for the default priority. */
+const withValue = (settings: Settings, priority: number): Settings =>
+  priority === 0 ? settings : { ...settings, priority, classPriority: priority };
+
 /** Returns the settings with the priority of Kueue's class, unless they have one. */
 export function withPriorityClass(pod: Pod, settings: Settings, facts: QueueFacts): Settings {
   if (facts.priorityClasses === undefined || settings.priority !== undefined) return settings;
-  const name = priorityClassOf(pod) ?? facts.reading?.priorityClass;
-  if (name === undefined || admittedAsOf(pod)) return settings;
+  if (admittedAsOf(pod)) return settings;
+  const { started, priorityClass } = facts.reading ?? {};
+  if (started && priorityClassOf(pod) === undefined) return withValue(settings, started.priority);
+  const name = priorityClassOf(pod) ?? priorityClass;
+  if (name === undefined) return settings;
   const text = parseQueues(facts.priorityClasses).get(name) ?? '';
-  // In the record of a release, 0 stands for the default priority.
-  if (/^\d+$/.test(text) && +text <= MAX_PRIORITY)
-    return +text === 0 ? settings : { ...settings, priority: +text, classPriority: +text };
+  if (/^\d+$/.test(text) && +text <= MAX_PRIORITY) return withValue(settings, +text);
   const error = `${KUEUE_LABEL.priorityClass} is \`${name}\`, which has no value from 0 to ${MAX_PRIORITY} in the namespace's annotation ${NAMESPACE_PRIORITIES}`;
   // A running Pod with a fault would count as production.
   return hasAdmissionGate(pod) ? { ...settings, error: settings.error ?? error } : settings;
@@ -65,6 +70,9 @@ export function decideQueueRole(
 ): Result<RolePath, NonNullable<Guest['fault']>> | undefined {
   if (facts.queues === undefined) return undefined;
   const reading = needsOwnerQueue(pod, facts) ? facts.reading : undefined;
+  // A late member joins its gang in the role in which that started.
+  const joined = reading?.started && decideRole({ name: reading.started.role, by: 'Pod' }, payers);
+  if (joined?.ok) return joined;
   const label = `the label ${QUEUE_LABEL} of ${reading ? `${reading.of.kind} ${reading.of.name}` : 'the Pod'}`;
   const queue = queueLabelOf(pod) ?? reading?.queue;
   if (queue === undefined) return undefined;

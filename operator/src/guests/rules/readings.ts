@@ -3,12 +3,12 @@ import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
 import { guestOwnerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { hasGangSetting } from '../../../../common/schema/kueue/kueueWork.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { isInGang, readableOwnerOf } from './owners.ts';
 import { missingGroupFault, needsPodGroup, podGroupOf } from './podGroups.ts';
 import { needsOwnerLabels, type QueueFacts } from './queues.ts';
-import { hasGangSetting } from './settings.ts';
 
 export interface ReadingFacts extends QueueFacts {
   /** The kinds of owners whose Pods form gangs. */
@@ -41,11 +41,16 @@ export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | und
   if (gangOwner) return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
   const isNeeded =
     needsPodGroup(pod) ||
-    (needsOwnerLabels(pod, facts) && readableOwnerOf(pod) !== undefined) ||
+    ((needsOwnerLabels(pod, facts) || waitsInQueue(pod, facts)) &&
+      readableOwnerOf(pod) !== undefined) ||
     (mayDescend(pod) && facts.hasParents?.() === true);
   if (!isNeeded || (hasEnded(pod) && !reading?.isRead)) return undefined;
   return reading ?? { of: guestOwnerOf(pod), isRead: false };
 }
+
+/** Even if the Pod has its own queue and priority, its owner may ask for a gang or a limit. */
+export const waitsInQueue = (pod: Pod, { queues }: QueueFacts): boolean =>
+  queues !== undefined && hasAdmissionGate(pod);
 
 const needsGangOwner = (pod: Pod, facts: QueueFacts): boolean =>
   isInGang(pod) || needsPodGroup(pod) || needsOwnerLabels(pod, facts);

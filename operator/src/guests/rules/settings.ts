@@ -4,11 +4,12 @@ import {
   GUEST_SETTING,
   type GuestGang,
   type Membership,
+  type OwnerReading,
 } from '../../../../common/model/guest.ts';
 import { MAX_PRIORITY, TIERS, type Tier } from '../../../../common/model/job.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
-import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
+import { KUEUE_MIN_PARALLELISM, KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { LABEL_KEY } from '../../../../common/schema/crd/fields.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
@@ -17,6 +18,7 @@ import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { mezzoNameOf, parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
+import { admittedAsOf } from '../../tasks/admittedAs.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import { podGroupOf } from './podGroups.ts';
 
@@ -95,12 +97,6 @@ function misspeltKeys({ metadata: { labels, annotations } }: Pod): string[] {
   });
 }
 
-/** True if the Pod describes its gang by Mezzo's settings, which win over its owner's and Kueue's. */
-export const hasGangSetting = (pod: Pod): boolean =>
-  [GUEST_SETTING.gang, GUEST_SETTING.gangSize, GUEST_SETTING.children].some((key) =>
-    settingOf(pod, key),
-  );
-
 /** Reads the settings of one Pod, and collects their errors. */
 interface Reader {
   readonly read: <T>(key: string, format: Format<T>) => T | undefined;
@@ -121,7 +117,7 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
   const tier = read(GUEST_SETTING.tier, TIER);
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
   const pools = read(GUEST_SETTING.pools, POOLS);
-  const own = member ? ownedGang(member, errors) : statedGang(pod, { read, errors });
+  const own = member ? ownedGang(member, errors) : statedGang(pod, { read, errors }, reading);
   const { gangName, gang } = tier === 'revocable' ? own : withPodGroup(pod, own, reading?.group);
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
   const topologyKey =
@@ -163,7 +159,15 @@ function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): 
   return { gangName: name, gang: undefined };
 }
 
-function statedGang(pod: Pod, { read, errors }: Reader): NamedGang {
+/** Returns the size of the gang that the Pod's Job asks for. The release records it. */
+export const jobGangSizeOf = (pod: Pod, reading = pod.guest?.reading): number | undefined =>
+  (admittedAsOf(pod) ?? reading)?.gangSize;
+
+function statedGang(
+  pod: Pod,
+  { read, errors }: Reader,
+  reading: OwnerReading | undefined,
+): NamedGang {
   const group = settingOf(pod, KUEUE_SETTING.group);
   const sizes = wholeNumber(1, MAX_GANG_SIZE);
   const own = read(GUEST_SETTING.gangSize, sizes);
@@ -178,6 +182,11 @@ function statedGang(pod: Pod, { read, errors }: Reader): NamedGang {
     const gang = { size: children + 1, childResources: requests ?? podRequests(pod) };
     return { gangName: named ?? pod.metadata.name, gang };
   }
-  const size = own ?? (group === undefined ? undefined : read(KUEUE_SETTING.groupSize, sizes));
+  const ofJob = jobGangSizeOf(pod, reading);
+  if (ofJob !== undefined && ofJob > MAX_GANG_SIZE)
+    errors.push(
+      `its Job needs ${ofJob} Pods together, but a gang has at most ${MAX_GANG_SIZE}, so it must set ${KUEUE_MIN_PARALLELISM} to at most that`,
+    );
+  const size = own ?? (group === undefined ? ofJob : read(KUEUE_SETTING.groupSize, sizes));
   return { gangName: named ?? group, gang: size === undefined ? undefined : { size } };
 }

@@ -1,5 +1,5 @@
 import { LABEL } from '../../../../common/model/labels.ts';
-import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
@@ -213,6 +213,13 @@ function takersOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Ra
   return ranksOf(facts, record, sinceMs).map((rank) => ({ ...rank, tier }));
 }
 
+/** Returns Kueue's annotation of the Pod's Job with the fewest Pods that it can start with. */
+function minParallelismOf({ api }: Facts, { metadata }: Pod): string | undefined {
+  const { kind, name = '' } = metadata.ownerReferences?.[0] ?? {};
+  const job = kind === 'Job' && api.peek(BATCH_JOBS, { namespace: metadata.namespace ?? '', name });
+  return job ? job.metadata.annotations?.['kueue.x-k8s.io/job-min-parallelism'] : undefined;
+}
+
 /**
  * Returns one Pod or template for each member that a guest's gang needs, or the guest alone. A member
  * that does not exist and has no template is taken to be like the guest.
@@ -221,7 +228,7 @@ export function neededMembers(
   facts: Facts,
   { pod, owner = '' }: PodRecord,
 ): readonly Pod['spec'][] {
-  const size = writtenGangSize(pod);
+  const size = writtenGangSize(pod) ?? minParallelismOf(facts, pod);
   const parts = size === undefined ? facts.gangOwners.membershipOf(pod)?.parts : undefined;
   if (parts !== undefined)
     return parts.flatMap(({ minCount, template }) =>

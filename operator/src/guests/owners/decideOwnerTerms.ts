@@ -1,0 +1,147 @@
+import { GUEST_SETTING, type GuestOwner, type OwnerTerms } from '../../../../common/model/guest.ts';
+import { KUEUE_SETTING, kueueMarksOf, type Marked } from '../../../../common/model/queues.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { controllerOf, owningPodOf } from '../../../../common/schema/guestOwner.ts';
+import { settingOf } from '../../../../common/schema/guestTier.ts';
+import { BATCH_JOBS, STATEFUL_SETS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { askedGangSize, podsAtOnce } from '../../../../common/schema/kueue/kueueWork.ts';
+import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { activePodsOf, type OwnerObject } from '../../tasks/ownerKinds.ts';
+import { decideMembership } from '../decideMembership.ts';
+import { maxRunSecondsOf } from '../decideRunSeconds.ts';
+import { isLive } from '../rules/members.ts';
+import { GANG_PREFIX, isInGang } from '../rules/owners.ts';
+import { priorityClassOf, queueLabelOf } from '../rules/queues.ts';
+
+/** The objects from which some Pods come. */
+export interface ReadOwner {
+  readonly owner: GuestOwner;
+  /** The object that describes the Pods. */
+  readonly object: OwnerObject;
+  /** The TrainJob or RayJob that created `object`. Its labels win. */
+  readonly above?: KubeObject | undefined;
+  /** True if `guests.gangsOf` names the owner's kind. */
+  readonly describesGangs: boolean;
+}
+
+export interface OwnerFacts extends ReadOwner {
+  /** All cached Pods of the owner. */
+  readonly pods: readonly Pod[];
+  /** True if the namespace maps Kueue's queues to roles. */
+  readonly hasQueues: boolean;
+}
+
+/**
+ * Returns what an owner says about each of its Pods: queue, priority class, gang and run time.
+ *
+ * Guarantees: a new reading changes only work that has not started. A gang starts as a whole, so while
+ * one member runs, its late members keep its role, priority and size. If they took a new queue, they
+ * would wait there for members that never come. For the same reason, no gang forms beside Pods that
+ * started alone.
+ */
+export function decideOwnerTerms(facts: OwnerFacts): (pod: Pod) => OwnerTerms {
+  const { owner, object, above, describesGangs, hasQueues } = facts;
+  const top = withMarksOf(object, above ?? object);
+  const shared = {
+    queue: queueLabelOf(top),
+    priorityClass: priorityClassOf(top),
+    maxRunSeconds: maxRunSecondsOf(top) || undefined,
+    parent: describesGangs ? undefined : owningPodOf(object),
+    source: hasQueues ? sourceOf(top, facts) : undefined,
+  };
+  const memberOf = (pod: Pod) =>
+    describesGangs ? decideMembership(pod, owner, object) : undefined;
+  const gangNameOf = (pod: Pod) =>
+    memberOf(pod)?.name ??
+    settingOf(pod, GUEST_SETTING.gang) ??
+    settingOf(pod, KUEUE_SETTING.group);
+  const begun = facts.pods.filter((pod) => isLive(pod) && !hasAdmissionGate(pod));
+  const scattered = new Set(begun.filter((pod) => !startedInGang(pod)).map(gangNameOf));
+  const running = new Map(begun.filter(startedInGang).map((pod) => [gangNameOf(pod), pod]));
+  const formsJobGang = hasQueues && owner.kind === BATCH_JOBS.kind;
+  const progress = formsJobGang && !beganAlone(facts) ? progressOf(facts) : undefined;
+  return (pod) => {
+    if (!isInGang(pod)) return shared;
+    const name = gangNameOf(pod);
+    const peer = running.get(name);
+    const record = peer && admittedAsOf(peer);
+    const started = record && { role: record.role, priority: record.priority };
+    if (scattered.has(name)) return { ...shared, started };
+    const gangSize =
+      progress && (record ? lateSize(record.gangSize, progress) : firstSize(top, pod, progress));
+    return { ...shared, started, member: memberOf(pod), gangSize };
+  };
+}
+
+const startedInGang = ({ guest }: Pod): boolean =>
+  guest?.releasedAtMs !== undefined && guest.set.startsWith(GANG_PREFIX);
+
+const withMarksOf = (object: KubeObject, above: KubeObject): KubeObject => ({
+  ...above,
+  metadata: {
+    ...above.metadata,
+    labels: { ...object.metadata.labels, ...above.metadata.labels },
+    annotations: { ...object.metadata.annotations, ...above.metadata.annotations },
+  },
+});
+
+function sourceOf(top: KubeObject, { owner, object }: OwnerFacts): OwnerTerms['source'] {
+  const { apiVersion = '', kind = owner.kind, metadata } = top;
+  const { name, namespace = '', uid = '' } = metadata;
+  const replicas = kind === STATEFUL_SETS.kind ? (object.spec?.replicas ?? 1) : 1;
+  const together = kind === BATCH_JOBS.kind ? podsAtOnce(object) : replicas;
+  const marks = kueueMarksOf(metadata);
+  return { apiVersion, kind, metadata: { name, namespace, uid, ...marks }, together };
+}
+
+interface Progress {
+  /** The number of Pods that the Job still runs at a time. */
+  readonly wanted: number;
+  /** The number of members that have succeeded. A gang subtracts them from its size. */
+  readonly finished: number;
+}
+
+const podsOfJob = ({ object, pods }: OwnerFacts): readonly Pod[] =>
+  pods.filter((pod) => controllerOf(pod)?.uid === object.metadata.uid);
+
+/**
+ * True for a Job of which Pods have run outside a gang, as before an upgrade. Its other Pods might
+ * never fit together, so it goes on Pod by Pod, even at a moment when none runs.
+ */
+function beganAlone(facts: OwnerFacts): boolean {
+  const begun = podsOfJob(facts).filter((pod) => !hasAdmissionGate(pod));
+  const hasSucceeded = (facts.object.status?.succeeded ?? 0) > 0;
+  return begun.length === 0 ? hasSucceeded : !begun.every(startedInGang);
+}
+
+function progressOf(facts: OwnerFacts): Progress {
+  const [{ object }, own] = [facts, podsOfJob(facts)];
+  const succeeded = own.filter(
+    ({ status, metadata }) => status?.phase === 'Succeeded' && !metadata.deletionTimestamp,
+  );
+  // The Job's status may lag behind its Pods, and these may be gone while the status counts them.
+  const counted = Math.max(object.status?.succeeded ?? 0, succeeded.length);
+  const status = { succeeded: counted + countIndexes(object.status?.failedIndexes) };
+  const active = activePodsOf({ ...object, spec: { ...object.spec, suspend: false }, status });
+  // A Job without `completions` creates no Pod after the first success, but keeps those that exist.
+  const wanted = active > 0 ? active : own.filter(isLive).length;
+  return { wanted, finished: succeeded.filter(startedInGang).length };
+}
+
+/** Counts the indexes in a text such as `1,4-6`. */
+const countIndexes = (text = ''): number =>
+  (text.match(/[\d-]+/g) ?? []).reduce((sum, range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return sum + last - first + 1;
+  }, 0);
+
+/** The next Pods of a Job that requires one domain must again start together, to choose one. */
+function firstSize(job: { readonly metadata: Marked }, pod: Pod, { wanted, finished }: Progress) {
+  const size = askedGangSize(job.metadata, pod, wanted);
+  const choosesDomain = settingOf(pod, KUEUE_SETTING.requiredTopology) !== undefined;
+  return size ? size + (choosesDomain ? finished : 0) : undefined;
+}
+
+const lateSize = (startedWith: number | undefined, { wanted, finished }: Progress) =>
+  startedWith && Math.min(startedWith, wanted + finished);

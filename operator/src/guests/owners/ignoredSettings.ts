@@ -1,0 +1,44 @@
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import { describeIgnored } from '../../../../common/schema/kueue/findIgnored.ts';
+import type { KueueWork } from '../../../../common/schema/kueue/kueueWork.ts';
+import { UNREAD_KINDS } from '../../../../common/schema/queuedKinds.ts';
+import type { GuestPod } from '../rules/members.ts';
+import { awaitsOwner } from '../rules/readings.ts';
+
+export interface IgnoredSettings {
+  /** The object that the user wrote: the owner, or else the Pod. */
+  readonly object: KubeObject;
+  readonly message: string;
+}
+
+/** Applies Kueue's table to the waiting Pods of a PodSet. Returns one entry for each object. */
+export function decideIgnoredSettings(
+  pods: readonly GuestPod[],
+  namespace: KueueWork['namespace'],
+): readonly IgnoredSettings[] {
+  const objectOf = (pod: GuestPod): KubeObject => pod.guest.reading?.source ?? pod;
+  const read = pods.filter((pod) => !awaitsOwner(pod));
+  const samples = new Map(read.map((pod) => [objectOf(pod).metadata.uid, pod]));
+  return [...samples.values()].flatMap((pod) => {
+    const message = describeIgnored({ ...workOf(pod), namespace });
+    return message === undefined ? [] : { object: objectOf(pod), message };
+  });
+}
+
+function workOf(pod: GuestPod): Omit<KueueWork, 'namespace'> {
+  const { reading, gang } = pod.guest;
+  const { kind = 'Pod', metadata = pod.metadata, together = 1 } = reading?.source ?? {};
+  const templates = [pod, ...(gang?.parts ?? []).map(({ template }) => template)];
+  const isGang = gang !== undefined;
+  return { kind, metadata, templates, together, isGang, unreadKind: unreadKindOf(pod) };
+}
+
+function unreadKindOf(pod: GuestPod): string | undefined {
+  const { source } = pod.guest.reading ?? {};
+  const kind = gangOwnerOf(pod)?.kind ?? controllerOf(pod)?.kind;
+  if (gangOwnerOf(pod) === undefined)
+    return source ? undefined : UNREAD_KINDS.find((ref) => ref.kind === kind)?.kind;
+  return pod.guest.reading?.of.kind === kind ? undefined : kind;
+}
