@@ -112,12 +112,13 @@ function unreleasedTier(pod: Pod, home: Home): string | undefined {
     : undefined;
 }
 
-function releaseOf({ metadata }: Pod) {
+export function releaseOf({ metadata }: Pod) {
   try {
     const record = JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '{}') as {
       uid?: unknown;
       tier?: unknown;
       unplaced?: unknown;
+      gangSize?: unknown;
     };
     return record.uid === metadata.uid ? record : undefined;
   } catch {

@@ -1,5 +1,3 @@
-import { z } from 'zod';
-import { ADMITTED_AS } from '../../../../common/model/guest.ts';
 import { NAMESPACE_PRIORITIES, NAMESPACE_QUEUES } from '../../../../common/model/queues.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../../common/schema/givenRoles.ts';
@@ -8,14 +6,13 @@ import { DEPLOYMENTS, PODS, STATEFUL_SETS } from '../../../../common/schema/kube
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { describeIgnored } from '../../../../common/schema/kueue/findIgnored.ts';
 import { writtenWorkOf } from '../../../../common/schema/kueue/writtenWork.ts';
-import { parseJson } from '../../../../common/schema/parseJson.ts';
 import {
   LEADER_WORKER_SETS,
   QUEUED_KINDS,
   UNREAD_KINDS,
 } from '../../../../common/schema/queuedKinds.ts';
 import type { Facts } from '../facts.ts';
-import { titleOf } from '../podFact.ts';
+import { releaseOf, titleOf } from '../podFact.ts';
 import type { List } from './lister.ts';
 
 const KINDS = [
@@ -44,12 +41,11 @@ async function readGangsOf(list: List): Promise<readonly string[] | undefined> {
 }
 
 const OF_JOBS = { labelSelector: 'batch.kubernetes.io/job-name' };
-const GangRecord = z.object({ gangSize: z.number() });
 
 /** Returns the uid of the Job of a Pod that has started, but not in a gang that the Job asked for. */
 function scatteredJobOf(pod: Pod): string | undefined {
-  const record = parseJson(GangRecord, pod.metadata.annotations?.[ADMITTED_AS]);
-  return pod.spec.nodeName && record === undefined ? controllerOf(pod)?.uid : undefined;
+  const isAlone = releaseOf(pod)?.gangSize === undefined;
+  return pod.spec.nodeName && isAlone ? controllerOf(pod)?.uid : undefined;
 }
 
 /** Applies Kueue's table to the workloads of the namespaces that have queues. */
