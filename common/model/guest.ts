@@ -90,6 +90,8 @@ interface OwnerSource {
   readonly metadata: Marked & Readonly<Record<'namespace' | 'name' | 'uid', string>>;
   /** The number of Pods that Kueue would admit together, if the kind describes no gangs. */
   readonly together: number;
+  /** The kind of the object's own controller, which is not read. */
+  readonly controllerKind: string | undefined;
 }
 
 /** What the operator has read of the owner of a guest. */

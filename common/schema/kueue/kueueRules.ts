@@ -278,7 +278,7 @@ export const KUEUE_RULES = {
     unless: (work) =>
       work.unreadKind !== undefined &&
       valuesOf(work, QUEUE_LABEL).length === 0 &&
-      `Mezzo does not read the labels of a ${work.unreadKind}; put them in its Pod templates, or add a kind of training job to guests.gangsOf`,
+      `Mezzo does not read the labels of the kind ${work.unreadKind}; put them in its Pod templates, or add a kind of training job to guests.gangsOf`,
   },
 } as const satisfies Record<string, KueueRule>;
 

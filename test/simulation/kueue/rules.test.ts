@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { KUEUE_RULES, type KueueRuleName } from '../../../common/schema/kueue/kueueRules.ts';
+import { UNREAD_KINDS } from '../../../common/schema/queuedKinds.ts';
 import { JOB_SET } from '../../../operator/src/tasks/gangKinds/jobSet.ts';
-import type { BatchJob } from '../guests/controllers.ts';
+import { BatchJob } from '../guests/controllers.ts';
 import { inKueueGroup, JobSet } from '../training/gangOwners.ts';
 import { IN_ONE_RACK, type JobFile, kueue, QueueWorld, racksOf, termsOf } from './queueWorld.ts';
 
@@ -244,7 +245,7 @@ const CASES: Record<KueueRuleName, Case> = {
     world.run(JobSet, 'batch/set', 1);
     await world.pass(5);
     world.relabel('set', { labels: kueue({ 'queue-name': 'fast' }) }, JOB_SET.ref);
-    const says = expect.stringContaining('does not read the labels of a JobSet');
+    const says = expect.stringContaining('does not read the labels of the kind JobSet');
     expect(await world.reports('set-train-0')).toMatchObject({ event: says, status: says });
     expect(await world.reports('set', JOB_SET.ref)).toMatchObject({ doctor: says });
   },
@@ -253,6 +254,25 @@ const CASES: Record<KueueRuleName, Case> = {
 test.each(Object.keys(KUEUE_RULES) as KueueRuleName[])('%s', async (name) => {
   expect(CASES[name]).toBeDefined();
   await CASES[name](await QueueWorld.open(), name);
+});
+
+test('the Job of an AppWrapper is told that the labels of the wrapper are not read', async () => {
+  const world = await QueueWorld.open();
+  const ref = UNREAD_KINDS.find(({ kind }) => kind === 'AppWrapper') as ResourceRef;
+  world.api.register({ ref });
+  const labels = kueue({ 'queue-name': 'fast' });
+  const { uid = '' } = world.api.create(ref, {
+    metadata: { namespace: 'batch', name: 'outer', labels },
+  }).metadata;
+  const apiVersion = `${ref.group}/${ref.version}`;
+  const ownerReferences = [{ apiVersion, kind: ref.kind, name: 'outer', uid, controller: true }];
+  world.api.create(BATCH_JOBS, {
+    metadata: { namespace: 'batch', name: 'inner', ownerReferences },
+  });
+  await world.launch(BatchJob, 'batch/inner', 1);
+  const says = expect.stringContaining('does not read the labels of the kind AppWrapper');
+  expect(await world.reports('inner')).toMatchObject({ event: says });
+  expect(await world.reports('outer', ref)).toMatchObject({ doctor: says });
 });
 
 test('a Job with every key at once gets one event that the API server accepts', async () => {

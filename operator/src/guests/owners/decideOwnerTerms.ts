@@ -92,7 +92,14 @@ function sourceOf(top: KubeObject, { owner, object }: OwnerFacts): OwnerTerms['s
   const replicas = kind === STATEFUL_SETS.kind ? (object.spec?.replicas ?? 1) : 1;
   const together = kind === BATCH_JOBS.kind ? podsAtOnce(object) : replicas;
   const marks = kueueMarksOf(metadata);
-  return { apiVersion, kind, metadata: { name, namespace, uid, ...marks }, together };
+  const controllerKind = controllerOf(top)?.kind;
+  return {
+    apiVersion,
+    kind,
+    metadata: { name, namespace, uid, ...marks },
+    together,
+    controllerKind,
+  };
 }
 
 interface Progress {

@@ -35,10 +35,11 @@ function workOf(pod: GuestPod): Omit<KueueWork, 'namespace'> {
   return { kind, metadata, templates, together, isGang, unreadKind: unreadKindOf(pod) };
 }
 
+/** Returns the kind of an owner above the Pod that may name a queue which Mezzo has not seen. */
 function unreadKindOf(pod: GuestPod): string | undefined {
-  const { source } = pod.guest.reading ?? {};
-  const kind = gangOwnerOf(pod)?.kind ?? controllerOf(pod)?.kind;
-  if (gangOwnerOf(pod) === undefined)
-    return source ? undefined : UNREAD_KINDS.find((ref) => ref.kind === kind)?.kind;
-  return pod.guest.reading?.of.kind === kind ? undefined : kind;
+  const { source, of, queue } = pod.guest.reading ?? {};
+  const gangKind = gangOwnerOf(pod)?.kind;
+  if (gangKind !== undefined && gangKind !== of?.kind) return gangKind;
+  const above = source ? source.controllerKind : controllerOf(pod)?.kind;
+  return queue === undefined ? UNREAD_KINDS.find(({ kind }) => kind === above)?.kind : undefined;
 }
