@@ -201,6 +201,19 @@ describe('the webhook and the operator', () => {
     TIMEOUT_MS,
   );
 
+  test(
+    'kubectl shows on a Job which key of Kueue is not honoured',
+    async () => {
+      const labels = { ...QUEUED, 'kueue.x-k8s.io/priorty': 'high' };
+      await apply(manifest(BATCH_JOBS, 'typo', { labels }));
+      await eventually('the event', async () => {
+        const shown = await all.cluster.kubectl(['events', '-n', namespace, '--for=job/typo']);
+        return /KueueSettingIgnored.*priorty/.test(shown) || undefined;
+      });
+    },
+    TIMEOUT_MS,
+  );
+
   test('the operator may record the run time of a limited object, and change nothing else', async () => {
     const impersonate = { user: 'system:serviceaccount:mezzo-system:mezzo-operator' };
     const metadata = { annotations: { 'mezzo.dev/run-time': '{}' } };
@@ -236,6 +249,7 @@ describe('the webhook and the operator', () => {
         cases.map(({ where }) => `${check} ${where}`),
       );
       expect(found).toContain('OutsideQueues Job queued/webhook-helm');
+      expect(found).toContain('KueueSettingIgnored Job queued/typo');
       expect(found).toContain('SuspendedInQueue TFJob queued/webhook-true');
     },
     TIMEOUT_MS,

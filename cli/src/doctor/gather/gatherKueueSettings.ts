@@ -1,5 +1,4 @@
 import { NAMESPACE_PRIORITIES, NAMESPACE_QUEUES } from '../../../../common/model/queues.ts';
-import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../../common/schema/givenRoles.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { DEPLOYMENTS, PODS, STATEFUL_SETS } from '../../../../common/schema/kubeKinds.ts';
@@ -9,6 +8,7 @@ import { writtenWorkOf } from '../../../../common/schema/kueue/writtenWork.ts';
 import {
   LEADER_WORKER_SETS,
   QUEUED_KINDS,
+  type QueuedKind,
   UNREAD_KINDS,
 } from '../../../../common/schema/queuedKinds.ts';
 import type { Facts } from '../facts.ts';
@@ -66,8 +66,8 @@ export async function readIgnoredSettings(
   if (settings.size === 0) return [];
   const gangsOf = await readGangsOf(list);
   const scattered = new Set<string | undefined>(await list(PODS, OF_JOBS, scatteredJobOf));
-  const ofKind = (ref: ResourceRef) =>
-    list(ref, undefined, (object: KubeObject) => {
+  const ofKind = (ref: QueuedKind) =>
+    list(ref, undefined, (object: Pick<Pod, 'metadata'>) => {
       const { namespace: home = '', name } = object.metadata;
       const namespace = settings.get(home);
       const beganAlone = scattered.has(object.metadata.uid);
