@@ -40,3 +40,11 @@ test('drops the oldest lines, not those that arrived first', () => {
   buffer.add([at('b', 1), at('b', 2)]);
   expect(textOf(buffer)).toBe('a3 a4');
 });
+
+test('gives the view a new array whenever lines arrive', () => {
+  const buffer = new LogBuffer();
+  buffer.add([at('a', 1)]);
+  const drawn = buffer.lines;
+  buffer.add([at('b', 2)]);
+  expect([drawn.length, buffer.lines.length]).toEqual([1, 2]);
+});

@@ -16,7 +16,7 @@ interface OrderedLine extends LogLine {
 export class LogBuffer {
   readonly #maxLines: number;
   readonly #latest = new Map<string, number>();
-  #lines: OrderedLine[] = [];
+  #lines: readonly OrderedLine[] = [];
   #dropped = 0;
 
   constructor(maxLines: number = MAX_LINES) {
@@ -35,13 +35,13 @@ export class LogBuffer {
     this.#dropped += lines;
   }
 
-  /** Merges lines in. Old lines are dropped in batches, because each trim copies the array. */
+  /** Merges lines in. `lines` becomes a new array, because a view with equal props is not drawn again. */
   add(lines: readonly LogLine[]): void {
     const added = lines.map((line) => this.#ordered(line));
     const first = added.reduce((least, { order }) => Math.min(least, order), Infinity);
-    const later = this.#lines.splice(this.#lines.findLastIndex(({ order }) => order <= first) + 1);
-    for (const line of [...later, ...added].toSorted((left, right) => left.order - right.order))
-      this.#lines.push(line);
+    const from = this.#lines.findLastIndex(({ order }) => order <= first) + 1;
+    const merged = [...this.#lines.slice(from), ...added].toSorted((a, b) => a.order - b.order);
+    this.#lines = this.#lines.slice(0, from).concat(merged);
     if (this.#lines.length <= this.#maxLines * 1.1) return;
     const extra = this.#lines.length - this.#maxLines;
     this.#lines = this.#lines.slice(extra);
