@@ -18,6 +18,7 @@ export interface PodFacts {
   readonly sets: readonly PodSetObject[];
   /** The events of one gated Pod, if the PodSets alone do not give its reason. */
   readonly events: readonly PodEvent[];
+  readonly now: Date;
 }
 
 export const podsWait = (count: number): string =>
@@ -38,11 +39,26 @@ export const isUnschedulable = ({ spec, status }: Pod): boolean =>
 const NO_REASON =
   'the operator has given no reason yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 
+/** The operator explains a wait within this time. Most Pods are admitted before that. */
+const EXPLAINED_WITHIN_MS = 15_000;
+
+const withoutReason = ({ pods, now }: PodFacts): string =>
+  pods.every(
+    ({ metadata }) =>
+      now.getTime() - Date.parse(metadata.creationTimestamp ?? '') < EXPLAINED_WITHIN_MS,
+  )
+    ? 'admission is under way, and normally takes a few seconds'
+    : NO_REASON;
+
+/** An old Pod of a rollout may be in the phase Failed just because it was stopped. */
+const phaseOf = ({ metadata, status }: Pod): string =>
+  metadata.deletionTimestamp ? 'Terminating' : (status?.phase ?? 'Pending');
+
 /** Explains why the Pods that have no node wait, with one line for each reason. */
 export function explainPods({ pods, ...facts }: PodFacts): string {
   const unbound = pods.filter(({ spec, status }) => !spec.nodeName && status?.phase !== 'Failed');
   if (unbound.length === 0) {
-    const phases = countEach(pods.map(({ status }) => status?.phase ?? 'Pending'));
+    const phases = countEach(pods.map(phaseOf));
     const counts = [...phases].map(([phase, count]) => `${count} ${phase}`);
     const burst = facts.sets.find(({ status }) => status?.burst?.phase === 'Running')?.status
       ?.burst;
@@ -80,14 +96,15 @@ const NOTICES = /^(JobDeadline|GangHoldExpired|GangIncomplete|Preemption)/;
 const timeOf = ({ series, eventTime = '' }: PodEvent): string =>
   series?.lastObservedTime ?? eventTime;
 
-function queuedLines({ pods, sets, events }: PodFacts): readonly string[] {
+function queuedLines(facts: PodFacts): readonly string[] {
+  const { pods, sets, events } = facts;
   if (pods.length === 0) return [];
   const [latest] = events
     .filter(({ reportingComponent }) => reportingComponent?.startsWith('mezzo'))
     .filter(({ reason = '' }) => !NOTICES.test(reason))
     .toSorted((left, right) => (timeOf(left) < timeOf(right) ? 1 : -1));
   if (latest !== undefined || sets.length === 0)
-    return [`${podsWait(pods.length)}: ${latest?.message ?? NO_REASON}`];
+    return [`${podsWait(pods.length)}: ${latest?.message ?? withoutReason(facts)}`];
   return sets.flatMap(({ status }) => {
     const { instances = 0, summary, position } = status?.pending ?? {};
     const why = `${podsWait(sets.length === 1 ? pods.length : instances)}: ${summary}`;

@@ -38,7 +38,7 @@ export async function whyPods(owners: Owners, { cluster, now }: Call): Promise<A
   const events =
     gated.length > 0 && isUnclear ? await cluster.list<PodEvent>('events', selector) : [];
   const ofPods =
-    pods.length === 0 && obstacles.length > 0 ? [] : [explainPods({ pods, sets, events })];
+    pods.length === 0 && obstacles.length > 0 ? [] : [explainPods({ pods, sets, events, now })];
   const listOthers = lazy(async () => {
     const others = byOwner(
       (await cluster.list<Listed<Pod>>('pods')).filter(({ spec }) => !spec.nodeName),

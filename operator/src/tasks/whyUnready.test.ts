@@ -1,5 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { probeCommand, RUNNER_DIR } from '../../../common/model/processes/runnerLayout.ts';
+import {
+  probeCommand,
+  RUNNER_ANNOTATION,
+  RUNNER_DIR,
+} from '../../../common/model/processes/runnerLayout.ts';
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { taskStateOf } from './rules/podState.ts';
 
@@ -12,6 +16,7 @@ interface Case {
   readonly state?: Partial<ContainerStatus>;
   readonly spec?: Partial<Pod['spec']>;
   readonly status?: Pod['status'];
+  readonly annotations?: Record<string, string>;
   readonly message: string;
 }
 
@@ -28,6 +33,15 @@ test.each<Case>([
     },
     state: { name: 'task' },
     message: 'its processes are starting, or already ending; mezzo task status shows them',
+  },
+  {
+    container: {
+      name: 'task',
+      readinessProbe: { exec: { command: probeCommand(RUNNER_DIR, 'ready') } },
+    },
+    annotations: { [RUNNER_ANNOTATION.judged]: 'serve' },
+    state: { name: 'task' },
+    message: 'process serve has not run for long enough yet; mezzo task status shows its runs',
   },
   {
     container: { readinessProbe: HTTP, startupProbe: { tcpSocket: { port: 80 } } },
@@ -64,15 +78,22 @@ test.each<Case>([
     status: { conditions: [{ type: 'lb.example/ok', status: 'False', message: 'draining' }] },
     message: 'its readiness gate lb.example/ok is False (draining)',
   },
-])('an unready task reports: $message', ({ container, state, spec, status, message }) => {
-  const pod: Pod = {
-    metadata: { name: 'a', labels: { 'pod-template-hash': 'h' } },
-    spec: { nodeName: 'node-1', containers: [{ name: 'app', image: 'a', ...container }], ...spec },
-    status: {
-      phase: 'Running',
-      containerStatuses: [{ name: 'app', ready: false, state: running, ...state }],
-      ...status,
-    },
-  };
-  expect(taskStateOf(pod).message).toBe(message);
-});
+])(
+  'an unready task reports: $message',
+  ({ container, state, spec, status, annotations = {}, message }) => {
+    const pod: Pod = {
+      metadata: { name: 'a', labels: { 'pod-template-hash': 'h' }, annotations },
+      spec: {
+        nodeName: 'node-1',
+        containers: [{ name: 'app', image: 'a', ...container }],
+        ...spec,
+      },
+      status: {
+        phase: 'Running',
+        containerStatuses: [{ name: 'app', ready: false, state: running, ...state }],
+        ...status,
+      },
+    };
+    expect(taskStateOf(pod).message).toBe(message);
+  },
+);

@@ -77,7 +77,11 @@ function inactiveRunner(pod: Pod): string | undefined {
   const names = pod.metadata.annotations?.[RUNNER_ANNOTATION.judged]?.split(',') ?? [];
   if (names.length > 0) {
     const subject = names.length > MAX_NAMED ? 'a process' : `process ${names.join(' or ')}`;
-    return `${subject} ${wasReady(pod) ? '' : 'is starting, '}keeps failing or has ended; mezzo task status shows its runs`;
+    // A healthy process takes some seconds too. If it keeps failing, its job has a condition.
+    const verdict = wasReady(pod)
+      ? 'keeps failing or has ended'
+      : 'has not run for long enough yet';
+    return `${subject} ${verdict}; mezzo task status shows its runs`;
   }
   return wasReady(pod)
     ? 'it is ending, with its final processes; mezzo task status shows them'
