@@ -27,5 +27,11 @@ export const NOT_TAKEN_BACK = 'is not taken back unless';
 /** The words by which it recognises that essential Pods hold the room. */
 export const ARE_ESSENTIAL = 'Pods that are essential';
 
+/** A part of the reason of work that cannot start until a setting changes. */
+export const WAITING_IS_FUTILE = 'so waiting does not help';
+
+/** A part of the reason of work whose limit is kept for the rollback of an update. */
+export const KEPT_FOR_ROLLBACK = 'capacity kept for rolling back these updates';
+
 /** A part of the reason of work whose limit is used by promises. */
 export const HELD_FOR_OTHERS = 'held for other waiting tasks';

@@ -38,6 +38,8 @@ export interface AllocatorAgent {
   readonly allocatable?: Resources;
   /** Revocable capacity, which may be reclaimed at any time; not part of `total`. */
   readonly revocable: Resources;
+  /** The milli-CPUs that the node's settings let it lend at most. Unset if that is unknown. */
+  readonly mostLentCpu?: number;
   /** True if the node's actuator can limit the CPU of any borrower, not only of BestEffort ones. */
   readonly limitsBorrowers?: boolean;
   readonly reservations: readonly AgentReservation[];

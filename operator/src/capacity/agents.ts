@@ -94,6 +94,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     id,
     allocatable: capacity,
     revocable: subtract(revocableOf(input), sumOf(lost.map((task) => task.revocable))),
+    ...(input.agent && { mostLentCpu: mostLentCpu(input.node, input.agent) }),
     ...(limitsBorrowers(input.agent) && { limitsBorrowers: true }),
     ...splitReservations(input, lost, total),
     attributes: attributesOf(input.node, input.agent),
@@ -300,12 +301,23 @@ export function revocableTarget(
   if (estimate === undefined || policy?.enabled === false || isStale) {
     return { cpuMillis: 0, memoryBytes: 0 };
   }
-  const percent = policy?.maxRevocableCpuPercent ?? DEFAULT_REVOCABLE_CPU_PERCENT;
-  const cap = Math.floor((amountOf(nodeCapacity(node), 'cpus') * percent) / 100);
   return {
-    cpuMillis: Math.min(estimate.cpuMillis, cap),
+    cpuMillis: Math.min(estimate.cpuMillis, lendingCap(node, agent)),
     memoryBytes: policy?.revocableMemory === true ? estimate.memoryBytes : 0,
   };
+}
+
+function lendingCap(node: Node, agent: AgentObject | undefined): number {
+  const percent = agent?.spec?.overcommit?.maxRevocableCpuPercent ?? DEFAULT_REVOCABLE_CPU_PERCENT;
+  return Math.floor((amountOf(nodeCapacity(node), 'cpus') * percent) / 100);
+}
+
+/** The node agent has a ceiling of its own, which is known only while it limits the estimate. */
+function mostLentCpu(node: Node, agent: AgentObject): number {
+  const { limitedBy, cpuMillis } = agent.status?.revocable ?? {};
+  const isOff =
+    agent.spec?.overcommit?.enabled === false || (limitedBy === 'Ceiling' && cpuMillis === 0);
+  return isOff ? 0 : lendingCap(node, agent);
 }
 
 /** True if the node's actuator can limit the CPU of any borrower, not only of BestEffort ones. */

@@ -11,6 +11,7 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { WAITING_IS_FUTILE } from '../../../common/model/sharing.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { chargeReservations } from '../allocator/chargeReservations.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
@@ -135,5 +136,9 @@ export function tierExcessSentence(excess: TierExcess, quota?: string): string {
   const { role, tier, resource, limit, consumed, requested } = excess;
   const text = (amount: number): string => formatQuantity(resource, amount);
   const who = quota === undefined ? `the quota of role ${role}` : `Quota ${quota}`;
-  return `${who} limits tier ${tier} of role ${role} to ${resource} ${text(limit)}: its tasks hold ${text(consumed)} and one more needs ${text(requested)}; raise spec.tierLimits or stop other tasks of the tier`;
+  const remedy =
+    requested > limit
+      ? `, which is more than the whole limit, ${WAITING_IS_FUTILE}; raise spec.tierLimits or ask for less`
+      : '; raise spec.tierLimits or stop other tasks of the tier';
+  return `${who} limits tier ${tier} of role ${role} to ${resource} ${text(limit)}: its tasks hold ${text(consumed)} and one more needs ${text(requested)}${remedy}`;
 }

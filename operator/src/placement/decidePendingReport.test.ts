@@ -216,6 +216,27 @@ describe('the pending summary', () => {
       '1 of 2 agents has room',
     );
   });
+  test.each([
+    [[0, 0], /^lending is turned off on every agent, so waiting does not help/],
+    [
+      [0, 400],
+      /^no agent may lend 500m cpus even when idle, so waiting does not help; the most is 400m/,
+    ],
+    [[0, 500], /^none of 2 agents fits; 2 agents lend too little/],
+  ])('says whether waiting helps if agents may lend %j', (maxima, summary) => {
+    const agents = maxima.map((mostLentCpu, at) => agent(`n${at}`, { mostLentCpu }));
+    const lent = { tier: 'revocable' as const, resources: {}, revocable: { cpus: 500 } };
+    expect(report(agents, { group: lent }).summary).toMatch(summary);
+  });
+
+  test("says that waiting does not help a task above its tier's limit", () => {
+    const lent = { tier: 'revocable' as const, resources: {}, revocable: { cpus: 500 } };
+    const tierLimits = { revocable: { cpus: 400 } };
+    expect(report([agent('n1')], { group: lent, tierLimits }).summary).toContain(
+      'needs 500m, which is more than the whole limit, so waiting does not help',
+    );
+  });
+
   test('reports a lack of revocable capacity', () => {
     const lent = { tier: 'revocable' as const, resources: { mem: GIB }, revocable: { cpus: 500 } };
     expect(report([agent('n1')], { group: lent }).summary).toBe(
@@ -228,8 +249,8 @@ describe('the pending summary', () => {
   test('reports a tier at its limit, with the amounts and the remedy', () => {
     const { summary } = report([agent('n1')], { tierLimits: { preemptible: { cpus: 1000 } } });
     expect(summary).toBe(
-      'the quota of role eng limits tier preemptible of role eng to cpus 1: its tasks hold 0 and one more needs 1500m; ' +
-        'raise spec.tierLimits or stop other tasks of the tier',
+      'the quota of role eng limits tier preemptible of role eng to cpus 1: its tasks hold 0 and one more needs 1500m, ' +
+        'which is more than the whole limit, so waiting does not help; raise spec.tierLimits or ask for less',
     );
     const production = { tier: 'production' as const };
     expect(

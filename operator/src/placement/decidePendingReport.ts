@@ -9,7 +9,7 @@ import {
   isEmpty,
   type Resources,
 } from '../../../common/model/resources.ts';
-import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import {
   describeLimit,
@@ -30,6 +30,7 @@ import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts
 import { copiesIn, fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
+import { amountsText, largerThanAll, moreThanEverLent } from './tooLarge.ts';
 import { countedSentence, sentenceAbout, sentenceOf, type Veto, vetoText } from './vetoes.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
@@ -119,7 +120,7 @@ interface Row {
 const MAX_SUMMARY_ROWS = 4;
 const MAX_HELD_BACK_ROWS = 16;
 /** The advice after each reached limit. A job whose victims are stopping does not need it. */
-const LIMIT_ADVICE = /; raise [^;]* or stop other [^;]*/g;
+const LIMIT_ADVICE = /; raise [^;]* or (?:stop other|ask for less)[^;]*/g;
 
 /**
  * Explains why one more task of a group does not start. The summary names the first cause that
@@ -447,27 +448,16 @@ function describeRow({ nearest: { veto, host, lacks }, agents }: Row): string {
   return `${text} (nearest: ${host.agent.id}, which lacks ${amountsText(lacks)})`;
 }
 
-export const amountsText = (amounts: Resources): string =>
-  Object.entries(formatResources(amounts))
-    .map(([name, amount]) => `${amount} ${name}`)
-    .join(', ');
-
 /**
- * Returns a message if the task exceeds the allocatable resources of every agent. This includes
+ * Returns a message if the task exceeds the allocatable or lendable resources of every agent. This includes
  * agents that are closed now, for example by a cordon, because they may take tasks later.
  */
 function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
-  const { hosts } = simulation;
-  if (hosts.length === 0) return undefined;
-  if (hosts.some((host) => fits(group.resources, capacityOf(host.agent)))) return undefined;
-  const capacities = hosts.map((host) => capacityOf(host.agent));
-  for (const name in group.resources) {
-    const needed = amountOf(group.resources, name);
-    const largest = Math.max(...capacities.map((capacity) => amountOf(capacity, name)));
-    if (needed > largest)
-      return `no agent has ${formatQuantity(name, needed)} ${name} even when empty; the largest has ${formatQuantity(name, largest)}; ask for less ${name} or add a larger agent`;
-  }
-  return `no agent has all of ${amountsText(group.resources)} even when empty; ask for less or add a larger agent`;
+  const agents = simulation.hosts.map(({ agent }) => agent);
+  const isSmallEnough = agents.some((agent) => fits(group.resources, capacityOf(agent)));
+  return isSmallEnough
+    ? moreThanEverLent(agents, group.revocable)
+    : largerThanAll(agents.map(capacityOf), group.resources);
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   type Resources,
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { KEPT_FOR_ROLLBACK } from '../../../common/model/sharing.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
@@ -149,7 +150,7 @@ function rollbackRemark(rollbacks: QuotaLedger, limits: readonly QuotaScope[]): 
   );
   const jobs = new Set(counted.map(({ jobKey }) => jobKey.slice(jobKey.indexOf('/') + 1)));
   if (jobs.size === 0) return '';
-  return `; capacity kept for rolling back these updates also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
+  return `; ${KEPT_FOR_ROLLBACK} also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
 }
 
 /** Returns the quota request for one more task on an agent. The task uses reserved room first. */
