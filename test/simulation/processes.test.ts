@@ -193,3 +193,57 @@ test.each<[string, string, Processes, Processes, boolean]>([
   expect(shop.job.status?.update?.state).toBe('ROLLED_BACK');
   expect(shop.job.status?.update?.message).toContain(`process ${cause}`);
 });
+
+const NEVER_PREPARED = [
+  { name: 'prepare', maxFailures: 0, command: ['1', '3'] },
+  { ...SERVE, after: ['prepare'] },
+];
+const FAILING = {
+  status: 'False',
+  reason: 'ProcessFailing',
+  message: expect.stringMatching(
+    /^instance 0 on node-\d: process prepare keeps failing \(exit code 3\), so serve has not started/,
+  ),
+};
+const conditionIn = (status: AdhocJobObject['status'] | Shop['job']['status'], type: string) =>
+  status?.conditions?.find((condition) => condition.type === type);
+
+test('a service that is ready names its failing process, until a template works', async () => {
+  const shop = new Shop({ instances: 1, template: { ...BASE, processes: NEVER_PREPARED } });
+  const working = () => conditionIn(shop.job.status, 'ProcessesWorking');
+  await shop.clock.advance(60_000);
+  expect(conditionIn(shop.job.status, 'Ready')?.reason).toBe('AllInstancesRunning');
+  expect(working()).toMatchObject(FAILING);
+  const reported = working();
+  // A new leader that may not read logs knows no better.
+  shop.refusal = (what) => (what.includes('pods/log') ? 'no' : undefined);
+  shop.replaceOperator('two');
+  await shop.clock.advance(90_000);
+  expect(working()).toEqual(reported);
+  shop.refusal = () => undefined;
+  const processes = NEVER_PREPARED.with(0, { name: 'prepare', maxFailures: 0, command: ['1'] });
+  shop.change({ template: { ...BASE, image: 'good:2', processes } });
+  await shop.clock.advance(90_000);
+  expect([shop.images, working()]).toEqual([['good:2'], undefined]);
+});
+
+test('a batch job names its failing process too', async () => {
+  const shop = new Shop({ instances: 0 });
+  const status = batch(shop, { template: { ...BASE, processes: NEVER_PREPARED } });
+  await shop.clock.advance(60_000);
+  expect(conditionIn(status(), 'ProcessesWorking')).toMatchObject(FAILING);
+});
+
+test('the logs of a large, healthy service are read rarely', async () => {
+  const processes = [
+    { name: 'fetch', command: ['1'] },
+    { ...SERVE, after: ['fetch'] },
+  ];
+  const shop = new Shop({ instances: 8, template: { ...BASE, processes } });
+  await shop.clock.advance(900_000);
+  const reads: string[] = [];
+  shop.refusal = (what) => void (what.includes('pods/log') && reads.push(what));
+  await shop.clock.advance(1_200_000);
+  expect([reads.length, new Set(reads).size]).toEqual([12, 8]);
+  expect(conditionIn(shop.job.status, 'ProcessesWorking')).toBeUndefined();
+});

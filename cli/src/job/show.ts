@@ -38,6 +38,10 @@ export function explainJob(job: JobObject): string {
   return position === undefined ? why : `${why}\n${positionText(position)}`;
 }
 
+/** Returns a line for each problem that a job reports beside its summary. */
+export const warningLines = ({ status }: JobObject | CronObject): readonly string[] =>
+  jobWarnings(status?.conditions).map(({ message }) => `warning: ${message}`);
+
 const runningOf = (job: JobObject): string =>
   `${job.status?.counts?.running ?? 0}/${desiredInstances(job)}`;
 
@@ -106,7 +110,7 @@ export function describeJob(job: JobObject, pods: readonly PodObject[], now: Dat
   const lines = [
     `${kind} ${metadata.name}: ${hasEnded(job) ? 'ended' : `${runningOf(job)} running`}, role ${reportedRoleOf(job)}, tier ${spec.tier ?? '-'}`,
     explainJob(job),
-    ...jobWarnings(status?.conditions).map(({ message }) => `warning: ${message}`),
+    ...warningLines(job),
   ];
   if (update !== undefined)
     lines.push(

@@ -6,7 +6,7 @@ import type { JobObject } from '../objects.ts';
 import { explainFront, type WaitingJob } from './explainFront.ts';
 import { FoundCronJob, findJob, resourceOf } from './findJob.ts';
 import { describeLastEviction } from './lastEviction.ts';
-import { explainJob, whyOf } from './show.ts';
+import { explainJob, warningLines, whyOf } from './show.ts';
 
 async function why({ cluster, args: [name = ''], now }: Call): Promise<Answer> {
   try {
@@ -16,12 +16,15 @@ async function why({ cluster, args: [name = ''], now }: Call): Promise<Answer> {
     );
     const lost = describeLastEviction(job.status?.preempted ?? [], now);
     return {
-      text: [explainJob(job), ...ofFront, ...lost].join('\n'),
+      text: [explainJob(job), ...warningLines(job), ...ofFront, ...lost].join('\n'),
       data: job.status?.conditions ?? [],
     };
   } catch (error) {
     if (error instanceof FoundCronJob)
-      return { text: whyOf(error.cron), data: error.cron.status?.conditions ?? [] };
+      return {
+        text: [whyOf(error.cron), ...warningLines(error.cron)].join('\n'),
+        data: error.cron.status?.conditions ?? [],
+      };
     throw error;
   }
 }

@@ -199,6 +199,8 @@ export const JOB_REASONS = [
       MemoryUnused: 'In `Oversized`, instances request far more memory than they use.',
       FieldsDropped:
         'In `FieldsDropped` and as an event, the cluster drops fields of the podTemplate. Check their spelling and feature gates.',
+      ProcessFailing:
+        'In `ProcessesWorking`, a process fails again and again, or keeps others from starting, while its task lives on. The message names it. `Ready` may be True meanwhile.',
       NoKnownProblem:
         'In `ReceiversReady`, also of a Role, no receiver in `spec.notify` is known to fail.',
       ReceiverFailing:

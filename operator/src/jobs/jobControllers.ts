@@ -13,9 +13,13 @@ import { createServiceJobController } from './service/serviceJobController.ts';
 import type { JobContext } from './shared/jobContext.ts';
 import { joinKinds } from './shared/jobQueues.ts';
 import { PodTrials } from './shared/podTrials.ts';
+import { ProcessWatch } from './shared/processWatch.ts';
 
 interface Options
-  extends Omit<JobContext, 'snapshot' | 'currentSnapshot' | 'restarts' | 'trials' | 'probes'>,
+  extends Omit<
+      JobContext,
+      'snapshot' | 'currentSnapshot' | 'restarts' | 'trials' | 'probes' | 'processes'
+    >,
     PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
   readonly priorityClasses: PriorityClasses;
@@ -39,6 +43,7 @@ export function createJobControllers(options: Options): readonly Controller[] {
     restarts: new Semaphore(CONCURRENT_CREATIONS),
     trials,
     probes: new ProbeResults(kube, clock),
+    processes: new ProcessWatch({ world, podLogs: options.podLogs, clock, log }),
   };
   const preparation = { log, causes, sizing, webhook, updateWebhooks, podLogs: options.podLogs };
   return [

@@ -167,7 +167,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/binding]
     verbs: [create]
-  # An update reads from the runner's lines which processes of the old tasks work.
+  # The runner's lines say which processes of a task work, for its job's status and updates.
   - apiGroups: [""]
     resources: [pods/log]
     verbs: [get]

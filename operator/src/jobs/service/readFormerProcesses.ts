@@ -5,11 +5,7 @@ import {
   worksIn,
 } from '../../../../common/model/processes/probation.ts';
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
-import {
-  type Row,
-  TABLE_WITHIN_LINES,
-  withLines,
-} from '../../../../common/model/processes/runnerLog.ts';
+import type { Row } from '../../../../common/model/processes/runnerLog.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
@@ -17,8 +13,8 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import type { PodLogs } from '../../../../common/ports/podLogs.ts';
 import { FormerProcesses } from '../../../../common/schema/crd/processes.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { readProcessTable } from '../shared/readProcessTable.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
 
 interface Sources {
@@ -75,19 +71,13 @@ export async function readFormerProcesses(
   return FormerProcesses.safeParse(former).data ?? [];
 }
 
-async function readTable(
-  { podLogs, log }: Sources,
-  { pod, key }: TaskView,
-): Promise<readonly Row[]> {
+async function readTable({ podLogs, log }: Sources, task: TaskView): Promise<readonly Row[]> {
   try {
-    return withLines(
-      [],
-      (await podLogs?.tail(pod.metadata, TASK_CONTAINER, TABLE_WITHIN_LINES)) ?? [],
-    );
+    return await readProcessTable(podLogs, task);
   } catch (error) {
     if (!isKubeError(error)) throw error;
     log.warn('cannot read the log of a task; its update assumes that its processes work', {
-      task: key,
+      task: task.key,
       error,
     });
     return [];

@@ -16,6 +16,7 @@ import type { ProbeResults } from '../../tasks/probeResults.ts';
 import { type GatherOptions, type Prepared } from './gatherJob.ts';
 import type { JobWorkloads } from './jobWorkloads.ts';
 import type { PodTrials } from './podTrials.ts';
+import type { ProcessWatch } from './processWatch.ts';
 import type { StatusPace } from './statusPace.ts';
 import type { JobFacts, JobPart, JobPlan } from './types.ts';
 
@@ -47,6 +48,7 @@ export interface JobContext {
   readonly isDrained: SuccessorHolds['isDrained'];
   readonly trials: PodTrials;
   readonly probes: ProbeResults;
+  readonly processes: ProcessWatch;
   /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */
   readonly jobChanges: Source<string>;
 }

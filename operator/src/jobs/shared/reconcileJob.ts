@@ -26,6 +26,7 @@ import type { Cause, JobQueues } from './jobQueues.ts';
 import { withAllowance, withRole } from './jobRole.ts';
 import { type JobSuccessors } from './jobWorkloads.ts';
 import { OpenSlots } from './openSlots.ts';
+import { type ProcessReport, withProcesses } from './processWatch.ts';
 import { earliest } from './rules/earliest.ts';
 import type { JobFacts, JobPart, JobPlan, JobStatus } from './types.ts';
 import { hasUnwrittenFailure, withUpcomingStops } from './unwritten.ts';
@@ -99,7 +100,9 @@ export async function reconcileJob<T extends JobObject>(
   if (part && tasks.some((task) => !task.terminal && task.templateHash !== templateHash))
     return false;
   const job = { object, facts, prepared };
-  const plan = planOf(options, job, run.kept);
+  const onRead = () => run.queues.add(run.key, 'instances');
+  const processes = options.processes.of(object, { memory, tasks }, onRead);
+  const plan = planOf(options, job, run.kept, processes);
   if (part !== undefined && plan.steady === undefined) return false;
   const blockedTask = decideBlockedTask(facts, plan, {
     claimFault: prepared?.claims?.fault,
@@ -127,7 +130,8 @@ export async function reconcileJob<T extends JobObject>(
       'forbidden',
       memory.forbidden?.message ?? 'missing permission to read an object',
     );
-  setTimer(options, job, { ...plan, wakeAtMs: earliest([plan.wakeAtMs, slotsMs, writeMs]) }, run);
+  const wakeAtMs = earliest([plan.wakeAtMs, slotsMs, writeMs, processes.dueAtMs]);
+  setTimer(options, job, { ...plan, wakeAtMs }, run);
   return true;
 }
 
@@ -186,9 +190,10 @@ function planOf<T extends JobObject>(
   options: JobControllerOptions<T>,
   { object, facts, prepared }: ReconciledJob<T>,
   kept: string | undefined,
+  processes: ProcessReport,
 ): JobPlan<NonNullable<T['status']>> {
   const decided = options.decide(facts, object, prepared);
-  const announced = withUpcomingStops(decided);
+  const announced = withProcesses(withUpcomingStops(decided), facts, processes);
   const checked = withDropped(withGangStatus(announced, facts.gang), facts, prepared?.trial);
   const report = facts.roleReport ?? {};
   const record = options.kind === 'ServiceJob' ? withAllowance : withRole;
