@@ -1,3 +1,4 @@
+import { jobWarnings } from '../../common/model/jobWarnings.ts';
 import type { FrameworkWaits } from '../../common/schema/http/frameworkWaits.ts';
 import type { Answer, Call, CommandEntry } from './command.ts';
 import type { FrameworkObject } from './objects.ts';
@@ -46,10 +47,11 @@ export function frameworkNamed(all: readonly FrameworkObject[], name: string): F
 async function why({ cluster, args: [name = ''], options }: Call): Promise<Answer> {
   const all = await cluster.list<FrameworkObject>('frameworks.mezzo.dev');
   const { spec, status } = frameworkNamed(all, name);
+  const warnings = jobWarnings(status?.conditions).map(({ message }) => `warning: ${message}`);
   if (status?.connected !== true) {
     const ready = status?.conditions?.find(({ type }) => type === 'Ready');
     const text = ready?.message ?? 'No scheduler has subscribed as this framework yet.';
-    return { text, data: { connected: false, roles: [] } };
+    return { text: [text, ...warnings].join('\n'), data: { connected: false, roles: [] } };
   }
   const query = new URLSearchParams({ framework: spec.frameworkId ?? '' });
   const data = await withOperator(
@@ -59,7 +61,7 @@ async function why({ cluster, args: [name = ''], options }: Call): Promise<Answe
       absent: OLD_OPERATOR,
     },
   );
-  const lines = data.roles.flatMap(linesOf);
+  const lines = [...data.roles.flatMap(linesOf), ...warnings];
   return { text: data.connected ? lines.join('\n') : 'Its scheduler has just disconnected.', data };
 }
 

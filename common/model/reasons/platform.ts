@@ -128,6 +128,8 @@ export const PLATFORM_REASONS = [
         'The scheduler is not connected. Its tasks continue until the failover timeout.',
       Completed:
         'The framework was torn down, or missed its failover timeout. Subscribe without its id.',
+      TaskSizeTooLarge:
+        'In `TaskSizeFits`, no node could hold a task of `spec.taskSize`. Lower it, or add a larger node.',
       OffersHoarded:
         'Only an event: offers expired unanswered, so for a while they come only if nobody else wants room. Decline them or call SUPPRESS; REVIVE ends the pause.',
       RequestIgnored:

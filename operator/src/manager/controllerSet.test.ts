@@ -291,6 +291,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'standIn',
     'takeBack',
     'taskEnd',
+    'taskSize',
     'unplaced',
     'volume',
   ]);

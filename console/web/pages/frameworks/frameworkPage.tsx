@@ -1,3 +1,4 @@
+import { jobWarnings } from '../../../../common/model/jobWarnings.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { usageText, withLent } from '../../../resources.ts';
 import { resourcesText } from '../../../words/amounts.ts';
@@ -12,6 +13,7 @@ import { State } from '../../parts/mark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { messageText } from '../../parts/text/messageText.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
+import { WarningList } from '../../parts/warningList.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
@@ -117,6 +119,7 @@ function View({ object, row }: ViewProps) {
         )}
       </Head>
       <FrameworkFacts object={object} row={row} />
+      <WarningList warnings={jobWarnings(status.conditions)} />
       {row?.connected === true ? <FrameworkWhy framework={row.framework} /> : null}
       <div class="columns">
         <Block title={`${countText(status.offers?.sent ?? 0, 'offer')} so far`}>
