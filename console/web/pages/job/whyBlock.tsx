@@ -13,6 +13,7 @@ import { Bar, PartBar } from '../../parts/bar.tsx';
 import { Block } from '../../parts/layout.tsx';
 import { messageText } from '../../parts/text/messageText.tsx';
 import { hrefOf } from '../../route/route.ts';
+import { decideLimitSum } from './decideLimitSum.ts';
 import { decideWhy, type Pending, type Why } from './decideWhy.ts';
 import type { Needs } from './filterFor.ts';
 import { largestJobs } from './largestJobs.ts';
@@ -62,9 +63,11 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
 function RoleLimitUsage({
   limit,
   self,
+  summary,
 }: {
   readonly limit: NonNullable<Why['limit']>;
   readonly self: string;
+  readonly summary: string;
 }) {
   const role = useRows('roles')?.get(limit.role);
   const jobs = useRows('jobs');
@@ -72,20 +75,23 @@ function RoleLimitUsage({
   const limitAmount = role?.limit[resource];
   if (role === undefined || jobs === undefined || limitAmount === undefined) return null;
   const { shown, others } = largestJobs(jobs.values(), limit.role, resource);
+  const inJobs = shown.reduce((all, job) => all + (job.allocated[resource] ?? 0), others.amount);
+  const sum = decideLimitSum({ summary, resource, inJobs, consumed: role.consumed[resource] ?? 0 });
   const row = (name: string, amount: number, job?: FeedRows['jobs']) => (
-    <tr key={`${job?.job} ${job?.role}`}>
+    <tr key={`${job?.job ?? name} ${job?.role}`}>
       <td>
         {job === undefined ? name : <a href={hrefOf(`jobs/${job.job}`)}>{name}</a>}
         {job?.job === self ? <span class="muted"> this job</span> : null}
       </td>
       <td class="right">{amountText(resource, amount)}</td>
       <td class="part">
-        <PartBar part={amount} of={limitAmount} />
+        <PartBar part={Math.max(0, amount)} of={limitAmount} />
       </td>
     </tr>
   );
   return (
     <table class="why">
+      {sum.note === undefined ? null : <caption class="note muted">{sum.note}</caption>}
       <thead>
         <tr>
           <th scope="col">
@@ -102,16 +108,17 @@ function RoleLimitUsage({
       <tbody>
         {shown.map((job) => row(jobName(job.job), job.allocated[resource] ?? 0, job))}
         {others.jobs === 0 ? null : row(`${numberText(others.jobs)} others`, others.amount)}
+        {sum.rows.map(({ text, amount }) => row(text, amount))}
         <tr>
           <td class="strong">All</td>
-          <td class="right strong">{amountText(resource, role.consumed[resource] ?? 0)}</td>
+          <td class="right strong">{amountText(resource, sum.all)}</td>
           <td class="part">
             <Bar
               resource={resource}
               total={limitAmount}
               used={usedOf(role, resource)}
               unmeasured={role.unmeasured?.[resource]}
-              allocated={role.consumed[resource] ?? 0}
+              allocated={sum.all}
             />
           </td>
         </tr>
@@ -148,7 +155,7 @@ export function WhyBlock(props: {
           <AgentRows rows={why.rows} agents={all} />
         )
       ) : (
-        <RoleLimitUsage limit={why.limit} self={job ?? ''} />
+        <RoleLimitUsage limit={why.limit} self={job ?? ''} summary={pending.summary} />
       )}
     </Block>
   );
