@@ -128,12 +128,14 @@ export interface Overview {
   /** True if the operator reports that it has a journal, even one that does not answer. */
   readonly hasJournal?: boolean;
   readonly state: OperatorState;
-  /** Up to 8 problems, most severe first. */
+  /** Up to 50 problems, most severe first. */
   readonly problems: readonly Problem[];
   /** Number of further problems. */
   readonly moreProblems: number;
   /** False if there may be objects and problems that the user is not allowed to see. */
   readonly isWhole: boolean;
+  /** The kinds whose problems are unknown, because they could not be listed for this user. */
+  readonly unread: readonly string[];
   /**
    * Capacity per resource, ordered cpus, mem, gpus, disk, then others by name. Omits resources that
    * the cluster lacks.

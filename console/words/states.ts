@@ -1,8 +1,10 @@
+import type { ProblemName } from '../../common/model/problems/problemTable.ts';
 import type { TaskState } from '../../common/model/taskState.ts';
 import type { FeedRows } from '../../common/schema/http/feed.ts';
 import type { Mark } from '../wire.ts';
 import { isCronJob } from './jobKey.ts';
 import { countText } from './numbers.ts';
+import { problemTitle } from './problems.ts';
 import { reasonText } from './reasons.ts';
 
 /** A mark (shape and colour), and the label that is always shown beside it. */
@@ -61,6 +63,22 @@ const shown = (mark: Mark, label: string) => (): Shown => ({ mark, label });
 /** True if a fault keeps Pods of this owner gated. */
 export const isRefused = ({ guests }: JobRow): boolean => (guests?.fault?.gated ?? 0) > 0;
 
+/** The problems that the counts of a job hide, because its tasks count as starting or running. */
+const HIDDEN: readonly ProblemName[] = [
+  'GangStuck',
+  'InstancesFailing',
+  'ProcessFailing',
+  'WorkRefused',
+  'CannotStart',
+];
+
+const hiddenProblemOf = ({ problems }: JobRow) =>
+  problems?.find(({ name, dueAt }) => HIDDEN.includes(name) && dueAt === undefined);
+
+/** The reason that a list shows beside the state of a job. */
+export const jobReason = (job: JobRow): string | undefined =>
+  hiddenProblemOf(job)?.message ?? job.why ?? job.stalled?.message;
+
 /** Job states, ordered by urgency. A row shows the first case that matches. */
 const JOB_CASES: readonly JobCase[] = [
   {
@@ -84,6 +102,13 @@ const JOB_CASES: readonly JobCase[] = [
     show: (job) => ({
       mark: 'throttled',
       label: `${countText(count(job, 'throttled'), 'instance')} throttled`,
+    }),
+  },
+  {
+    holds: (job) => hiddenProblemOf(job) !== undefined,
+    show: (job) => ({
+      mark: 'failed',
+      label: problemTitle(hiddenProblemOf(job)?.name ?? 'Warning'),
     }),
   },
   {

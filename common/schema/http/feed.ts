@@ -2,6 +2,7 @@ import type { Trigger } from '../../model/cronTrigger.ts';
 import type { Dependency } from '../../model/dependencies/linkedJob.ts';
 import type { Round } from '../../model/dependencies/round.ts';
 import type { PoolShare } from '../../model/poolShare.ts';
+import type { StatusProblem } from '../../model/problems/problemOf.ts';
 import type { Resources } from '../../model/resources.ts';
 import type { RoleBounds } from '../../model/roleBounds.ts';
 import type { ServiceJobObject } from '../mezzoKinds.ts';
@@ -31,6 +32,11 @@ interface VersionedRow {
    * this version changes.
    */
   readonly version?: string | undefined;
+}
+
+interface ReportingRow {
+  /** The problems that the status of the row's object reports. Absent if there are none. */
+  readonly problems?: readonly StatusProblem[] | undefined;
 }
 
 interface RoleRow extends FeedSums, VersionedRow {
@@ -78,7 +84,7 @@ interface GangCell {
   readonly topologyKey?: string | undefined;
 }
 
-interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
+interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow, ReportingRow {
   /** `kind/namespace/name`. */
   readonly job: string;
   readonly role: string;
@@ -147,7 +153,7 @@ interface GuestsCell {
   readonly sizing?: NonNullable<ServiceJobObject['status']>['sizing'];
 }
 
-interface AgentRow extends FeedSums {
+interface AgentRow extends FeedSums, ReportingRow {
   readonly agent: string;
   /** Location of the agent, taken from its node's labels and its own attributes. */
   readonly zone?: string | undefined;
@@ -167,7 +173,7 @@ interface AgentRow extends FeedSums {
   readonly guests?: number | undefined;
 }
 
-interface FrameworkRow extends FeedSums, VersionedRow {
+interface FrameworkRow extends FeedSums, VersionedRow, ReportingRow {
   readonly framework: string;
   /** Absent for Mezzo's own job scheduler, which has no Framework object. */
   readonly namespace?: string | undefined;
@@ -282,6 +288,7 @@ export const FEED_COLUMNS = {
     'lastRun',
     'lastSuccess',
     'updateHeld',
+    'problems',
   ],
   agents: [
     'agent',
@@ -296,6 +303,7 @@ export const FEED_COLUMNS = {
     'guests',
     'pool',
     'borrowers',
+    'problems',
   ],
   frameworks: [
     'framework',
@@ -311,6 +319,7 @@ export const FEED_COLUMNS = {
     'offered',
     'waiting',
     'waitingSince',
+    'problems',
   ],
   offers: ['offer', 'framework', 'role', 'agent', 'resources', 'revocable', 'since'],
   tasks: [

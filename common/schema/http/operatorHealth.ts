@@ -1,6 +1,9 @@
 /** Path on the operator where the console reads the health of the leader. */
 export const HEALTH_PATH = '/api/health';
 
+/** A certificate that expires within this time is a problem, as in the chart's alert. */
+export const EXPIRY_WARNING_MS = 14 * 86_400_000;
+
 /** Health of the leading operator. Times are milliseconds since 1970. */
 export interface OperatorHealth {
   readonly version?: string | undefined;

@@ -42,7 +42,12 @@ export class SharedReads<Value> {
    * on timeout; a later call gets the result.
    */
   async readSoon(key: string, ask: () => Promise<Value>): Promise<Value | undefined> {
+    return await this.soon(this.read(key, ask));
+  }
+
+  /** Waits as briefly for an answer that is not shared. */
+  async soon<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
     const patience = sleep(this.#clock, MAX_WAIT_MS).then(() => undefined);
-    return await Promise.race([this.read(key, ask), patience]);
+    return await Promise.race([answer, patience]);
   }
 }

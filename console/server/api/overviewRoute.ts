@@ -11,8 +11,7 @@ import { decideHealthProblems } from '../overview/decideHealthProblems.ts';
 import { decideProblems } from '../overview/decideProblems.ts';
 import { decideCapacity, decideLending, decideShares } from '../overview/decideSums.ts';
 import { isRoutine } from '../overview/isRoutine.ts';
-import { readStalledStages } from '../overview/readStalledStages.ts';
-import type { StalledStage } from '../overview/unattendedProblems.ts';
+import { type ObjectFindings, ObjectReads } from '../overview/objectReads.ts';
 import type { Session } from '../session/sessions.ts';
 import type { Visibility } from '../visibility/visibility.ts';
 import type { ApiContext, Handler } from './context.ts';
@@ -20,7 +19,7 @@ import type { ApiContext, Handler } from './context.ts';
 const SHARED_MS = 1_000;
 const MAX_SHARED = 32;
 const MAX_SHARED_READS = 512;
-const MAX_PROBLEMS = 8;
+const MAX_PROBLEMS = 50;
 const MAX_ROLES = 12;
 const MAX_EVENTS = 10;
 /** Page size for journal reads. Pages are read until there are enough entries to show. */
@@ -28,10 +27,10 @@ const ENTRIES = '200';
 
 /** The data of the overview page. */
 export function overviewHandler(context: ApiContext): Handler {
-  const { visibilities, clock, feed, health, cluster } = context;
+  const { visibilities, clock, feed, health } = context;
   const shared = new ExpiringCache<Omit<Overview, 'events'>>(clock, MAX_SHARED);
   const reads = new SharedReads<Overview['events']>(clock, MAX_SHARED_READS);
-  const stageReads = new SharedReads<readonly StalledStage[]>(clock, MAX_SHARED_READS);
+  const objectReads = new ObjectReads(context);
   const eventsFor = async (
     session: Session,
     { isWhole }: Visibility,
@@ -44,15 +43,15 @@ export function overviewHandler(context: ApiContext): Handler {
   };
   return async ({ session, request, response }) => {
     const visibility = await visibilities.of(session);
-    const [events, operator, stages = []] = await Promise.all([
+    const [events, operator, objects] = await Promise.all([
       eventsFor(session, visibility),
       feed.state.operator === 'live' ? health() : undefined,
-      stageReads.readSoon(session.id, () => readStalledStages(cluster, session.identity)),
+      objectReads.of(session),
     ]);
-    // Users who see the same rows may differ in their right to list stages.
-    const key = JSON.stringify([visibility.key, stages]);
+    // Users who see the same rows may differ in their right to list other kinds.
+    const key = JSON.stringify([visibility.key, objects.unread]);
     const known = shared.get(key);
-    const overview = known ?? overviewOf(context, visibility, { operator, stalledStages: stages });
+    const overview = known ?? overviewOf(context, visibility, { operator, objects });
     if (known === undefined) shared.set(key, overview, SHARED_MS);
     await sendJson(request, response, { ...overview, events } satisfies Overview);
   };
@@ -78,13 +77,13 @@ async function eventsOf(
 
 interface OverviewReads {
   readonly operator: OperatorHealth | undefined;
-  readonly stalledStages: readonly StalledStage[];
+  readonly objects: ObjectFindings;
 }
 
 function overviewOf(
   { feed, clock, history }: ApiContext,
   visibility: Visibility,
-  { operator, stalledStages }: OverviewReads,
+  { operator, objects }: OverviewReads,
 ): Omit<Overview, 'events'> {
   const { tables, state } = feed;
   const jobs = seenOf(tables, 'jobs', visibility);
@@ -94,7 +93,7 @@ function overviewOf(
   const nowMs = clock.nowMs();
   const problems = [
     ...(operator === undefined ? [] : decideHealthProblems(operator, nowMs)),
-    ...decideProblems({ state, jobs, roles, agents, frameworks, stalledStages, nowMs }),
+    ...decideProblems({ state, jobs, roles, agents, frameworks, objects: objects.problems, nowMs }),
   ];
   const lastHour =
     visibility.missing.agents === undefined ? history.read('cluster', '1h', nowMs) : undefined;
@@ -105,6 +104,7 @@ function overviewOf(
     problems: problems.slice(0, MAX_PROBLEMS),
     moreProblems: Math.max(0, problems.length - MAX_PROBLEMS),
     isWhole: visibility.isWhole,
+    unread: objects.unread,
     hasJournal: operator?.journalBehindSeconds !== undefined,
     capacity: decideCapacity(agents).map((entry) => ({
       ...entry,

@@ -1,5 +1,9 @@
 import { STALE_WATCH_SECONDS } from '../../../common/model/staleWatch.ts';
-import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import {
+  EXPIRY_WARNING_MS,
+  type OperatorHealth,
+} from '../../../common/schema/http/operatorHealth.ts';
 import type { Problem } from '../../wire.ts';
 import { countText } from '../../words/numbers.ts';
 import { durationText } from '../../words/times.ts';
@@ -19,16 +23,50 @@ const journalProblem = (behindMs: number, nowMs: number): Problem => ({
   link: ABOUT,
 });
 
-/**
- * Returns problems of the operator itself. It recovers on its own, but users should know why its
- * decisions were wrong.
- */
+type Checks = Partial<Pick<OperatorHealth, 'unreadable' | 'selfChecks'>>;
+
+function failedChecks({ unreadable = {}, selfChecks }: Checks, nowMs: number): readonly Problem[] {
+  const problem = (title: string, about: string, text: string): Problem => ({
+    mark: 'failed',
+    title,
+    about,
+    text: `${text}; mezzo doctor has the remedy`,
+    since: null,
+    link: ABOUT,
+  });
+  return [
+    ...(selfChecks?.gate === 'failed'
+      ? [problem('Gate fails', 'mezzo', 'a new Pod of an admitted namespace did not get the gate')]
+      : []),
+    ...Object.entries(selfChecks?.certificates ?? {})
+      .filter(([, endMs]) => endMs <= nowMs + EXPIRY_WARNING_MS)
+      .map(([server, endMs]) =>
+        problem(
+          endMs <= nowMs ? 'Certificate expired' : 'Certificate expires',
+          `${server} server`,
+          `valid until ${isoTime(endMs)}`,
+        ),
+      ),
+    ...Object.entries(unreadable)
+      .filter(([, count]) => count > 0)
+      .map(([kind, count]) =>
+        problem(
+          'Unreadable objects',
+          kind,
+          `the operator cannot read ${countText(count, 'object')}`,
+        ),
+      ),
+  ];
+}
+
+/** Returns the problems of the operator itself, also those from which it has recovered. */
 export function decideHealthProblems(
   {
     watches,
     drifts,
     journalBehindSeconds = 0,
-  }: Pick<OperatorHealth, 'watches' | 'drifts' | 'journalBehindSeconds'>,
+    ...checks
+  }: Pick<OperatorHealth, 'watches' | 'drifts' | 'journalBehindSeconds'> & Checks,
   nowMs: number,
 ): readonly Problem[] {
   const stale = Object.entries(watches)
@@ -37,6 +75,7 @@ export function decideHealthProblems(
   const [oldest] = stale;
   const { count, lastAtMs } = drifts;
   return [
+    ...failedChecks(checks, nowMs),
     ...(oldest === undefined
       ? []
       : [

@@ -55,7 +55,7 @@ const problems = (facts: Partial<ProblemFacts>) =>
     roles: [],
     agents: [],
     frameworks: [],
-    stalledStages: [],
+    objects: [],
     nowMs: NOW,
     ...facts,
   });

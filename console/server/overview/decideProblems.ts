@@ -1,5 +1,7 @@
+import { isWaitingProblem } from '../../../common/model/problems/problemOf.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
+import { WAIT_MS } from '../../../common/model/servicePatience.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { reachedLimit } from '../../reachedLimit.ts';
 import { excessOn } from '../../resources.ts';
@@ -9,14 +11,16 @@ import { amountText, orderedResources, resourceName } from '../../words/amounts.
 import { jobName } from '../../words/jobKey.ts';
 import { countText } from '../../words/numbers.ts';
 import { isRefused } from '../../words/states.ts';
+import { namesOf } from './namesOf.ts';
 import { silentText } from './silentText.ts';
 import {
-  failedRuns,
-  failingReceivers,
-  linkTo,
-  type StalledStage,
-  stalledStages,
-} from './unattendedProblems.ts';
+  agentProblems,
+  frameworkProblems,
+  jobProblems,
+  type ObjectProblem,
+  objectProblems,
+} from './statusProblems.ts';
+import { failedRuns, failingReceivers, linkTo } from './unattendedProblems.ts';
 
 /** The rows visible to one user. */
 export interface ProblemFacts {
@@ -25,13 +29,15 @@ export interface ProblemFacts {
   readonly roles: readonly FeedRows['roles'][];
   readonly agents: readonly FeedRows['agents'][];
   readonly frameworks: readonly FeedRows['frameworks'][];
-  readonly stalledStages: readonly StalledStage[];
+  readonly objects: readonly ObjectProblem[];
   readonly nowMs: number;
 }
 
 /** Minimum time a job or framework must wait before it is reported. */
 const WAITS_MS = 5 * 60_000;
-const MAX_NAMES = 3;
+/** The same time if waiting will not help, or a service has no Pod. Most starts take less. */
+const BLOCKED_MS = 10_000;
+const SERVICE = /^(ServiceJob|Deployment|ReplicaSet|StatefulSet)\//;
 
 type Rule = (facts: ProblemFacts) => readonly Problem[];
 
@@ -203,12 +209,20 @@ const overCommittedQuotas: Rule = ({ roles }) =>
     ];
   });
 
+/** Returns how long a job may wait. It is no longer than `mezzo doctor` allows. */
+function patienceOf({ job, tier, tasks, counts, why }: FeedRows['jobs']): number {
+  if (isWaitingProblem(why)) return BLOCKED_MS;
+  if (!SERVICE.test(job) || tier === 'revocable' || counts?.['running']) return WAITS_MS;
+  return tasks === 0 && why !== undefined ? BLOCKED_MS : WAIT_MS;
+}
+
 const waitingFor = ({ jobs, nowMs }: ProblemFacts): readonly FeedRows['jobs'][] =>
   jobs
     .filter(
-      (job) => !job.paused && !isRefused(job) && nowMs - (job.waitingSince ?? nowMs) >= WAITS_MS,
+      (job) =>
+        !job.paused && !isRefused(job) && nowMs - (job.waitingSince ?? nowMs) >= patienceOf(job),
     )
-    .filter((job) => !isRolloutStuck(job, nowMs))
+    .filter((job) => !isRolloutStuck(job, nowMs) && !repeatsProblem(job, nowMs))
     .flatMap(byRole)
     .filter((job) => job.guests === undefined || instancesThatWait(job) > 0);
 
@@ -230,7 +244,7 @@ const fullRoles: Rule = (facts) => {
         mark: 'pending',
         title: 'Role at its limit',
         about: role,
-        text: `${countText(waiting, 'instance')} of ${namesOf(jobs.map(nameOf))} wait; not enough ${[...resources].join(', ')} left`,
+        text: `${countText(waiting, 'instance')} of ${namesOf(jobs.map(nameOf))} ${waiting === 1 ? 'waits' : 'wait'}; not enough ${[...resources].join(', ')} left`,
         since: sinceOf(jobs),
         link: { text: 'Role', path: `roles/${role}` },
       },
@@ -289,6 +303,24 @@ const disconnectedFrameworks: Rule = ({ frameworks }) =>
       link: { text: 'Framework', path: `frameworks/${namespace}/${object}` },
     }));
 
+/** True if the reason why a job waits is part of a problem that is reported for it. */
+const repeatsProblem = ({ why, problems = [] }: FeedRows['jobs'], nowMs: number): boolean =>
+  problems.some(
+    ({ message, dueAt = 0 }) =>
+      dueAt <= nowMs && why !== undefined && message.includes(why.split('; ')[0] ?? why),
+  );
+
+/** Reports all problems in the statuses of jobs, except those that an earlier rule describes. */
+const otherJobProblems: Rule = (facts) =>
+  jobProblems(
+    facts,
+    (job) =>
+      isStalledOtherwise(job) ||
+      isRefused(job) ||
+      isRolloutStuck(job, facts.nowMs) ||
+      Object.hasOwn(UPDATE_FAULTS, job.update ?? ''),
+  );
+
 /** The rules, most severe first. */
 const RULES: readonly Rule[] = [
   operatorSilent,
@@ -298,7 +330,11 @@ const RULES: readonly Rule[] = [
   stuckRollouts,
   silentAgents,
   overAllocatedAgents,
+  agentProblems,
   overCommittedQuotas,
+  objectProblems,
+  otherJobProblems,
+  frameworkProblems,
   failedRuns,
   failingReceivers,
   awaitedApprovals,
@@ -307,7 +343,6 @@ const RULES: readonly Rule[] = [
   waitingFrameworks,
   throttledJobs,
   disconnectedFrameworks,
-  stalledStages,
 ];
 
 /** An owner with Pods in several roles has one summary, which may be about another of its roles. */
@@ -324,9 +359,3 @@ const sinceOf = (jobs: readonly FeedRows['jobs'][]): number | null =>
       waitingSince === null ? first : Math.min(first ?? waitingSince, waitingSince),
     null,
   );
-
-function namesOf(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  const shown = names.slice(0, MAX_NAMES).join(', ');
-  return more > 0 ? `${shown} and ${more} more` : shown;
-}

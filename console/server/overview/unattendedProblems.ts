@@ -2,19 +2,13 @@ import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { Link, Problem } from '../../wire.ts';
 import { jobName } from '../../words/jobKey.ts';
 
-// Failures of things that work in the background: runs of CronJobs, notices and stages.
+// Failures of things that work in the background: runs of CronJobs, and notices.
 
 type Job = FeedRows['jobs'];
-
-export interface StalledStage {
-  readonly name: string;
-  readonly message: string;
-}
 
 interface Facts {
   readonly jobs: readonly Job[];
   readonly roles: readonly FeedRows['roles'][];
-  readonly stalledStages: readonly StalledStage[];
 }
 
 /** Reports each CronJob whose last run failed, until a run succeeds or the CronJob is suspended. */
@@ -52,11 +46,6 @@ export const failingReceivers = ({ jobs, roles }: Facts): readonly Problem[] => 
       failure('Receiver failing', jobName(job.job), job.receiverFault, linkTo(job)),
     ),
 ];
-
-export const stalledStages = (facts: Facts): readonly Problem[] =>
-  facts.stalledStages.flatMap(({ name, message }) =>
-    failure('Stage stalled', name, message, { text: 'Stages', path: 'stages' }),
-  );
 
 export const linkTo = ({ job }: Job): Link => ({ text: 'Job', path: `jobs/${job}` });
 

@@ -2,6 +2,7 @@ import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { type EntryScope, kindOfEntry } from '../../../common/access/entryKind.ts';
 import { ReviewUnavailable, reviewScopes } from '../../../common/access/visibility.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
 import { Refused } from '../http/reply.ts';
@@ -84,8 +85,12 @@ export class VisibilityCache {
    */
   async seesEntry(session: Session, entry: EntryScope): Promise<boolean> {
     const ref = kindOfEntry(entry);
-    if (ref === undefined) return true;
-    const scope = { ref, namespace: entry.namespace || undefined };
+    return ref === undefined || (await this.mayList(session, ref, entry.namespace || undefined));
+  }
+
+  /** Whether the user may list a kind. Throws the same errors as `seesEntry`. */
+  async mayList(session: Session, ref: ResourceRef, namespace?: string): Promise<boolean> {
+    const scope = { ref, namespace };
     return (await reviewScopes([scope], (question) => this.#may(session, question))).sees(scope);
   }
 

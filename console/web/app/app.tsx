@@ -13,7 +13,6 @@ import { AgentsPage } from '../pages/agents/agentsPage.tsx';
 import { JobPage } from '../pages/job/jobPage.tsx';
 import { JobsPage } from '../pages/jobs/jobsPage.tsx';
 import { OverviewPage } from '../pages/overview/overviewPage.tsx';
-import { RolePage } from '../pages/roles/rolePage.tsx';
 import { RolesPage } from '../pages/roles/rolesPage.tsx';
 import { TaskPage } from '../pages/task/taskPage.tsx';
 import { TasksPage } from '../pages/tasks/tasksPage.tsx';
@@ -40,7 +39,7 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
   tasks: TasksPage,
   task: TaskPage,
   roles: RolesPage,
-  role: RolePage,
+  role: lazy<PageProps>(async () => (await import('./rarePages.ts')).RolePage),
   pools: lazy<PageProps>(async () => (await import('./rarePages.ts')).PoolsPage),
   agents: AgentsPage,
   agent: AgentPage,

@@ -6,13 +6,13 @@ import { messageText } from './text/messageText.tsx';
 export function WarningList({
   warnings,
 }: {
-  readonly warnings: readonly { readonly type: string; readonly message: string }[];
+  readonly warnings: readonly { readonly message: string }[];
 }) {
   return warnings.length === 0 ? null : (
     <Block title="Warnings">
       <ul class="notes">
-        {warnings.map(({ type, message }) => (
-          <li key={type}>
+        {warnings.map(({ message }) => (
+          <li key={message}>
             <Mark name="pending" />
             <span>{messageText(message)}</span>
           </li>

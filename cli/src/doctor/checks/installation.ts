@@ -1,4 +1,6 @@
+import { problemOf } from '../../../../common/model/problems/problemOf.ts';
 import { STALE_WATCH_SECONDS } from '../../../../common/model/staleWatch.ts';
+import { EXPIRY_WARNING_MS } from '../../../../common/schema/http/operatorHealth.ts';
 import { SHARED_VERSION, SHARING_RELEASES } from '../../earlierReleases.ts';
 import { groupBy } from '../../inventory/groupBy.ts';
 import { fewOf } from '../../inventory/unread.ts';
@@ -7,8 +9,7 @@ import { type Case, type Check, check, countPods, inRelease, upgradeCommand } fr
 import type { Basics, Facts, Release } from '../facts.ts';
 import { isAdmitted, isSystemNamespace } from '../tenants.ts';
 
-// The thresholds are those of the chart's alerts.
-const EXPIRY_WARNING_MS = 14 * 86_400_000;
+// The threshold is that of the chart's alert.
 const JOURNAL_BEHIND_SECONDS = 300;
 
 const logsCommand = ({ namespace }: Release, words: string): string =>
@@ -235,9 +236,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     needs: ['statuses', 'agents'],
     find: ({ agents, release }) =>
       agents
-        .filter(
-          ({ ready }) => ready.reason === 'NodeAgentSilent' || ready.reason === 'UsageNotReported',
-        )
+        .filter(({ ready }) => problemOf('Agent', ready) === 'NodeAgentSilent')
         .map(({ name, ready }) => ({
           where: name,
           detail: ready.message,
@@ -254,9 +253,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     needs: ['statuses', 'agents'],
     find: ({ agents, release }) =>
       agents
-        .filter(({ ready }) =>
-          ['NoActuator', 'NoCgroups', 'NoSignal', 'CannotLimit'].includes(ready.reason),
-        )
+        .filter(({ ready }) => problemOf('Agent', ready) === 'ActuatorFails')
         .map(({ name, ready }) => ({
           where: name,
           detail: ready.message,
@@ -271,7 +268,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     needs: ['statuses', 'agents'],
     find: ({ agents }) =>
       agents
-        .filter(({ ready }) => ready.reason === 'DevicesPaused')
+        .filter(({ ready }) => problemOf('Agent', ready) === 'NodeRejectsPods')
         .map(({ name, ready }) => ({
           where: name,
           detail: ready.message,

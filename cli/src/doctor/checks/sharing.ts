@@ -1,15 +1,9 @@
-import { namesMissingPool, suggestedPoolIn } from '../../../../common/model/pools.ts';
-import type { Reason } from '../../../../common/model/reason.ts';
+import { suggestedPoolIn } from '../../../../common/model/pools.ts';
+import { problemsIn, WAITING_PROBLEMS } from '../../../../common/model/problems/problemOf.ts';
+import type { ProblemName } from '../../../../common/model/problems/problemTable.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { WAIT_MS } from '../../../../common/model/servicePatience.ts';
-import {
-  ARE_ESSENTIAL,
-  GUARANTEE_OCCUPIED,
-  HELD_FOR_OTHERS,
-  NOT_TAKEN_BACK,
-  UNLIMITED_PRODUCTION,
-} from '../../../../common/model/sharing.ts';
-import type { Condition } from '../../objects.ts';
+import { HELD_FOR_OTHERS } from '../../../../common/model/sharing.ts';
 import { spanText } from '../../table.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Facts, Work } from '../facts.ts';
@@ -19,60 +13,33 @@ import { downServices } from './services.ts';
 /** The time after which the alert RoleStarved fires. */
 const STARVED_MS = 30 * 60_000;
 
-/** The reasons of work that waits until a person corrects something. */
-const REFUSALS: ReadonlySet<string> = new Set<Reason>([
-  'RoleNotFound',
-  'NamespaceNotAllowed',
-  'TierNotAllowed',
-  'InvalidSetting',
-  'InvalidQuantity',
-  'InvalidImage',
-  'InvalidProcesses',
-  'InvalidSchedule',
-  'InvalidParameter',
-  'InvalidParent',
-  'ParentNotFound',
-  'PerAgentConflict',
-  'QueueNotFound',
-  'RevocableHasRequests',
-  'RevocableHasDevices',
-  'GangTooLarge',
-  'QuotaExceeded',
-  'PodForbidden',
-  'PodInvalid',
-]);
-
-/** Returns a case for each matching condition. Its message has the figures and the remedy. */
-const withCondition = (
+/** Returns a case for each condition with this problem. Its message has the figures and the remedy. */
+const withProblem = (
   kind: string,
   objects: Facts['roles' | 'quotas' | 'pools'],
-  matches: (condition: Condition) => boolean,
+  problem: ProblemName,
 ): readonly Case[] =>
   objects.flatMap(({ metadata, status }) =>
-    (status?.conditions ?? [])
-      .filter(matches)
+    problemsIn(kind, status?.conditions)
+      .filter(({ name }) => name === problem)
       .map(({ message }) => ({ where: `${kind} ${metadata.name}`, detail: message })),
   );
 
-const isUnready = ({ type, status }: Condition): boolean => type === 'Ready' && status === 'False';
-const isOverCommitted = ({ type, status }: Condition): boolean =>
-  type === 'OverCommitted' && status === 'True';
 /** OverCommitted has one reason for limits and guarantees. */
-const isAboutGuarantees = ({ message }: Condition): boolean => message.includes('guarantees');
+const isAboutGuarantees = ({ detail = '' }: Case): boolean => detail.includes('guarantees');
 
-const refusalOf = ({ conditions }: Work) =>
-  conditions.find((condition) => isUnready(condition) && REFUSALS.has(condition.reason));
-const lacksReclaim = ({ pending }: Work): boolean =>
-  pending?.summary.includes(NOT_TAKEN_BACK) === true;
-const meetsEssential = ({ pending }: Work): boolean =>
-  pending?.summary.includes(ARE_ESSENTIAL) === true;
+const refusalOf = ({ kind, conditions }: Work) =>
+  problemsIn(kind, conditions).find(({ name }) => name === 'WorkRefused');
+const waitsFor =
+  (problem: keyof typeof WAITING_PROBLEMS) =>
+  ({ pending }: Work): boolean =>
+    WAITING_PROBLEMS[problem](pending?.summary ?? '');
+const lacksReclaim = waitsFor('ReclaimOff');
+const meetsEssential = waitsFor('EssentialPodsKeepRoom');
 
 const HELD_LIMIT = new RegExp(`role (\\S+) has \\S+ \\S+ ${HELD_FOR_OTHERS}`);
 
 const labelForPool = ({ pending }: Work) => suggestedPoolIn(pending?.summary ?? '');
-/** Such a Quota is in effect, except in the pools that its message names. */
-const namesNoPool = ({ type, reason }: Condition): boolean =>
-  type === 'Ready' && (reason === 'PoolNotFound' || reason === 'PoolEmpty');
 
 export const SHARING_CHECKS: readonly Check[] = [
   check({
@@ -82,12 +49,8 @@ export const SHARING_CHECKS: readonly Check[] = [
     remedy: 'Correct each as its message says, or delete it.',
     needs: ['statuses', 'roles', 'quotas'],
     find: ({ roles, quotas }) => [
-      ...withCondition('Role', roles, isUnready),
-      ...withCondition(
-        'Quota',
-        quotas,
-        (condition) => isUnready(condition) && !namesNoPool(condition),
-      ),
+      ...withProblem('Role', roles, 'NotInEffect'),
+      ...withProblem('Quota', quotas, 'NotInEffect'),
     ],
   }),
   check({
@@ -96,12 +59,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     problem: 'More is guaranteed than there is, so the guarantees cannot all be kept.',
     remedy: 'Lower `spec.guarantees` of these Quotas, or add nodes.',
     needs: ['statuses', 'quotas'],
-    find: ({ quotas }) =>
-      withCondition(
-        'Quota',
-        quotas,
-        (condition) => isOverCommitted(condition) && isAboutGuarantees(condition),
-      ),
+    find: ({ quotas }) => withProblem('Quota', quotas, 'OverCommitted').filter(isAboutGuarantees),
   }),
   check({
     name: 'GuaranteeOccupied',
@@ -111,12 +69,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     remedy:
       'Do what the message says. `mezzo what-if --reclaim Guarantee` shows what reclaim would stop.',
     needs: ['statuses', 'quotas'],
-    find: ({ quotas }) =>
-      withCondition(
-        'Quota',
-        quotas,
-        ({ type, reason }) => type === GUARANTEE_OCCUPIED && reason !== 'Lent',
-      ),
+    find: ({ quotas }) => withProblem('Quota', quotas, 'GuaranteeOccupied'),
   }),
   check({
     name: 'AboveLimit',
@@ -125,11 +78,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     remedy: 'Scale their work down, or raise the limit.',
     needs: ['statuses', 'quotas'],
     find: ({ quotas }) =>
-      withCondition(
-        'Quota',
-        quotas,
-        (condition) => isOverCommitted(condition) && !isAboutGuarantees(condition),
-      ),
+      withProblem('Quota', quotas, 'OverCommitted').filter((each) => !isAboutGuarantees(each)),
   }),
   check({
     name: 'UnlimitedProduction',
@@ -138,7 +87,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     remedy:
       'Move work to the tier preemptible, or limit the tier. Pods of a namespace that is not admitted count as production.',
     needs: ['statuses', 'roles'],
-    find: ({ roles }) => withCondition('Role', roles, ({ type }) => type === UNLIMITED_PRODUCTION),
+    find: ({ roles }) => withProblem('Role', roles, 'UnlimitedProduction'),
   }),
   check({
     name: 'WorkRefused',
@@ -196,14 +145,10 @@ export const SHARING_CHECKS: readonly Check[] = [
       'Correct the name or the label, as the message says. A pool that is scaled to zero needs nothing.',
     needs: ['statuses', 'pools', 'quotas', 'work'],
     find: ({ pools, quotas, work }) => [
-      ...withCondition(
-        'Pool',
-        pools,
-        (condition) => isUnready(condition) || condition.reason === 'NoNodesYet',
-      ),
-      ...withCondition('Quota', quotas, namesNoPool),
+      ...withProblem('Pool', pools, 'PoolWithoutNodes'),
+      ...withProblem('Quota', quotas, 'PoolWithoutNodes'),
       ...work
-        .filter(({ pending }) => namesMissingPool(pending?.summary ?? ''))
+        .filter(waitsFor('PoolWithoutNodes'))
         .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
     ],
   }),

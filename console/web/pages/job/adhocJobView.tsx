@@ -64,7 +64,7 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
       </JobFacts>
       <ProgramFacts {...programOfJob(spec)} />
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
-      <Warnings of={status.conditions} />
+      <Warnings row={row} shown={[status.pending?.summary]} />
       <Dependencies job={job} />
       <Preemptions status={status} />
       {row?.run === undefined ? null : <Parameters of={spec.parameters} />}

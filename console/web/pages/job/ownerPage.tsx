@@ -17,6 +17,7 @@ import { pageOf } from './preemptionNotes.ts';
 import { Preemptions } from './preemptions.tsx';
 import { RightSize } from './rightSize.tsx';
 import { Timeline } from './timeline.tsx';
+import { Warnings } from './warnings.tsx';
 import { WhyBlock } from './whyBlock.tsx';
 
 type JobRow = FeedRows['jobs'];
@@ -107,6 +108,7 @@ function OwnerView({ row }: { readonly row: JobRow }) {
         <Fact name="Mezzo">{guests?.isAdmitted ? 'admits its Pods' : 'only counts its Pods'}</Fact>
       </JobFacts>
       <Obstacles row={row} />
+      <Warnings row={row} shown={[guests?.fault?.message]} />
       {guests?.sets.length === 0 ? <WhyOfRow row={row} /> : null}
       {guests?.sets.map((name) => (
         <PodSetBlocks key={name} row={row} name={name} />

@@ -36,7 +36,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
       <JobFacts row={row} role={reportedRoleOf(object)} wanted={desiredInstances(object)} />
       <ServiceProgram job={object} />
       <WhyBlock pending={status.pending} job={job} needs={spec.template?.resources} />
-      <Warnings of={status.conditions} />
+      <Warnings row={row} shown={[status.pending?.summary]} />
       <Preemptions status={status} />
       {update !== undefined && isNotable(update) ? (
         <UpdateBlock job={object} update={update} tasks={own.tasks} />

@@ -1,7 +1,17 @@
-import { jobWarnings } from '../../../../common/model/jobWarnings.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
+import { now } from '../../data/now.ts';
 import { WarningList } from '../../parts/warningList.tsx';
 
-/** Problems that the job's conditions report beside its state. Hidden if there are none. */
-export function Warnings({ of }: { readonly of: Parameters<typeof jobWarnings>[0] }) {
-  return <WarningList warnings={jobWarnings(of)} />;
+type JobRow = FeedRows['jobs'];
+
+/** The problems of a job, as the overview has them. It leaves out the texts in `shown`. */
+export function Warnings(props: {
+  readonly row: JobRow | undefined;
+  readonly shown?: readonly (string | undefined)[];
+}) {
+  const { row, shown = [] } = props;
+  const problems = (row?.problems ?? []).filter(
+    ({ message, dueAt }) => !shown.includes(message) && (dueAt === undefined || dueAt <= now.value),
+  );
+  return <WarningList warnings={problems} />;
 }

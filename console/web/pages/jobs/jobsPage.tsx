@@ -4,7 +4,7 @@ import { measuredOf, usedOf, withLent } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { isCronJob, jobName } from '../../../words/jobKey.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
-import { jobRank, jobShown } from '../../../words/states.ts';
+import { jobRank, jobReason, jobShown } from '../../../words/states.ts';
 import { useFiltered } from '../../data/filtered.ts';
 import { tableRevision } from '../../data/live.ts';
 import { Bar } from '../../parts/bar.tsx';
@@ -39,9 +39,9 @@ const COLUMNS: readonly Column<JobRow>[] = [
       <>
         <RowLink href={hrefOf(`jobs/${job.job}`)}>{jobName(job.job)}</RowLink>
         <GangTag gang={job.gang} />
-        <span class="muted at-900" title={job.why}>
+        <span class="muted reason at-900" title={jobReason(job)}>
           {' '}
-          {messageText(job.why)}
+          {messageText(jobReason(job))}
         </span>
       </>
     ),

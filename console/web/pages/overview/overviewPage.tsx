@@ -1,70 +1,17 @@
-import type { Capacity, Lending, Overview, Problem, RoleShare } from '../../../wire.ts';
+import type { Capacity, Lending, Overview, RoleShare } from '../../../wire.ts';
 import { amountText, resourceName } from '../../../words/amounts.ts';
-import { countText, numberText, percentText } from '../../../words/numbers.ts';
+import { countText, percentText } from '../../../words/numbers.ts';
 import { clusterShareText, FAIR_SHARE_HINT } from '../../../words/shares.ts';
 import { useOverview } from '../../data/overview.ts';
 import { ActivityRows } from '../../parts/activityRows.tsx';
 import { Bar, BarLegend } from '../../parts/bar.tsx';
 import { Block, Fact, Facts } from '../../parts/layout.tsx';
-import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Spark } from '../../parts/spark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
-import { messageText } from '../../parts/text/messageText.tsx';
-import { Clock } from '../../parts/time.tsx';
 import { Waits } from '../../parts/waits.tsx';
 import { hrefOf } from '../../route/route.ts';
-
-const hrefOfLink = (path: string): string => {
-  const [page = '', query] = path.split('?');
-  return `${hrefOf(page)}${query === undefined ? '' : `?${query}`}`;
-};
-
-const ProblemRow = ({ problem }: { readonly problem: Problem }) => (
-  <li>
-    <a data-row href={hrefOfLink(problem.link.path)}>
-      <span class="what">
-        <State mark={problem.mark} label={problem.title} />
-      </span>
-      <span class="about strong">{problem.about}</span>
-      <span class="text muted">{messageText(problem.text)}</span>
-      <span class="since muted">
-        {problem.since === null ? '' : <Clock at={problem.since} short />}
-      </span>
-      <span class="link">{problem.link.text}</span>
-    </a>
-  </li>
-);
-
-function Problems({ data }: { readonly data: Overview }) {
-  const { problems, moreProblems, counts, isWhole } = data;
-  const count = problems.length + moreProblems;
-  if (count === 0)
-    return (
-      <section>
-        <h1>{isWhole ? 'No problems' : 'No problems that you may see'}</h1>
-        <p class="muted">
-          {countText(counts.tasks ?? 0, 'task')} of {countText(counts.jobs ?? 0, 'job')}
-          {counts.agents === null ? '' : ` on ${countText(counts.agents, 'agent')}`}.
-        </p>
-      </section>
-    );
-  return (
-    <section>
-      <h1>{countText(count, 'problem needs', 'problems need')} attention</h1>
-      <ul class="problems">
-        {problems.map((problem) => (
-          <ProblemRow key={`${problem.title} ${problem.about}`} problem={problem} />
-        ))}
-      </ul>
-      {moreProblems === 0 ? null : (
-        <a class="link" href={hrefOf('jobs')}>
-          {numberText(moreProblems)} more, under Jobs
-        </a>
-      )}
-    </section>
-  );
-}
+import { Problems } from './problems.tsx';
 
 const amount = (resource: string, value: number | null) =>
   value === null ? <span class="muted">not measured</span> : amountText(resource, value);

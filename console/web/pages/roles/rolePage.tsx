@@ -1,4 +1,5 @@
 import { dominantShare } from '../../../../common/model/dominantShare.ts';
+import { problemOf } from '../../../../common/model/problems/problemOf.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { isShareWarning } from '../../../../common/model/sharing.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
@@ -33,7 +34,6 @@ import { HistoryChart } from '../../parts/chart/historyChart.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
 import { GangTag } from '../../parts/gangTag.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
-import { lazy } from '../../parts/lazy.tsx';
 import { LoadingRows } from '../../parts/loadingRows.tsx';
 import { State } from '../../parts/mark.tsx';
 import { OwnerKind } from '../../parts/ownerKind.tsx';
@@ -42,6 +42,8 @@ import { Empty, Loading } from '../../parts/states.tsx';
 import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
+import { ShareTable } from '../pools/shareTable.tsx';
+import { PastUse } from './pastUse.tsx';
 import { Preemptions } from './preemptions.tsx';
 import { Borrowed, Bound } from './roleCells.tsx';
 
@@ -193,9 +195,6 @@ function Jobs({
   );
 }
 
-const ShareTable = lazy(async () => (await import('../../app/rarePages.ts')).ShareTable);
-const PastUse = lazy(async () => (await import('../../app/rarePages.ts')).PastUse);
-
 const Pools = ({ row: { role, pools } }: { readonly row: RoleRow }) =>
   pools?.length ? (
     <Block title="Pools">
@@ -245,10 +244,8 @@ const Reservations = ({ of }: { readonly of: readonly ReservationObject[] }) =>
     </Block>
   );
 
-const isWarning = (condition: Readonly<Record<'type' | 'status' | 'reason', string>>): boolean =>
-  isShareWarning(condition) ||
-  (condition.type === 'Ready' && ['PoolNotFound', 'PoolEmpty'].includes(condition.reason)) ||
-  (condition.type === 'OverCommitted' && condition.status === 'True');
+const isWarning = (condition: Parameters<typeof problemOf>[1]): boolean =>
+  isShareWarning(condition) || problemOf('Quota', condition) !== undefined;
 
 const Warnings = ({ of }: { readonly of: readonly (RoleObject | QuotaObject | undefined)[] }) => (
   <WarningList

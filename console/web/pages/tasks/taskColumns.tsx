@@ -65,7 +65,7 @@ const MESSAGE: Column<TaskRow> = {
   name: 'message',
   title: 'Message',
   cell: ({ message }) => (
-    <span class="muted" title={withRuleTexts(message)}>
+    <span class="muted reason" title={withRuleTexts(message)}>
       {messageText(message)}
     </span>
   ),

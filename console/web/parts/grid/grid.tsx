@@ -40,6 +40,8 @@ interface GridProps<T> {
 const rowHeight = (): number => (matchMedia('(pointer: coarse)').matches ? 36 : 28);
 const isPhone = (): boolean => matchMedia('(max-width: 599px)').matches;
 const STEADY_FROM = 60;
+/** A table of up to this many rows draws them all, so a reason may take several lines. */
+const MAX_WHOLE = 100;
 
 const classOf = ({ right, from, open }: Pick<Column<never>, 'right' | 'from' | 'open'>): string =>
   [right ? 'right' : '', from === undefined ? '' : `at-${from}`, open ? 'open' : '']
@@ -165,7 +167,11 @@ export function Grid<T>(props: GridProps<T>) {
   const view = useView(body, height * 6);
   const sort = readSort(inQuery('sort'));
   const { byKey, keys, changed } = useOrder(props, sort, view);
-  const { from, to } = visibleRows(keys.length, height, view);
+  const isWhole = keys.length <= MAX_WHOLE;
+  const isFlying = view.isFlying && !isWhole;
+  const { from, to } = isWhole
+    ? { from: 0, to: keys.length }
+    : visibleRows(keys.length, height, view);
   const drawRow = useDrawnRows(byKey, columns);
   const toTop = (): void => body.current?.closest('.page')?.scrollTo(0, 0);
   return (
@@ -175,7 +181,11 @@ export function Grid<T>(props: GridProps<T>) {
           {countText(changed, 'row has', 'rows have')} changed: show
         </button>
       )}
-      <table class="fixed" aria-label={label} aria-rowcount={keys.length + 1}>
+      <table
+        class={isWhole ? 'fixed whole' : 'fixed'}
+        aria-label={label}
+        aria-rowcount={keys.length + 1}
+      >
         <colgroup>
           {columns.map(({ name, width, narrow, from: minWidth }) => (
             <col
@@ -190,14 +200,12 @@ export function Grid<T>(props: GridProps<T>) {
         <thead>
           <Titles columns={columns} sort={sort} />
         </thead>
-        <tbody ref={body} aria-busy={view.isFlying}>
+        <tbody ref={body} aria-busy={isFlying}>
           <Spacer rows={from} height={height} />
           {keys
             .slice(from, to)
             .map((key, index) =>
-              view.isFlying
-                ? passingRow(byKey.get(key), columns, index)
-                : drawRow(key, from + index),
+              isFlying ? passingRow(byKey.get(key), columns, index) : drawRow(key, from + index),
             )}
           <Spacer rows={keys.length - to} height={height} />
         </tbody>

@@ -1,4 +1,10 @@
-import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
+import {
+  type AgentId,
+  agentId,
+  JOBS_FRAMEWORK,
+  type OfferId,
+} from '../../../../common/model/ids.ts';
+import { problemsIn } from '../../../../common/model/problems/problemOf.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
@@ -10,12 +16,13 @@ import type { World } from '../../runtime/world.ts';
 import { agentRow, offerRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
+import { problemsCell } from './problemCells.ts';
 import { markByRotation, readMarked } from './readMarked.ts';
 
 interface AgentRowsOptions {
   readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly clock: Clock;
-  readonly world: Pick<World, 'nodes'>;
+  readonly world: Pick<World, 'nodes' | 'agents'>;
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly tables: FeedTables;
   readonly frameworks: Pick<FrameworkRows, 'object'>;
@@ -40,7 +47,16 @@ export class AgentRows {
    * that unsubscribes.
    */
   follow(): () => void {
-    return this.#options.allocation.followAgents((agent) => this.#marked.add(agent));
+    const { allocation, world } = this.#options;
+    const stops = [
+      allocation.followAgents((agent) => this.#marked.add(agent)),
+      world.agents.subscribeToChanges(({ object }) =>
+        this.#marked.add(agentId(object.metadata.name)),
+      ),
+    ];
+    return () => {
+      for (const stop of stops) stop();
+    };
   }
 
   /** Updates the rows of the marked agents. */
@@ -62,10 +78,12 @@ export class AgentRows {
     const guests = figures.ledger.tasks.filter(({ pod }) => pod.guest).length || undefined;
     const awaited = world.nodes.get({ name: agent })?.status?.daemons?.held;
     const borrowers = usage.sums().borrowers.get(agent)?.sums();
+    const { conditions } = world.agents.get({ name: agent })?.status ?? {};
     const row = {
       ...agentRow(figures.agent, roundedSums(sums), awaited),
       lostAt: lostAt(agent),
       guests,
+      problems: problemsCell(problemsIn('Agent', conditions)),
       borrowers: borrowers && {
         used: roundedSums(borrowers).used,
         unmeasured: borrowers.unmeasured,

@@ -5,6 +5,7 @@ import {
   mainCondition,
 } from '../../../../common/model/dependencies/linkedJob.ts';
 import { cronOfRun, roundOf } from '../../../../common/model/dependencies/round.ts';
+import { problemsIn } from '../../../../common/model/problems/problemOf.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import {
   add,
@@ -28,6 +29,7 @@ import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { shownJobOf } from '../../tasks/shownJob.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { problemsCell, serviceProblems } from './problemCells.ts';
 
 // Builds the feed's rows from the objects that they show. A row changes whenever its object
 // changes.
@@ -121,6 +123,7 @@ export function frameworkRow(
     connected: object === undefined || status?.connected === true,
     completed: status?.completed === true,
     offers: status?.offers,
+    problems: problemsCell(problemsIn('Framework', status?.conditions)),
     version: metadata?.resourceVersion,
     ...sums,
   };
@@ -135,6 +138,7 @@ export const serviceJobRow = (
   update: status?.update?.state,
   updateHeld: status?.conditions?.some(({ reason }) => reason === 'UpdateHeld') || undefined,
   approval: status?.update?.approval,
+  problems: serviceProblems(status),
   stalled: stalledCell(status),
   receiverFault: receiverFaultCell(status?.receivers),
   paused: spec.update?.paused === true,
@@ -196,6 +200,7 @@ export const adhocJobRow = (
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary,
   result: status?.result,
+  problems: problemsCell(problemsIn('AdhocJob', status?.conditions)),
   receiverFault: receiverFaultCell(status?.receivers),
   run: runCell(metadata),
   stalled: status?.after?.state === 'Waiting' ? stalledCell(status) : undefined,
@@ -221,6 +226,7 @@ export const cronJobRow = (
   lastRun: status?.lastRun && { name: status.lastRun.name, result: status.lastRun.result },
   lastSuccess: timeOf(status?.lastSuccessfulTime),
   trigger: triggerField(spec),
+  problems: problemsCell(problemsIn('CronJob', status?.conditions)),
   ...graphCells(
     { metadata, spec, status },
     spec.suspend === true || mainCondition({ status })?.status === 'False',

@@ -1,4 +1,5 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { problemsIn, type StatusProblem } from '../../../../common/model/problems/problemOf.ts';
 import { START_MS, WAIT_MS } from '../../../../common/model/servicePatience.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -7,10 +8,12 @@ import { countSums } from '../../capacity/sums.ts';
 import type { World } from '../../runtime/world.ts';
 import { revisionOf } from '../../scheduler/holds/storedReplacements.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
+import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import { isAdmittedGuest } from '../../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { type GatedGuest, gatedGuests, whyGated } from '../gatedGuests.ts';
 import { MAX_MESSAGE_LENGTH } from './decideRows.ts';
+import { problemsCell } from './problemCells.ts';
 
 type JobRow = FeedRows['jobs'];
 
@@ -35,6 +38,8 @@ export function gatherOwnerRow(world: Sources, key: string): OwnerRow | undefine
   const gated = gatedGuests(world, pods);
   const sets = setsOf(world, parseJobKey(key).namespace, [...gated, ...pods]);
   const sinceMs = gated.reduce((first, pod) => Math.min(first, pod.sinceMs ?? first), Infinity);
+  const ofSets = sets.flatMap(({ status }) => problemsIn('PodSet', status?.conditions));
+  const faults = ofSets.filter(({ name }) => name !== 'Warning');
   return {
     job: key,
     role: newest.role,
@@ -45,6 +50,10 @@ export function gatherOwnerRow(world: Sources, key: string): OwnerRow | undefine
     counts: countsOf(pods),
     waitingSince: Number.isFinite(sinceMs) ? sinceMs : undefined,
     why: whyGated(gated),
+    problems: problemsCell([
+      ...(faults.length > 0 ? faults.slice(0, 1) : podProblems(pods)),
+      ...ofSets.filter(({ name }) => name === 'Warning').slice(0, 1),
+    ]),
     version: sets.map(({ metadata }) => metadata.resourceVersion).join(),
     guests: {
       isAdmitted: pods.some(isAdmittedGuest),
@@ -94,6 +103,23 @@ function rolloutOf(all: readonly Pod[]): OwnerRow['guests']['rollout'] {
   const watched = pods.filter((pod) => serving.size > 1 || !serving.has(revisionOf(pod)));
   if (watched.every(isReady)) return {};
   return { stuckAt: watched.reduce((last, pod) => Math.max(last, progressDueMs(pod)), 0) };
+}
+
+/** Reports a Pod that waits with an error, or an admitted service whose Pods do not become ready. */
+function podProblems(all: readonly Pod[]): readonly StatusProblem[] {
+  const pods = all.filter((pod) => !hasEnded(pod) && !pod.metadata.deletionTimestamp);
+  const placed = pods.filter(hasNode).map(taskViewOf);
+  const stuck = placed.find(({ state }) => STUCK_REASONS.has(state.reason));
+  const isDown =
+    pods.some((pod) => revisionOf(pod) && isAdmittedGuest(pod)) &&
+    placed.every(({ readySinceMs }) => readySinceMs === undefined);
+  const task = stuck ?? (isDown ? placed[0] : undefined);
+  if (task === undefined) return [];
+  const dueAt = stuck
+    ? undefined
+    : pods.reduce((last, pod) => Math.max(last, progressDueMs(pod)), 0);
+  const message = `Pod ${task.pod.metadata.name} on ${task.agent} is not ready: ${task.state.message}`;
+  return [{ name: 'InstancesFailing', message, dueAt }];
 }
 
 function progressDueMs(pod: Pod): number {
