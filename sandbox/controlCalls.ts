@@ -1,18 +1,20 @@
+import { parseManifest } from '../common/manifests/parseManifest.ts';
 import { sleep } from '../common/ports/clock.ts';
 import { NODES, PODS } from '../common/schema/kubeKinds.ts';
 import type { Pod } from '../common/schema/kubeObjects.ts';
 import { MESOS_TASK_STATES } from '../common/schema/mesos/words.ts';
 import { type FlagType, integer } from '../common/system/flagTypes.ts';
+import { userTextOf } from '../common/system/userFile.ts';
 import { type Cluster, commandOf } from './cluster.ts';
 import type { Leader } from './leader.ts';
-import { applyManifest, deleteManifest, parseManifest } from './manifests.ts';
+import { applyManifest, deleteManifest, type Manifest, manifestOf } from './manifests.ts';
 import { Refusal } from './refusal.ts';
 
 interface Call {
   readonly cluster: Cluster;
   readonly leader: Leader;
   readonly query: URLSearchParams;
-  readonly body: string;
+  readonly body: Uint8Array;
   /** Aborts when the caller disconnects. */
   readonly signal: AbortSignal;
 }
@@ -51,7 +53,7 @@ const ROUTES: { readonly [methodAndPath: string]: Route } = {
   },
 };
 
-/** Errors: `Refusal`, or the `KubeApiError` of a refused object. */
+/** Errors: `Refusal`, `ManifestError`, or the `KubeApiError` of a refused object. */
 export function answerControlCall(name: string, call: Call): object | Promise<object> {
   const route = ROUTES[name];
   if (route === undefined)
@@ -63,19 +65,24 @@ export function answerControlCall(name: string, call: Call): object | Promise<ob
       400,
       `${name} has no parameter ${unknown}; it has ${route.parameters.join(', ') || 'none'}`,
     );
-  if (call.body !== '' && !route.takesBody)
+  if (call.body.length > 0 && !route.takesBody)
     throw new Refusal(400, `${name} takes no body; put its parameters into the URL`);
   return route.answer(call);
 }
 
 function apply({ cluster, body }: Call): object {
-  const manifest = parseManifest(body);
-  return { applied: applyManifest(cluster.api, manifest), skipped: manifest.skipped };
+  return withManifest(body, (manifest) => ({ applied: applyManifest(cluster.api, manifest) }));
 }
 
 function remove({ cluster, body }: Call): object {
-  const manifest = parseManifest(body);
-  return { deleted: deleteManifest(cluster.api, manifest), skipped: manifest.skipped };
+  return withManifest(body, (manifest) => ({ deleted: deleteManifest(cluster.api, manifest) }));
+}
+
+function withManifest(body: Uint8Array, use: (manifest: Manifest) => object): object {
+  const warnings: string[] = [];
+  const warn = (message: string): void => void warnings.push(message);
+  const manifest = manifestOf(parseManifest(userTextOf(body, 'body', warn), 'body', { warn }));
+  return { ...use(manifest), skipped: manifest.skipped, ...(warnings.length > 0 && { warnings }) };
 }
 
 async function endTasks(call: Call): Promise<object> {

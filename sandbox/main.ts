@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -12,12 +12,12 @@ import {
   parserOf,
   runCommand,
 } from '../common/system/commandLine.ts';
-import { decodeText } from '../common/system/decodeText.ts';
 import { integer, PORT_OR_ZERO, text } from '../common/system/flagTypes.ts';
+import { readManifestFiles } from '../common/system/manifestFiles.ts';
 import { stopRequested } from '../common/system/stopRequested.ts';
 import { createSystemClock } from '../common/system/systemClock.ts';
 import { kubeconfigOf } from './kubeReads.ts';
-import { type Manifest, parseManifest } from './manifests.ts';
+import { type Manifest, manifestOf } from './manifests.ts';
 import { startSandbox } from './sandbox.ts';
 
 const MESOS_PORT = 5050;
@@ -26,6 +26,7 @@ const COMMAND = {
   name: 'mezzo sandbox',
   synopsis: ['[FILE...] [flags]'],
   description: `Runs the operator on a Kubernetes in memory, applies the files, and prints its URL.
+A FILE may be a folder, or - for the standard input.
 Tasks execute nothing: they run until you end them, or for a final "sleep N" in their command.
 
   POST /sandbox/apply, /sandbox/delete              with YAML or JSON as the body
@@ -63,8 +64,8 @@ async function serve({
   run,
   port = run === undefined ? MESOS_PORT : 0,
 }: Settings): Promise<number> {
+  const manifests = files.length === 0 ? [] : [readManifest(files)];
   const stopped = stopRequested();
-  const manifests = files.map(readManifest);
   const sandbox = await startSandbox({ clock: createSystemClock(), log, port, nodes, manifests });
   const folder = mkdtempSync(join(tmpdir(), 'mezzo-sandbox-'));
   try {
@@ -83,15 +84,13 @@ async function serve({
   }
 }
 
-function readManifest(file: string): Manifest {
-  try {
-    const manifest = parseManifest(decodeText(readFileSync(file)));
-    if (manifest.skipped.length > 0)
-      say(`${file}: skipped ${manifest.skipped.join(', ')}, which the sandbox does not simulate`);
-    return manifest;
-  } catch (cause) {
-    throw new Error(`${file}: ${errorMessage(cause)}`, { cause });
-  }
+function readManifest(paths: readonly string[]): Manifest {
+  const read = paths.flatMap((path) => readManifestFiles(path, { warn: say }));
+  if (read.length === 0) throw new Error(`${paths.join(', ')}: the manifest has no object`);
+  const manifest = manifestOf(read);
+  if (manifest.skipped.length > 0)
+    say(`skipped ${manifest.skipped.join(', ')}, which the sandbox does not simulate`);
+  return manifest;
 }
 
 /**

@@ -1,11 +1,12 @@
-import { CORE_SCHEMA, loadAll, mergeTag } from 'js-yaml';
+import { checkObject, type ManifestEntry } from '../common/manifests/parseManifest.ts';
 import { errorMessage } from '../common/model/errorMessage.ts';
-import type { KubeObject, ResourceRef } from '../common/ports/kubeApi.ts';
+import { isKubeError, type KubeObject, type ResourceRef } from '../common/ports/kubeApi.ts';
 import { NAMESPACES, NODES } from '../common/schema/kubeKinds.ts';
 import { laterSettingsOf } from '../common/schema/laterSettings.ts';
 import { API_VERSION, FRAMEWORKS } from '../common/schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../common/schema/schemaFault.ts';
-import { valueAt } from './fakeApi/json.ts';
+import { shapeFaultOf } from './builtInShapes.ts';
+import { isMap, valueAt } from './fakeApi/json.ts';
 import { BUILT_IN_KINDS } from './fakeApi/kinds.ts';
 import { type MemoryApiServer, tolerant } from './fakeApi/memoryApiServer.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
@@ -19,69 +20,98 @@ export const KINDS: readonly ResourceRef[] = [...BUILT_IN_KINDS, ...MEZZO_KINDS]
 export const apiVersionOf = ({ group, version }: ResourceRef): string =>
   group === '' ? version : `${group}/${version}`;
 
+interface Entry {
+  readonly ref: ResourceRef;
+  readonly object: KubeObject;
+  /** Its file and line. */
+  readonly place: string;
+}
+
 export interface Manifest {
-  readonly entries: readonly { readonly ref: ResourceRef; readonly object: KubeObject }[];
+  readonly entries: readonly Entry[];
   /** The objects of other kinds, as `Kind/name`. */
   readonly skipped: readonly string[];
 }
 
 const titleOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
 
-/** Reads YAML or JSON. Each document is an object, an array of objects or a `List`. */
-export function parseManifest(text: string): Manifest {
-  const entries: Manifest['entries'][number][] = [];
+/** Selects the objects that the sandbox stores. Errors: `Refusal` or `ManifestError`. */
+export function manifestOf(read: readonly ManifestEntry[]): Manifest {
+  if (read.length === 0) throw new Refusal(400, 'the manifest has no object');
+  const entries: Entry[] = [];
   const skipped: string[] = [];
-  for (const object of objectsIn(text)) {
-    const { apiVersion, kind } = object;
+  for (const entry of read) {
+    const { place } = entry;
+    const object = withoutNulls(checkObject(entry)) as KubeObject;
+    const { apiVersion, kind, metadata } = object;
+    if (metadata.name === undefined)
+      throw new Refusal(400, `${place}: the object has no metadata.name, which apply needs`);
     const ref = KINDS.find((known) => known.kind === kind && apiVersionOf(known) === apiVersion);
-    if (ref !== undefined) entries.push({ ref, object: scoped(ref, object) });
+    if (ref !== undefined) entries.push({ ref, object: asWritten(ref, object), place });
     else if (apiVersion?.startsWith(FRAMEWORKS.group))
       throw new Refusal(
         400,
-        `${apiVersion} has no kind ${kind}; ${API_VERSION} has ${MEZZO_KINDS.map((it) => it.ref.kind).join(', ')}`,
+        `${place}: ${apiVersion} has no kind ${kind}; ${API_VERSION} has ${MEZZO_KINDS.map((it) => it.ref.kind).join(', ')}`,
       );
     else skipped.push(titleOf(object));
   }
   return { entries, skipped };
 }
 
-function objectsIn(text: string): readonly KubeObject[] {
-  let documents: readonly unknown[];
-  try {
-    documents = loadAll(text, { schema: CORE_SCHEMA.withTags(mergeTag) });
-  } catch (error) {
-    throw new Refusal(400, `the manifest is neither YAML nor JSON: ${errorMessage(error)}`);
-  }
-  const objects = documents.flatMap((document) => valueAt(document, ['items']) ?? document ?? []);
-  if (objects.length === 0) throw new Refusal(400, 'the manifest has no object');
-  for (const [index, object] of objects.entries())
-    for (const field of ['apiVersion', 'kind', 'metadata.name'])
-      if (typeof valueAt(object, field.split('.')) !== 'string')
-        throw new Refusal(400, `object ${index + 1} of the manifest has no ${field}`);
-  return objects as KubeObject[];
+/** For `kubectl apply`, a field without a value is one that is not set. */
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isMap(value)) return value;
+  const fields = Object.entries(value).filter(([, field]) => field !== null);
+  return Object.fromEntries(fields.map(([name, field]) => [name, withoutNulls(field)]));
 }
 
-function scoped(ref: ResourceRef, object: KubeObject): KubeObject {
-  const { namespace = 'default', ...metadata } = object.metadata;
-  return { ...object, metadata: { ...metadata, ...(ref.namespaced && { namespace }) } };
+/** The metadata that an object exported by `kubectl get` has from its former cluster. */
+const OF_A_SERVER = new Set([
+  'uid',
+  'resourceVersion',
+  'generation',
+  'creationTimestamp',
+  'deletionTimestamp',
+  'deletionGracePeriodSeconds',
+  'managedFields',
+  'selfLink',
+]);
+
+/** Returns an object in its namespace, without what another API server has added. */
+function asWritten(ref: ResourceRef, object: KubeObject): KubeObject {
+  const { namespace, name, ...others } = object.metadata;
+  const kept = Object.entries(others).filter(([field]) => !OF_A_SERVER.has(field));
+  const scope = ref.namespaced && { namespace: namespace || 'default' };
+  return { ...object, metadata: { ...Object.fromEntries(kept), name, ...scope } };
 }
 
-/** Applies all objects, or throws and applies none. Returns them as `Kind/name`. */
+/** Applies all objects, or throws a `Refusal` and applies none. Returns them as `Kind/name`. */
 export function applyManifest(api: MemoryApiServer, { entries }: Manifest): readonly string[] {
   for (const dryRun of [true, false])
-    for (const { ref, object } of entries) {
-      refuseUnknownFields(ref, object);
-      const { namespace } = object.metadata;
-      const options = { fieldManager: 'sandbox', by: 'sandbox', force: true, dryRun };
-      if (namespace !== undefined && api.peek(NAMESPACES, { name: namespace }) === undefined)
-        api.create(NAMESPACES, { metadata: { name: namespace } }, options);
-      const applied = api.patch(ref, object.metadata, 'apply', object, options);
-      if (ref === FRAMEWORKS) refuseTemplatesForNobody(applied);
-      const status = valueAt(object, ['status']);
-      if (ref === NODES && status !== undefined && !dryRun)
-        api.patch(ref, object.metadata, 'merge', { status }, { subresource: 'status' });
-    }
+    for (const entry of entries)
+      try {
+        applyEntry(api, entry, dryRun);
+      } catch (error) {
+        if (!(error instanceof Refusal || isKubeError(error))) throw error;
+        throw new Refusal(error.status, `${entry.place}: ${errorMessage(error)}`);
+      }
   return entries.map(({ object }) => titleOf(object));
+}
+
+function applyEntry(api: MemoryApiServer, { ref, object }: Entry, dryRun: boolean): void {
+  const fault = shapeFaultOf(ref.kind, object);
+  if (fault !== undefined) throw new Refusal(422, `${titleOf(object)}: ${fault}`);
+  refuseUnknownFields(ref, object);
+  const { namespace } = object.metadata;
+  const options = { fieldManager: 'sandbox', by: 'sandbox', force: true, dryRun };
+  if (namespace !== undefined && api.peek(NAMESPACES, { name: namespace }) === undefined)
+    api.create(NAMESPACES, { metadata: { name: namespace } }, options);
+  const applied = api.patch(ref, object.metadata, 'apply', object, options);
+  if (ref === FRAMEWORKS) refuseTemplatesForNobody(applied);
+  const status = valueAt(object, ['status']);
+  if (ref === NODES && status !== undefined && !dryRun)
+    api.patch(ref, object.metadata, 'merge', { status }, { subresource: 'status' });
 }
 
 /** On a cluster, a policy of the chart does this. */

@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { readBody } from '../common/http/jsonBody.ts';
 import { startServer } from '../common/http/server.ts';
+import { ManifestError } from '../common/manifests/syntax.ts';
 import { errorMessage } from '../common/model/errorMessage.ts';
 import { type Clock, repeat } from '../common/ports/clock.ts';
 import { isKubeError } from '../common/ports/kubeApi.ts';
@@ -104,7 +105,7 @@ async function route(
   const call = {
     ...parts,
     query: url.searchParams,
-    body: body.value.toString(),
+    body: body.value,
     signal: closed.signal,
   };
   send(response, 200, await answerControlCall(`${method} ${url.pathname}`, call));
@@ -117,7 +118,8 @@ function send(response: ServerResponse, status: number, body: object): void {
 
 /** Errors have the form of a `Status` of Kubernetes, so that kubectl prints their message. */
 function sendError(response: ServerResponse, error: unknown): void {
-  const code = error instanceof Refusal || isKubeError(error) ? error.status : 500;
+  const otherwise = error instanceof ManifestError ? 400 : 500;
+  const code = error instanceof Refusal || isKubeError(error) ? error.status : otherwise;
   const reason = code === 404 ? 'NotFound' : undefined;
   const message = errorMessage(error);
   send(response, code, {

@@ -1,5 +1,4 @@
 import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../common/model/labels.ts';
-import type { Cluster, Manifest } from './cluster.ts';
 import type { Call, OptionEntry } from './command.ts';
 import type { KubeObject } from './objects.ts';
 
@@ -47,14 +46,4 @@ export function madeWithCause(
       annotations: { ...object.metadata.annotations, ...annotations },
     },
   };
-}
-
-/** Adds the change cause to every object in a manifest. */
-export async function manifestWithCause(
-  cluster: Cluster,
-  manifest: Manifest,
-  given: CauseInput,
-): Promise<Manifest> {
-  const annotations = annotationsOf(given);
-  return annotations === undefined ? manifest : await cluster.annotated(manifest, annotations);
 }

@@ -13,13 +13,12 @@ export type Scope = {
   readonly [name in 'namespace' | 'context' | 'kubeconfig' | 'as']?: string | undefined;
 };
 
-/**
- * A file, folder or URL for `kubectl apply`. If `file` is `-`, `text` is passed as the standard
- * input.
- */
+/** Objects for `kubectl apply`, which gets `text` as its standard input. */
 export interface Manifest {
-  readonly file: string;
-  readonly text?: string;
+  readonly file: '-';
+  readonly text: string;
+  /** The user's files from which the objects come, for messages. */
+  readonly source?: string;
 }
 
 /**
@@ -79,9 +78,8 @@ export class Cluster {
   }
 
   /** Fetches the stored objects that a manifest names, skipping any that do not exist. */
-  async findIn({ file, text }: Manifest): Promise<readonly KubeObject[]> {
-    const args = this.argsOf('get', `--filename=${file}`, '--ignore-not-found', '--output=json');
-    return objectsIn(await kubectl(args, text));
+  async findIn(manifest: Manifest): Promise<readonly KubeObject[]> {
+    return this.#send('get', manifest, '--ignore-not-found');
   }
 
   /** Returns the namespaced resources that the cluster serves, such as `jobs.batch`. */
@@ -96,13 +94,17 @@ export class Cluster {
     return names.split('\n');
   }
 
-  /** Returns the objects of a manifest as they are written. Does not call the API server. */
-  async parse({ file, text }: Manifest): Promise<readonly KubeObject[]> {
-    // Only commands with --local accept unknown kinds. This one removes an unused annotation.
-    const args = ['annotate', '--local', `--filename=${file}`, '--output=json', 'mezzo-unused-'];
+  /**
+   * Returns the manifest at a URL as a stream of JSON. kubectl fetches it, so that the same proxies
+   * and certificates apply as for `kubectl apply`. Does not call the API server.
+   */
+  download(url: string): Promise<string> {
+    // Only commands with --local accept unknown kinds. The patch changes nothing.
+    const args = ['patch', '--local', `--filename="${url}"`, '--type=json', '--patch=[]'];
     // With --namespace, kubectl would refuse the objects that name another one.
-    const anywhere = new Cluster({ ...this.#scope, namespace: undefined });
-    return (await kubectl(anywhere.argsOf(...args), text)).split(/^(?=\{)/m).flatMap(objectsIn);
+    return kubectl(
+      new Cluster({ ...this.#scope, namespace: undefined }).argsOf(...args, '--output=json'),
+    );
   }
 
   /** Returns the API server's response to a GET of `path`, which may have a query. */
@@ -128,23 +130,11 @@ export class Cluster {
 
   /** Applies a manifest as a dry run, and returns the resulting objects. Nothing is written. */
   async tryOut(manifest: Manifest): Promise<readonly KubeObject[]> {
-    return this.#apply(manifest, '--dry-run=server');
+    return this.#send('apply', manifest, '--dry-run=server');
   }
 
   async apply(manifest: Manifest): Promise<readonly KubeObject[]> {
-    return this.#apply(manifest);
-  }
-
-  /**
-   * Returns the manifest with these annotations added to each object. Does not call the API server.
-   */
-  async annotated(
-    { file, text }: Manifest,
-    annotations: { readonly [name: string]: string },
-  ): Promise<Manifest> {
-    const flags = ['--local', '--overwrite', `--filename=${file}`, '--output=yaml'];
-    const pairs = Object.entries(annotations).map(([name, value]) => `${name}=${value}`);
-    return { file: '-', text: await kubectl(this.argsOf('annotate', ...flags, ...pairs), text) };
+    return this.#send('apply', manifest);
   }
 
   /** Returns once the deletion is accepted. */
@@ -152,12 +142,17 @@ export class Cluster {
     await kubectl(this.argsOf('delete', kind, name, '--wait=false'));
   }
 
-  async #apply(
-    { file, text }: Manifest,
+  async #send(
+    verb: 'get' | 'apply',
+    { file, text, source }: Manifest,
     ...flags: readonly string[]
   ): Promise<readonly KubeObject[]> {
-    const args = this.argsOf('apply', `--filename=${file}`, '--output=json', ...flags);
-    return objectsIn(await kubectl(args, text));
+    const args = this.argsOf(verb, `--filename=${file}`, '--output=json', ...flags);
+    const answer = await kubectl(args, text).catch((error: Error) => {
+      if (source !== undefined) error.message = error.message.replaceAll('STDIN', () => source);
+      throw error;
+    });
+    return objectsIn(answer);
   }
 
   async #read<T extends KubeObject>(...args: readonly string[]): Promise<readonly T[]> {

@@ -33,11 +33,16 @@ test("does not blame Mezzo for another project's missing CRD", () => {
 });
 
 test("reports kubectl's error if kubectl exits before it has read a large manifest", async () => {
-  const input = 'a'.repeat(8 * 1024 * 1024);
+  const input = `{apiVersion: v1, kind: A, metadata: {name: a}, data: ${'a'.repeat(8 * 2 ** 20)}}`;
   const args = ['job', 'diff', '-f', '-'];
   expect(await mezzoWith("echo 'error: no way' >&2; exit 1", { args, input })).toEqual({
     code: 1,
     stdout: '',
     stderr: 'mezzo: no way\n',
   });
+});
+
+test('a stray character in a kind is not blamed on the installation', () => {
+  const stderr = 'no matches for kind "AdhocJob." in version "mezzo.dev/v1alpha1"';
+  expect(explain({ stderr })).toContain('remove the other characters');
 });

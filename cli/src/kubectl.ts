@@ -14,6 +14,10 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
     'the platform team can bind you to the ClusterRole mezzo-system-mezzo-stage-creator',
   ],
   [
+    /no matches for kind "\w*[^\w"]/,
+    'a kind has only plain letters and digits; remove the other characters',
+  ],
+  [
     /no matches for kind "(?!(Service|Adhoc|Cron)Job")\w+[jJ][oO][bB]s?" in version "mezzo\.dev/,
     'the kind of a job is written ServiceJob, AdhocJob or CronJob',
   ],

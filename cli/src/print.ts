@@ -1,8 +1,6 @@
-import { dump } from 'js-yaml';
+import { yamlOf } from '../../common/manifests/scalars.ts';
 import type { Answer } from './command.ts';
 import { escapeControls, jsonOf } from './terminal.ts';
-
-export const yamlOf = (data: unknown): string => dump(data, { noRefs: true, lineWidth: -1 });
 
 /**
  * Formats the result of any command. If the result has no data, its text is printed regardless of

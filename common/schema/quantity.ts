@@ -22,6 +22,9 @@ const SUFFIX: { readonly [suffix: string]: number } = {
 const QUANTITY =
   /^\+?([0-9]+\.?[0-9]*|\.[0-9]+)(?:[eE]([+-]?[0-9]{1,2}))?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$/;
 
+/** Whether the text is a non-negative quantity of any size. */
+export const isQuantity = (text: string | number): boolean => QUANTITY.test(String(text));
+
 /**
  * Parses a Kubernetes quantity into the integer unit of `name` (see `model/resources.ts`), rounding
  * up as Kubernetes does. Returns undefined for anything that is not a non-negative finite quantity.

@@ -1,6 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { Cluster, type Manifest } from '../../cli/src/cluster.ts';
 import type { KubeObject } from '../../cli/src/objects.ts';
+import { parseManifest } from '../../common/manifests/parseManifest.ts';
 import { lazy } from '../../common/model/memo.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
@@ -110,14 +110,9 @@ export class ClusterInMemory extends Cluster {
     return STORED_KINDS.map(({ plural, group }) => `${plural}.${group}`);
   }
 
-  /** The manifest is one object or List in JSON. */
-  override async parse({ file, text }: Manifest): Promise<readonly KubeObject[]> {
-    const read = JSON.parse(text ?? (await readFile(file, 'utf8'))) as KubeObject;
-    return 'items' in read ? (read.items as KubeObject[]) : [read];
-  }
-
-  override tryOut(manifest: Manifest): Promise<readonly KubeObject[]> {
-    return this.parse(manifest);
+  override async tryOut({ text }: Manifest): Promise<readonly KubeObject[]> {
+    const entries = parseManifest(text, 'manifest', { warn() {} });
+    return entries.map(({ object }) => object as object as KubeObject);
   }
 
   override async findIn(manifest: Manifest): Promise<readonly KubeObject[]> {

@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { parseYaml, readText } from '../../cli/src/import/readFile.ts';
+import { load } from 'js-yaml';
+import { readText } from '../../cli/src/import/readFile.ts';
 import type { JobManifest } from '../../cli/src/import/types.ts';
 import { formatTable } from '../../cli/src/table.ts';
 import { tryExec } from '../../local-cluster/support/exec.ts';
@@ -145,7 +146,7 @@ async function refusedBy(
  * `path` is a YAML file that lists the expected jobs of each file, in the format of `describeJob`.
  */
 function compare(imported: readonly Imported[], path: string): Finding {
-  const [expected] = parseYaml(readText(path), path) as { readonly [file: string]: string[] }[];
+  const expected = load(readText(path)) as { readonly [file: string]: string[] } | undefined;
   const others = imported.flatMap(({ file, jobs }) => {
     const [is, was] = [jobs.map(describeJob), expected?.[file] ?? []].map((all) => all.join('; '));
     return is === was ? [] : `${file} (${is || 'nothing'}, not ${was || 'nothing'})`;

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { parseYaml, readText } from '../../cli/src/import/readFile.ts';
+import { loadAll } from 'js-yaml';
+import { readObjects } from '../../cli/src/import/fileFormat.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { startTestCluster, type TestCluster } from '../../local-cluster/testCluster.ts';
 import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/hostProcesses.ts';
@@ -50,7 +51,7 @@ export const move: Drill = {
 /** Resolves `file` against the original directory, because npm changes to the package folder. */
 function documentsOf(file: string): readonly unknown[] {
   const path = resolve(process.env['INIT_CWD'] ?? '', file);
-  return parseYaml(readText(path), path);
+  return readObjects(path);
 }
 
 const listOf = (items: readonly object[]): string =>
@@ -82,9 +83,7 @@ async function moveAll(
   await writeFile(file, listOf(deployments));
   const importing = ['import', 'deployment', file, '--role', '*', '--take-over'];
   const written = await runMezzo(cluster.kubeconfigPath, importing);
-  const jobs = parseYaml(written, 'what mezzo wrote').map(
-    (job) => (job as KubeObject).metadata.name,
-  );
+  const jobs = loadAll(written).map((job) => (job as KubeObject).metadata.name);
   say(`${jobs.join(', ')} are jobs`);
   // Keep rolling out updates, because calls only count while instances are being replaced.
   for (let version = 2; version === 2 || (await callers.calls()) < CALLS; version += 1) {

@@ -171,17 +171,17 @@ describe('the calls', () => {
     { call: 'POST lend', error: '400 the parameter cpus is missing' },
     { call: 'POST lend?cpus=1&agent=x', error: '404 nodes "x" not found' },
     { call: 'POST apply', error: '400 the manifest has no object' },
-    { call: 'POST apply', body: '{', error: '400 the manifest is neither YAML nor JSON' },
+    { call: 'POST apply', body: '{', error: '400 body:2:1: unexpected end of the stream' },
     {
       call: 'POST apply',
       body: 'kind: Role',
-      error: '400 object 1 of the manifest has no apiVersion',
+      error: '400 body:1: the object has no apiVersion',
     },
     { call: 'POST apply', body: objectOf('Job', 'a', {}), error: 'has no kind Job' },
     {
       call: 'POST apply',
       body: objectOf('Role', 'a', { path: 'a', wait: 2 }),
-      error: '422 Role/a: Mezzo does not know spec.wait',
+      error: '422 body:1: Role/a: Mezzo does not know spec.wait',
     },
     {
       call: 'POST apply',
@@ -190,7 +190,7 @@ describe('the calls', () => {
           { name: 't', podTemplate: { spec: { containers: [{ name: 'c', image: 'i' }] } } },
         ],
       }),
-      error: '422 Framework/f: spec.principal must name who may use the templates',
+      error: '422 body:1: Framework/f: spec.principal must name who may use the templates',
     },
     { call: 'POST delete', body: objectOf('Role', 'x', {}), error: '404 roles "x" not found' },
   ])('$call answers $error', async ({ call, body, error }) => {

@@ -1,12 +1,16 @@
+import { parseManifest } from '../../common/manifests/parseManifest.ts';
 import type { SandboxTask } from '../../sandbox/controlCalls.ts';
-import { parseManifest } from '../../sandbox/manifests.ts';
+import { manifestOf } from '../../sandbox/manifests.ts';
 import { type Sandbox, startSandbox } from '../../sandbox/sandbox.ts';
 import { judgedLog } from './failures/judgedLog.ts';
 import { createLooseClock } from './looseClock.ts';
 
 export interface TestSandbox extends Sandbox {
   /** Sends a call such as `POST end?name=a`. Rejects with the status and message of an error. */
-  call<T = readonly SandboxTask[]>(call: string, body?: string): Promise<T>;
+  call<T = readonly SandboxTask[]>(
+    call: string,
+    body?: string | Uint8Array<ArrayBuffer>,
+  ): Promise<T>;
 }
 
 /** Starts `mezzo sandbox` in this process, on a free port. An error in its log fails the test. */
@@ -23,11 +27,11 @@ export async function startTestSandbox({
     log: judgedLog(clock),
     port: 0,
     nodes,
-    manifests: manifests.map(parseManifest),
+    manifests: manifests.map((text) => manifestOf(parseManifest(text, 'manifest', { warn() {} }))),
   });
   return {
     ...sandbox,
-    async call<T>(call: string, body?: string) {
+    async call<T>(call: string, body?: string | Uint8Array<ArrayBuffer>) {
       const [method = '', path] = call.split(' ');
       const response = await fetch(`${sandbox.url}/sandbox/${path}`, {
         method,

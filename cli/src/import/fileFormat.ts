@@ -1,3 +1,6 @@
+import { parseManifest } from '../../../common/manifests/parseManifest.ts';
+import { manifestFilesOf, sourceNameOf } from '../../../common/system/manifestFiles.ts';
+import { printNote } from '../terminal.ts';
 import { isObject } from './fields.ts';
 import { readText } from './readFile.ts';
 
@@ -50,6 +53,14 @@ export function readAs(format: Format, file: string): string {
   if (likely === undefined || found.some((signs) => signs.format === format)) return text;
   throw new Error(`${file}: it looks like ${likely.name}; use \`mezzo import ${likely.format}\``);
 }
+
+/** Returns the Kubernetes objects in a file or folder. */
+export const readObjects = (path: string): readonly unknown[] =>
+  manifestFilesOf(path)
+    .flatMap((file) =>
+      parseManifest(readAs('deployment', file), sourceNameOf(file), { warn: printNote }),
+    )
+    .map(({ object }) => object);
 
 function signsIn(text: string, format: Format): readonly Signs[] {
   try {

@@ -1,15 +1,15 @@
+import { yamlOf } from '../../../common/manifests/scalars.ts';
 import { type Answer, type CommandEntry, listOf, type Options, UsageError } from '../command.ts';
-import { yamlOf } from '../print.ts';
 import { escapeControls } from '../terminal.ts';
 import { separateByEnvironment } from './aurora/environments.ts';
 import { importAurora } from './aurora/file.ts';
 import { importChronos } from './chronos.ts';
-import { type Format, readAs } from './fileFormat.ts';
+import { type Format, readAs, readObjects } from './fileFormat.ts';
 import { BASH_HINT, hintsOf, SANDBOX_HINT } from './hints.ts';
 import { importKubernetes } from './kubernetes.ts';
 import { KUEUE_COMMAND } from './kueue/kueueCommand.ts';
 import { importMarathon } from './marathon.ts';
-import { parseJson, parseYaml } from './readFile.ts';
+import { parseJson } from './readFile.ts';
 import { inNamespace, report } from './report.ts';
 import { importSingularity } from './singularity.ts';
 import { takeOver } from './takeOver/takeOver.ts';
@@ -48,7 +48,11 @@ function answerOf(
     ...(objects.length > 0 ? formatHints : []),
   ].map((hint) => `${hint}\n`);
   process.stderr.write(escapeControls(said + hints.join('')));
-  return { text: objects.map(yamlOf).join('---\n'), data: listOf(objects), failed };
+  return {
+    text: objects.map((object) => yamlOf(object)).join('---\n'),
+    data: listOf(objects),
+    failed,
+  };
 }
 
 const importManifests: CommandEntry['run'] = async ({ cluster, args, options }) => {
@@ -58,9 +62,7 @@ const importManifests: CommandEntry['run'] = async ({ cluster, args, options }) 
       '--take-over needs --role, because the role of a job cannot be changed later; "*" is the shared role',
     );
   const choices = choicesOf(options);
-  const converted = args.flatMap((file) =>
-    importKubernetes(parseYaml(readAs('deployment', file), file), choices),
-  );
+  const converted = args.flatMap((file) => importKubernetes(readObjects(file), choices));
   const isWhole = !report(converted).failed;
   if (takesOver && !isWhole)
     process.stderr.write('nothing was taken over, since some jobs cannot be converted:\n');

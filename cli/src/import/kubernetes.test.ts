@@ -115,9 +115,7 @@ describe('a file with several objects', () => {
 
   test('skips other kinds and lists them', () => {
     const items = [service, deployment()];
-    const { objects, said, failed } = report(
-      importKubernetes([{ kind: 'List', items }], { role: '*' }),
-    );
+    const { objects, said, failed } = report(importKubernetes(items, { role: '*' }));
     expect(objects).toHaveLength(1);
     expect(said).toContain('stay with Kubernetes: Service web');
     expect(failed).toBe(false);

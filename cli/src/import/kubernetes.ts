@@ -47,7 +47,7 @@ export function importKubernetes(
   documents: readonly unknown[],
   choices: Choices,
 ): readonly Converted[] {
-  const objects = documents.flatMap(objectsOf);
+  const objects = documents.filter(isObject).map((object) => new Fields(object));
   if (objects.length === 0) throw new Error('it contains no Kubernetes object');
   const isJob = (object: Fields): boolean => isConverted(object.text('kind') ?? '');
   if (!objects.some(isJob))
@@ -59,14 +59,6 @@ export function importKubernetes(
       ? convert(object, choices)
       : { source: sourceOf(object), problems: [], notes: [] },
   );
-}
-
-/** Returns the object of a document, or the objects of a list. */
-export function objectsOf(document: unknown): readonly Fields[] {
-  if (!isObject(document)) return [];
-  const object = new Fields(document);
-  const isList = object.text('kind')?.endsWith('List') === true;
-  return isList ? object.list('items').flatMap(objectsOf) : [object];
 }
 
 const sourceOf = (object: Fields): string =>

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseJson, parseYaml, readText } from './readFile.ts';
+import { parseJson, readText } from './readFile.ts';
 
 test.each([
   ['missing.json', 'missing.json: there is no such file'],
@@ -16,28 +16,12 @@ test("reports a trailing comma at the comma's own position", () => {
 
 test('reports other syntax errors with line and column', () => {
   expect(() => parseJson('{\n  "a" 1}', 'app.json')).toThrow(/^app\.json:2:7: invalid JSON/);
-  expect(() => parseYaml('a: 1\n\tb: 2', 'a.yaml')).toThrow(/^a\.yaml:2:1: /);
 });
 
-test('parses YAML the way kubectl does', () => {
-  const text = 'base: &b {mode: 0644}\nall: {<<: *b, flag: yes, port: "22:22", time: 22:22}';
-  expect(parseYaml(text, 'a.yaml')).toEqual([
-    {
-      base: { mode: 0o644 },
-      all: { mode: 0o644, flag: true, port: '22:22', time: '22:22' },
-    },
-  ]);
-});
-
-test('refuses files beyond the limits of size, depth and aliases', () => {
+test('refuses files beyond the limits of size and depth', () => {
   expect(() => readText('/dev/zero')).toThrow('/dev/zero: it is larger than 32 MiB');
   const deep = '['.repeat(5000) + ']'.repeat(5000);
   expect(() => parseJson(deep, 'a.json')).toThrow('a.json: it is nested more than 100 levels');
-  expect(() => parseYaml(deep, 'a.yaml')).toThrow(/^a.yaml:1:.*100/);
-  const doubling = Array.from({ length: 40 }, (_, n) => `- &a${n + 1} [*a${n}, *a${n}]\n`).join('');
-  expect(() => parseYaml(`- &a0 ${'x'.repeat(999)}\n${doubling}`, 'a.yaml')).toThrow(
-    'a.yaml: too many aliases',
-  );
 });
 
 test.each([

@@ -1,11 +1,12 @@
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, listOf } from '../command.ts';
+import { FILE_OPTIONS, manifestOf } from '../manifests.ts';
 import type { JobObject, KubeObject } from '../objects.ts';
 import { decideManifestRequest, withRequest } from './askedTemplate.ts';
 import { differences, differenceText, fieldOf } from './differences.ts';
 import { effectOf } from './effect.ts';
 import { isJob } from './findJob.ts';
-import { FILE_OPTION, LAST_APPLIED, manifestOf } from './manifest.ts';
+import { LAST_APPLIED } from './manifest.ts';
 
 /** Returns the user-written parts of an object. */
 function writtenIn(object: KubeObject): object {
@@ -37,8 +38,9 @@ async function changeOf(cluster: Cluster, applied: KubeObject, now: Date): Promi
   return [title, ...note, ...(fields.length === 0 ? ['nothing changes'] : fields)].join('\n  ');
 }
 
-async function diff({ cluster, options, now }: Call) {
-  const objects = await cluster.tryOut(await manifestOf(options));
+async function diff(call: Call) {
+  const { cluster, now } = call;
+  const objects = await cluster.tryOut(await manifestOf(call));
   const changes = await Promise.all(objects.map((object) => changeOf(cluster, object, now)));
   return { text: changes.join('\n'), data: listOf(objects) };
 }
@@ -46,6 +48,6 @@ async function diff({ cluster, options, now }: Call) {
 export const DIFF_COMMAND: CommandEntry = {
   usage: 'job diff',
   does: 'what `job update` would change with a manifest, and which instances would restart',
-  options: [FILE_OPTION],
+  options: FILE_OPTIONS,
   run: diff,
 };

@@ -1,9 +1,9 @@
+import { yamlOf } from '../../../common/manifests/scalars.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import { hasWorked, type Revision } from '../../../common/model/revisions.ts';
 import { revisionHashOf } from '../../../common/model/templateHash.ts';
 import { type Answer, type Call, type CommandEntry, listOf, NO_HEADERS } from '../command.ts';
 import type { JobObject, KubeObject, PodObject, UpdateStatus } from '../objects.ts';
-import { yamlOf } from '../print.ts';
 import { type Column, formatTable, remark, since } from '../table.ts';
 import { wholeNumber } from './changes.ts';
 import { orCron, type RunOnCron } from './findJob.ts';

@@ -1,11 +1,11 @@
-import { MESSAGE_OPTION, manifestWithCause } from '../cause.ts';
+import { MESSAGE_OPTION } from '../cause.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, listOf } from '../command.ts';
+import { FILE_OPTIONS, manifestOf } from '../manifests.ts';
 import type { JobObject, KubeObject } from '../objects.ts';
 import { printNote } from '../terminal.ts';
 import { decideManifestRequest } from './askedTemplate.ts';
 import { isJob, resourceOf } from './findJob.ts';
-import { FILE_OPTION, manifestOf } from './manifest.ts';
 import { overtakenStep } from './updateStep.ts';
 import { deadlineOf, follow, resultText, TIMEOUT_OPTION } from './waitCommand.ts';
 
@@ -31,9 +31,9 @@ async function askForTemplate(
 }
 
 async function update(call: Call) {
-  const { cluster, options, now } = call;
+  const { cluster, now } = call;
   const untilMs = deadlineOf(call);
-  const manifest = await manifestWithCause(cluster, await manifestOf(options), { options, now });
+  const manifest = await manifestOf(call);
   const former = (await cluster.findIn(manifest)).filter(isService);
   const objects = await cluster.apply(manifest);
   const ended = await Promise.all(
@@ -58,6 +58,6 @@ async function update(call: Call) {
 export const UPDATE_COMMAND: CommandEntry = {
   usage: 'job update',
   does: 'applies a manifest, also one that failed or was rolled back, and waits until the update has ended; exit code 1 unless its template runs',
-  options: [FILE_OPTION, TIMEOUT_OPTION, MESSAGE_OPTION],
+  options: [...FILE_OPTIONS, TIMEOUT_OPTION, MESSAGE_OPTION],
   run: update,
 };

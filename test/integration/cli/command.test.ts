@@ -347,3 +347,23 @@ test('the API server accepts the output of an import', async () => {
   const { code, stderr } = await cluster.kubectl(['apply', '-f', to]);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
 });
+
+test('job update applies every -f as kubectl would, or nothing if a file has a mistake', async () => {
+  const write = async (name: string, spec: string): Promise<string> => {
+    const head = `apiVersion: mezzo.dev/v1alpha1\nkind: Role\nmetadata: {name: ${name}}\n`;
+    await writeFile(join(folder, `${name}.yaml`), `${head}spec: {path: ${name}, ${spec}}`);
+    return `--filename=${join(folder, `${name}.yaml`)}`;
+  };
+  const [one, two] = [await write('one', 'weight: 010'), await write('two', 'weight: 1_0')];
+  const broken = await run('job', 'update', one, await write('broken', 'weight: *w'));
+  expect(broken.stderr).toContain('broken.yaml:4: *w has no finished anchor');
+  expect(await specOf(`${AGENTS}/roles/one`)).toBeUndefined();
+  await mezzo('job', 'update', one, two, '--message=both');
+  expect(await specOf(`${AGENTS}/roles/one`)).toMatchObject({ weight: 8 });
+  expect((await cluster.api.call('GET', `${AGENTS}/roles/two`)).body).toMatchObject({
+    metadata: { annotations: { 'kubernetes.io/change-cause': 'both' } },
+    spec: { weight: 10 },
+  });
+  const unknown = await run('job', 'diff', await write('unknown', 'wait: 1'));
+  expect(unknown.stderr).toContain('unknown.yaml');
+});

@@ -182,7 +182,7 @@ test('only working LocalQueues get a role, and other Pods keep theirs', () => {
     core('Namespace', { name: 'two', annotations: { 'mezzo.dev/role': 'own' } }),
     object('Role', 'old', { path: 'old', namespaces: ['four'] }, 'mezzo.dev/v1alpha1'),
     ['a', 'open', 'closed', 'gone'].map((name) => local('one', `to-${name}`, name)),
-    { kind: 'List', items: [local('two', 'main', 'a'), local('two', 'default', 'open')] },
+    [local('two', 'main', 'a'), local('two', 'default', 'open')],
     local('three', 'default', 'a'),
     local('four', 'held', 'open', { stopPolicy: 'Hold' }),
   );

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { API_VERSION } from '../../../../common/schema/apiGroup.ts';
-import { type Fields, type Raw } from '../fields.ts';
-import { objectsOf } from '../kubernetes.ts';
+import { Fields, type Raw } from '../fields.ts';
 import { refusalsOf } from '../refusals.ts';
 import { compact, Findings } from '../types.ts';
 
@@ -88,7 +87,7 @@ export const existing = (input: Input, kind: Manifest['kind']): Input =>
 /** Of two objects with the same name the later one applies, as with `kubectl apply`. */
 export function readInput(documents: readonly unknown[], namespace: string | undefined): Input {
   const sources = new Map<string, Source>();
-  for (const object of documents.flat().flatMap(objectsOf)) {
+  for (const object of documents.flat().map((document) => new Fields(document))) {
     const source = new Source(object, namespace ?? 'default');
     const key = [source.group, source.kind, source.namespace, source.name].join('/');
     const twin = sources.get(key);

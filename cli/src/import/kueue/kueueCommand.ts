@@ -1,11 +1,10 @@
+import { yamlOf } from '../../../../common/manifests/scalars.ts';
 import { QUEUE_LABEL } from '../../../../common/model/queues.ts';
 import { QUEUED_KINDS } from '../../../../common/schema/queuedKinds.ts';
 import type { Cluster } from '../../cluster.ts';
 import { type CommandEntry, listOf } from '../../command.ts';
-import { yamlOf } from '../../print.ts';
 import { escapeControls } from '../../terminal.ts';
-import { readAs } from '../fileFormat.ts';
-import { parseYaml } from '../readFile.ts';
+import { readObjects } from '../fileFormat.ts';
 import { importKueue } from './importKueue.ts';
 import { KUEUE_GROUP } from './input.ts';
 
@@ -13,16 +12,17 @@ export const KUEUE_COMMAND: CommandEntry = {
   usage: 'import kueue [file...]',
   does: "converts Kueue's flavors, cohorts and queues to Pools, Roles and Quotas; without files it reads the cluster, and changes nothing there",
   async run({ cluster, args, options }) {
-    const documents =
-      args.length === 0
-        ? await gatherObjects(cluster)
-        : args.flatMap((file) => parseYaml(readAs('deployment', file), file));
+    const documents = args.length === 0 ? await gatherObjects(cluster) : args.flatMap(readObjects);
     const { objects, report, failed } = importKueue(
       documents,
       options['namespace'] as string | undefined,
     );
     process.stderr.write(escapeControls(`${report.join('\n')}\n`));
-    return { text: objects.map(yamlOf).join('---\n'), data: listOf(objects), failed };
+    return {
+      text: objects.map((object) => yamlOf(object)).join('---\n'),
+      data: listOf(objects),
+      failed,
+    };
   },
 };
 

@@ -1,4 +1,5 @@
-import { dump, load } from 'js-yaml';
+import { parseManifest } from '../../../../common/manifests/parseManifest.ts';
+import { yamlOf } from '../../../../common/manifests/scalars.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 
 type Open = { readonly [field: string]: unknown };
@@ -13,15 +14,19 @@ function editable(object: KubeObject): Open {
   return { apiVersion, kind, metadata: { name, namespace, labels, annotations }, ...rest };
 }
 
-const toYaml = (value: unknown): string =>
-  dump(JSON.parse(JSON.stringify(value)), { lineWidth: 120, noRefs: true });
+const toYaml = (value: unknown): string => yamlOf(JSON.parse(JSON.stringify(value)), 120);
 
-/** Parses YAML. Errors include the cause and its position. */
+/** The form has no place for warnings, and its user can correct a repeated key immediately. */
+function warn(message: string): never {
+  throw new Error(message);
+}
+
+/** Parses YAML as kubectl does. Errors include the cause and its position. */
 function fromYaml(text: string): Open {
-  const value = load(text);
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new Error('the text must be an object, with apiVersion, kind, metadata and spec');
-  return value as Open;
+  const [first, ...others] = parseManifest(text, 'YAML', { warn });
+  if (first === undefined || others.length > 0)
+    throw new Error('the text must be one object, with apiVersion, kind, metadata and spec');
+  return first.object;
 }
 
 /** YAML functions, loaded on demand when the user opens a YAML view. */
