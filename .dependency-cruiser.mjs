@@ -22,6 +22,7 @@ const ROOMS = [
   'operator/src/jobs',
   'operator/src/guests',
   'operator/src/platform',
+  'operator/src/whatIf',
   'operator/src/views',
   'operator/src/mesos',
   'operator/src/journal',

@@ -1,6 +1,6 @@
 import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
 import type { FlagValues } from '../common/system/commandLine.ts';
-import type { WhatIf } from '../operator/src/jobs/whatIf/types.ts';
+import type { WhatIf } from '../operator/src/whatIf/types.ts';
 import { ControllersByHand } from '../test/support/controllers.ts';
 import { FakeClock } from '../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../test/support/operatorWorld.ts';

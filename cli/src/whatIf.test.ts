@@ -1,7 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { describeAnswer, type WhatIfAnswer } from '../../common/model/whatIfText.ts';
 import type { KubeObject } from './objects.ts';
-import { questionsOf } from './whatIf.ts';
+import { type Ask, OLD_OPERATOR } from './operator/askOperator.ts';
+import { type AskIn, answerManifest } from './whatIf.ts';
+import { questionsOf } from './whatIfQuestions.ts';
 
 const answer = (more: Partial<WhatIfAnswer>): WhatIfAnswer => ({
   running: 0,
@@ -102,4 +104,61 @@ test('sends one what-if request per job in a manifest, and treats a CronJob as a
       }),
     },
   ]);
+});
+
+const serviceIn = (namespace: string) => ({
+  name: namespace,
+  job: {
+    apiVersion: 'mezzo.dev/v1alpha1',
+    kind: 'ServiceJob',
+    metadata: { name: 'web', namespace },
+  },
+});
+const TWO = {
+  questions: [serviceIn('shop'), serviceIn('lab')],
+  objects: [],
+  newNamespaces: new Set<string>(),
+};
+type Body = { readonly workloads: readonly KubeObject[] };
+const operator =
+  (reply: (path: string, body: Body, account?: string) => object): AskIn =>
+  (account, work) =>
+    work((async (path, body) => await Promise.resolve(reply(path, body as Body, account))) as Ask);
+
+test('an operator without the route for manifests is asked about each object, and the answers say so', async () => {
+  const old = operator((path) => {
+    if (path !== '/api/what-if') throw new Error(OLD_OPERATOR);
+    return answer({ starts });
+  });
+  const { text } = await answerManifest(TWO, old);
+  expect(text.match(/3 of 3 .*\n.*\n.*evaluated alone/g)).toHaveLength(2);
+  const one = await answerManifest({ ...TWO, questions: [serviceIn('shop')] }, old);
+  expect(one.text).not.toContain('evaluated alone');
+});
+
+test.each([
+  { who: 'an account that sees all', sees: () => true, doubts: 0 },
+  { who: 'the account of each namespace', sees: Object.is, doubts: 2 },
+])('$who answers for a manifest of two namespaces', async ({ sees, doubts }) => {
+  const { data } = await answerManifest(
+    TWO,
+    operator((_path, { workloads }, account) => ({
+      answers: workloads.map(({ metadata }) =>
+        sees(metadata.namespace, account) ? answer({ starts }) : { refused: 'You may not' },
+      ),
+      notes: [],
+    })),
+  );
+  expect(data.map(({ job }) => job)).toEqual(['shop', 'lab']);
+  expect(data.filter(({ uncertain }) => uncertain?.includes('other namespaces'))).toHaveLength(
+    doubts,
+  );
+});
+
+test('fails if no account may ask about a workload', async () => {
+  const refusing = operator((_path, { workloads }) => ({
+    answers: workloads.map(() => ({ refused: 'You may not list' })),
+    notes: [],
+  }));
+  await expect(answerManifest(TWO, refusing)).rejects.toThrow('You may not list');
 });

@@ -1,113 +1,129 @@
 import { errorMessage } from '../../common/model/errorMessage.ts';
-import { describeAnswer, type WhatIfAnswer } from '../../common/model/whatIfText.ts';
-import { scheduledRunOf } from '../../common/schema/cronRun.ts';
-import { isWorkload, WORKLOAD_KINDS } from '../../common/schema/workloadKinds.ts';
-import { type Call, type CommandEntry, listOf } from './command.ts';
-import { templatesIn, tryWorkload, writtenName } from './guest/tryWorkload.ts';
-import { isJob } from './job/findJob.ts';
+import {
+  describeAnswer,
+  type ManifestAnswers,
+  type WhatIfAnswer,
+} from '../../common/model/whatIfText.ts';
+import { WORKLOAD_KINDS } from '../../common/schema/workloadKinds.ts';
+import type { Call, CommandEntry } from './command.ts';
 import { FILE_OPTIONS, readManifests } from './manifests.ts';
-import type { CronObject, KubeObject } from './objects.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 import { printNote } from './terminal.ts';
+import { type AskedManifest, gatherManifest, isOfMezzo, type Question } from './whatIfQuestions.ts';
 import { RECLAIM_OPTIONS, whatIfReclaim } from './whatIfReclaim.ts';
 
-interface Question {
-  /** Name for messages. */
-  readonly name: string;
-  readonly job: KubeObject;
-  readonly notes?: readonly string[];
+interface Answers {
+  readonly answers: ReadonlyMap<Question, WhatIfAnswer>;
+  /** What is said about the objects that are no workloads. */
+  readonly notes: readonly string[];
 }
 
-const isCron = (object: KubeObject): object is CronObject =>
-  object.kind === 'CronJob' && object.apiVersion?.startsWith('mezzo.dev/') === true;
-
-/**
- * Returns the jobs to evaluate for a manifest. A job is evaluated as it is. A CronJob is evaluated
- * as a run that starts at `now`. Exposed for tests.
- */
-export const questionsOf = (objects: readonly KubeObject[], now: Date): readonly Question[] =>
-  objects.flatMap((object): readonly Question[] => {
-    const { name } = object.metadata;
-    if (isCron(object))
-      return [{ name: `a run of ${name}`, job: scheduledRunOf(object, now.getTime()) }];
-    return isJob(object) ? [{ name, job: object }] : [];
-  });
-
-const isOfMezzo = ({ apiVersion }: KubeObject): boolean =>
-  apiVersion?.startsWith('mezzo.dev/') === true;
-
-/** The dry run fills in defaults, and fails if the user may not create the job. */
-async function jobQuestions({ cluster, now }: Call, objects: readonly KubeObject[]) {
-  if (objects.length === 0) return [];
-  const text = JSON.stringify(listOf(objects));
-  return questionsOf(await cluster.tryOut({ file: '-', text }), now);
-}
-
-/** Published manifests often name a namespace that the cluster lacks, so `-n` replaces it. */
-async function workloadQuestions({ cluster, options }: Call, objects: readonly KubeObject[]) {
-  const questions: Question[] = [];
-  for (const written of objects) {
-    const name = `${written.kind.toLowerCase()}/${writtenName(written)}`;
-    if (isWorkload(written)) {
-      const scoped = options['namespace'] ? cluster : cluster.in(written.metadata.namespace);
-      const { object: job, notes } = await tryWorkload(scoped, written);
-      questions.push({ name: job.kind === 'CronJob' ? `a run of ${name}` : name, job, notes });
-    } else if (templatesIn(written).length > 0)
-      printNote(`${name} is not evaluated, because Mezzo does not know which Pods it creates`);
-  }
-  return questions;
-}
+/** Lets `work` call the operator with the account of a namespace, unless the user has another one. */
+export type AskIn = (
+  namespace: string | undefined,
+  work: (ask: Ask) => Promise<void>,
+) => Promise<void>;
 
 async function whatIf(call: Call) {
-  const objects = await readManifests(call);
-  const jobs = await jobQuestions(call, objects.filter(isOfMezzo));
-  const others = await workloadQuestions(
-    call,
-    objects.filter((object) => !isOfMezzo(object)),
-  );
-  if (jobs.length + others.length === 0)
+  const { cluster, options } = call;
+  const manifest = await gatherManifest(call, await readManifests(call));
+  if (manifest.questions.length === 0)
     throw new Error(
       `the manifest has no ServiceJob, AdhocJob, ${WORKLOAD_KINDS.join(', ')} or Pod`,
     );
-  const answers = [
-    ...(await askAll(call, '/api/what-if', jobs)),
-    // An older operator still answers for the jobs.
-    ...(await askAll(call, '/api/what-if/workload', others).catch((error: unknown) => {
-      if (jobs.length === 0) throw error;
-      printNote(`only Mezzo's own jobs are evaluated: ${errorMessage(error)}`);
-      return [];
-    })),
-  ];
-  return {
-    text: answers.map((answer) => describeAnswer(answer.job, answer)).join('\n'),
-    data: answers,
-  };
+  return await answerManifest(manifest, (namespace, work) =>
+    withOperator({ cluster: cluster.in(namespace), options }, { work, absent: OLD_OPERATOR }),
+  );
 }
 
-async function askAll({ cluster, options }: Call, path: string, questions: readonly Question[]) {
-  const answers: (WhatIfAnswer & { readonly job: string })[] = [];
-  // A service account may ask only about its own namespace.
-  for (const namespace of new Set(questions.map(({ job }) => job.metadata.namespace))) {
-    const work = async (ask: Ask): Promise<void> => {
-      for (const { name, job, notes } of questions) {
-        if (job.metadata.namespace !== namespace) continue;
-        const answer = await ask<WhatIfAnswer>(path, job);
-        answers.push({
-          job: name,
-          ...answer,
-          ...(notes && { notes: [...(answer.notes ?? []), ...notes] }),
-        });
-      }
+/** Returns the output of the command. Exposed for tests. */
+export async function answerManifest(manifest: AskedManifest, askIn: AskIn) {
+  const { answers, notes } = await askTogether(manifest, askIn).catch((error: unknown) => {
+    if (errorMessage(error) !== OLD_OPERATOR) throw error;
+    return askAlone(manifest, askIn);
+  });
+  const data = manifest.questions.flatMap((question) => {
+    const answer = answers.get(question);
+    if (answer === undefined) return [];
+    return {
+      job: question.name,
+      ...answer,
+      ...(question.notes && { notes: [...(answer.notes ?? []), ...question.notes] }),
+      ...(notes.length > 0 && { manifestNotes: notes }),
     };
-    await withOperator({ cluster: cluster.in(namespace), options }, { work, absent: OLD_OPERATOR });
+  });
+  const lines = data.map((answer) => describeAnswer(answer.job, answer));
+  return { text: [...lines, ...notes].join('\n'), data };
+}
+
+/** A namespace that the manifest creates has no service account yet. */
+const accountsFor = ({ newNamespaces }: AskedManifest, questions: readonly Question[]) =>
+  Map.groupBy(questions, ({ job: { metadata } }) =>
+    newNamespaces.has(metadata.namespace ?? '') ? undefined : metadata.namespace,
+  );
+
+const doubting = (answer: WhatIfAnswer, doubt: string): WhatIfAnswer => ({
+  ...answer,
+  uncertain: [answer.uncertain ?? [], doubt].flat().join('; '),
+});
+
+const APART =
+  'it was evaluated without the workloads of some other namespaces, because no one service account may ask about all';
+
+/** Asks once. What that account may not ask about is asked again, with the account of its namespace. */
+async function askTogether(manifest: AskedManifest, askIn: AskIn): Promise<Answers> {
+  const { questions, objects } = manifest;
+  const [answers, notes] = [new Map<Question, WhatIfAnswer>(), new Set<string>()];
+  let refusal = '';
+  for (const [namespace, own] of accountsFor(manifest, questions)) {
+    if (own.every((question) => answers.has(question))) continue;
+    const open = questions.filter((question) => !answers.has(question));
+    await askIn(namespace, async (ask) => {
+      const workloads = open.map(({ job }) => job);
+      const reply = await ask<ManifestAnswers>('/api/what-if/manifest', { workloads, objects });
+      const isWhole =
+        open.length === questions.length && !reply.answers.some((answer) => 'refused' in answer);
+      for (const [index, answer] of reply.answers.entries())
+        if ('refused' in answer) refusal = answer.refused;
+        else answers.set(open[index] as Question, isWhole ? answer : doubting(answer, APART));
+      for (const note of reply.notes) notes.add(note);
+    });
   }
-  return answers;
+  if (answers.size < questions.length) throw new Error(refusal);
+  return { answers, notes: [...notes] };
+}
+
+const ALONE =
+  'it was evaluated alone, without the other objects of the manifest, because the operator is of release 0.5.0 or earlier';
+
+async function askAlone(manifest: AskedManifest, askIn: AskIn): Promise<Answers> {
+  const { questions, objects } = manifest;
+  const answers = new Map<Question, WhatIfAnswer>();
+  const askAll = async (path: string, some: readonly Question[]): Promise<void> => {
+    for (const [namespace, own] of accountsFor(manifest, some))
+      await askIn(namespace, async (ask) => {
+        for (const question of own) {
+          const answer = await ask<WhatIfAnswer>(path, question.job);
+          const isAll = questions.length + objects.length === 1;
+          answers.set(question, isAll ? answer : doubting(answer, ALONE));
+        }
+      });
+  };
+  const jobs = questions.filter(({ job }) => isOfMezzo(job));
+  await askAll('/api/what-if', jobs);
+  const others = questions.filter(({ job }) => !isOfMezzo(job));
+  // A still older operator answers only for the jobs.
+  await askAll('/api/what-if/workload', others).catch((error: unknown) => {
+    if (jobs.length === 0) throw error;
+    printNote(`only Mezzo's own jobs are evaluated: ${errorMessage(error)}`);
+  });
+  return { answers, notes: [] };
 }
 
 export const WHAT_IF_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'what-if',
-    does: 'whether a job, Deployment or other workload would run now, where, which tasks it would preempt, and which resources are lacking; or which tasks reclaim would stop',
+    does: 'whether the jobs, Deployments and other workloads of a manifest would run now, where, which tasks they would preempt, and which resources are lacking; or which tasks reclaim would stop',
     options: [...FILE_OPTIONS, ...RECLAIM_OPTIONS, ...OPERATOR_OPTIONS],
     run: (call) =>
       (call.options['reclaim'] ?? call.options['role']) === undefined

@@ -4,6 +4,7 @@ export interface WhatIfAnswer {
   readonly wanted: number;
   readonly asked: number;
   readonly unjudged?: string;
+  readonly uncertain?: string;
   readonly notes?: readonly string[];
   readonly starts: readonly { readonly agent: string; readonly instances: number }[];
   readonly why?: string;
@@ -17,6 +18,12 @@ export interface WhatIfAnswer {
     readonly offers: number;
     readonly inAll?: { readonly instances: number; readonly victims: number };
   };
+}
+
+/** The response for a manifest. A workload that the caller may not ask about is left out of the rest. */
+export interface ManifestAnswers {
+  readonly answers: readonly (WhatIfAnswer | { readonly refused: string })[];
+  readonly notes: readonly string[];
 }
 
 /** The tasks that would move to other agents, so that `instances` pending instances start. */
@@ -75,6 +82,8 @@ export function describeAnswer(
       `in all, ${instances} instances would get room by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
     );
   if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
+  if (answer.uncertain !== undefined)
+    lines.push(`this may turn out otherwise: ${answer.uncertain}`);
   return lines.concat(answer.notes ?? []).join('\n  ');
 }
 

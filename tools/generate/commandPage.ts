@@ -50,12 +50,7 @@ Agents, frameworks and stages may be written as \`KIND/NAME\` too.
 \`job list\` shows the workloads of counted and admitted namespaces, including suspended ones. With \`-o json\`, \`yaml\`, \`name\` or \`--no-headers\` it lists them
 only on request: \`--kind others\`, or one kind. Role and tier come from the Pods, so they are empty while there are none.
 
-\`what-if -f\` evaluates each Pod, Deployment, StatefulSet, Job, CronJob and [training job](../guide/training.md) of a manifest separately, and skips other objects.
-
-- It makes dry runs as you, to get the defaults of the cluster. It also answers if the kind is not installed yet.
-- \`-n\` replaces the namespace that such a workload names.
-- It evaluates the Pods that the workload lacks, and no rollout. Of a JobSet with steps, it evaluates the first.
-- It does not evaluate a TrainJob, whose templates are in its runtime, or predict whom kube-scheduler would preempt.
+\`what-if -f\` [answers for a whole manifest](../guide/what-if.md), with its Pods, Deployments, StatefulSets, Jobs, CronJobs and training jobs.
 
 ## Lists
 

@@ -25,10 +25,11 @@ export const writtenName = ({ metadata }: Workload): string =>
 
 /**
  * Returns a workload with the defaults that the cluster would give to it and to its Pods. The dry
- * runs are the user's, because the operator may not create such Pods.
+ * runs are the user's, because the operator may not create such Pods. None is possible in a
+ * namespace that does not exist yet.
  * Errors: those of `kubectl apply`, except that the cluster lacks the kind.
  */
-export async function tryWorkload(cluster: Cluster, written: Workload) {
+export async function tryWorkload(cluster: Cluster, written: Workload, namespaceExists = true) {
   const namespace = await cluster.namespace();
   // An exported object has the uid and version that it had in its own cluster.
   const {
@@ -46,6 +47,7 @@ export async function tryWorkload(cluster: Cluster, written: Workload) {
       name: name || (generateName ? `${generateName}trial` : ''),
     },
   };
+  if (!namespaceExists) return { object: named, notes: [] };
   const notes = new Set<string>();
   const tryOut = (object: object) => cluster.tryOut({ file: '-', text: JSON.stringify(object) });
   const [object = structuredClone(named)] = await tryOut(named).catch((error: unknown) => {

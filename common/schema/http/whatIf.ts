@@ -43,6 +43,68 @@ export const ImaginedWorkload = z
   })
   .refine(isWorkload, { path: ['kind'], message: 'Mezzo does not know the Pods of this kind' });
 
+export const WHAT_IF_MANIFEST_PATH = `${WHAT_IF_PATH}/manifest`;
+
+/** The most that one question may have. */
+export const MANIFEST_LIMITS = { workloads: 500, objects: 1_000, namespaces: 50 } as const;
+
+/** An object that is no workload. `whatIfKinds.ts` says what each kind means for the answer. */
+const ImaginedObject = z.looseObject({
+  apiVersion: Name,
+  kind: Name,
+  metadata: z.object({
+    name: Name,
+    namespace: Name.optional(),
+    uid: Name.optional(),
+    labels: Texts,
+    annotations: Texts,
+  }),
+});
+
+const atMost = (what: keyof typeof MANIFEST_LIMITS) =>
+  [
+    MANIFEST_LIMITS[what],
+    `at most ${MANIFEST_LIMITS[what]}; ask about a part of the manifest`,
+  ] as const;
+
+/** Each workload is validated like the body of a question about it alone. */
+export const ManifestQuestion = z.strictObject({
+  workloads: z
+    .array(z.looseObject({}))
+    .min(1)
+    .max(...atMost('workloads')),
+  objects: z
+    .array(ImaginedObject)
+    .max(...atMost('objects'))
+    .default([]),
+});
+
+const ClaimSpec = z.looseObject({
+  accessModes: z.array(z.string()).optional(),
+  storageClassName: z.string().optional(),
+  volumeName: z.string().optional(),
+});
+
+const Topology = z.object({
+  matchLabelExpressions: z.array(z.object({ key: Name, values: z.array(z.string()) })).optional(),
+});
+
+/** The fields that the operator reads of Kubernetes's kinds. No API server may have checked them. */
+export const READ_FIELDS: ReadonlyMap<string, z.ZodType> = new Map<string, z.ZodType>([
+  ['PersistentVolumeClaim', z.object({ spec: ClaimSpec })],
+  ['StorageClass', z.object({ allowedTopologies: z.array(Topology).optional() })],
+  [
+    'PodGroup',
+    z.object({
+      spec: z.object({
+        schedulingPolicy: z
+          .object({ gang: z.object({ minCount: z.int().min(1) }).optional() })
+          .optional(),
+      }),
+    }),
+  ],
+]);
+
 export const WHAT_IF_RECLAIM_PATH = `${WHAT_IF_PATH}/reclaim`;
 
 /** A reclaim policy between the children of `role`, or without it between the top-level roles. */

@@ -12,11 +12,16 @@ import type {
   ReclaimPreview,
 } from '../../../common/schema/http/whatIf.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { ImaginedOwner } from '../guests/whatIf/whatIfOwner.ts';
-import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { Feed } from '../views/feed/feed.ts';
 import type { Views } from '../views/types.ts';
+import type {
+  ImaginedJob,
+  ImaginedManifest,
+  ImaginedOwner,
+  ManifestAnswer,
+  WhatIf,
+} from '../whatIf/types.ts';
 import type { Authenticator } from './auth/types.ts';
 import type { OperatorApiOptions } from './mesos/operatorApi/options.ts';
 
@@ -97,9 +102,9 @@ export interface AppOptions {
   readonly views: Views;
   /** Absent if the journal is disabled. */
   readonly journal?: Pick<Journal, 'read'> | undefined;
-  /** Evaluates a hypothetical job. If absent, what-if requests are not supported. */
-  readonly whatIf?: (imagined: ImaginedJob) => Promise<WhatIf>;
-  readonly whatIfOwner?: (imagined: ImaginedOwner) => Promise<WhatIf>;
+  /** Evaluates a hypothetical workload. If absent, what-if requests are not supported. */
+  readonly whatIf?: (imagined: ImaginedJob | ImaginedOwner) => Promise<WhatIf>;
+  readonly whatIfManifest?: (imagined: ImaginedManifest) => Promise<ManifestAnswer>;
   /** Returns undefined while the waiting tasks are unknown. */
   readonly whatIfReclaim?: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   /** Returns undefined while the waiting tasks are unknown. */

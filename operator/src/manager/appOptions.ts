@@ -47,7 +47,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     usage,
     feed,
     whatIf,
-    whatIfOwner: operator.whatIfOwner,
+    whatIfManifest: operator.whatIfManifest,
     whatIfReclaim: operator.whatIfReclaim,
     whatIfAdmit: operator.whatIfAdmit,
     selfChecks: http.selfChecks,

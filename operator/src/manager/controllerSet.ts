@@ -212,7 +212,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
     audit: wireAudit(options, loop),
     revoker,
     feed: new Feed({ ...options, allocation, shares, sizing, demands }),
-    ...wireWhatIf({ world, kube, clock, allocation, preemption, sliceMs, ...podSettings }),
+    ...wireWhatIf({ ...parts, ...podSettings, world, kube, clock, sliceMs }),
   };
 }
 

@@ -88,7 +88,7 @@ export interface Operator {
   readonly reportAnswerFor: ControllerSet['sizing']['reportAnswerFor'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
-  readonly whatIfOwner: ControllerSet['whatIfOwner'];
+  readonly whatIfManifest: ControllerSet['whatIfManifest'];
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly whatIfReclaim: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   readonly whatIfAdmit: (...namespaces: string[]) => Promise<AdmissionPreview> | undefined;
@@ -162,7 +162,8 @@ class OperatorProcess implements Operator {
     return borrowers.length === 0 ? answer : { ...answer, borrowers };
   };
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
-  readonly whatIfOwner: Operator['whatIfOwner'] = (owner) => this.#controllers.whatIfOwner(owner);
+  readonly whatIfManifest: Operator['whatIfManifest'] = (all) =>
+    this.#controllers.whatIfManifest(all);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>
     this.#knowsWaiting() ? this.#controllers.preemption.previewReclaim(policy) : undefined;
   readonly whatIfAdmit: Operator['whatIfAdmit'] = (...namespaces) =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { describeAnswer } from '../../../common/model/whatIfText.ts';
 import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
-import type { WrittenOwner } from '../../../operator/src/guests/whatIf/imaginePods.ts';
+import type { WrittenOwner } from '../../../operator/src/whatIf/imaginePods.ts';
 import { borrowPolicy } from './borrowPolicy.ts';
 import { Deployment } from './controllers.ts';
 import { type GuestPlan, withRequests } from './guestPlan.ts';
@@ -53,7 +53,7 @@ describe('an ordinary Pod with the label', () => {
       spec: { replicas: 5, template: { ...template, spec: withRequests({ cpu: '1' }) } },
     } as WrittenOwner;
     const [answer] = await Promise.all([
-      world.leader.operator.whatIfOwner({ object, mayReadClaims: true }),
+      world.leader.operator.whatIf({ object, mayReadClaims: true }),
       world.pass(1),
     ]);
     expect(describeAnswer('scan', answer)).toMatch(/4 of 5 .*tier revocable$/s);

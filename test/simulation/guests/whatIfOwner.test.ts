@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { describeAnswer } from '../../../common/model/whatIfText.ts';
 import { GANG_OWNER_KINDS } from '../../../common/schema/gangOwner.ts';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
-import type { WrittenOwner } from '../../../operator/src/guests/whatIf/imaginePods.ts';
+import type { WrittenOwner } from '../../../operator/src/whatIf/imaginePods.ts';
 import {
   dependsOn,
   jobSet,
@@ -49,7 +49,7 @@ async function ask(world: GuestWorld, manifest: Manifest, queue = '') {
   const labels = { 'kueue.x-k8s.io/queue-name': queue };
   const object = objectOf(manifest, { name: 'a', namespace: 'web', labels }) as WrittenOwner;
   const [answer] = await Promise.all([
-    world.leader.operator.whatIfOwner({ object, mayReadClaims: true }),
+    world.leader.operator.whatIf({ object, mayReadClaims: true }),
     world.pass(1),
   ]);
   return { ...answer, text: describeAnswer('a', answer) };

@@ -5,7 +5,7 @@ import {
   type FrameworkObject,
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
-import type { WrittenOwner } from '../../../operator/src/guests/whatIf/imaginePods.ts';
+import type { WrittenOwner } from '../../../operator/src/whatIf/imaginePods.ts';
 import { GATE } from '../guests/guestFacts.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { NAMESPACE } from '../jobs.ts';
@@ -43,7 +43,7 @@ export function ask(run: Run, question: Question): void {
     answer(errorMessage(error), !(error instanceof KubeApiError) && 'a question gets no answer');
   for (const prediction of [
     operator.whatIf({ kind: 'ServiceJob', job, mayReadClaims: true }),
-    operator.whatIfOwner({ object, mayReadClaims: true }),
+    operator.whatIf({ object, mayReadClaims: true }),
   ])
     prediction.then(({ starts }) => judgeStarts(starts), fail);
   operator.whatIfReclaim({ reclaim: 'FairShare' })?.catch(fail);

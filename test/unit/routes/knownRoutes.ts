@@ -131,6 +131,10 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
     ],
     'POST /api/what-if/reclaim': [{ body: { reclaim: 'FairShare' } }],
     'POST /api/what-if/admit': [{ body: { namespace: 'payroll' }, status: 403 }],
+    'POST /api/what-if/manifest': [
+      { body: { workloads: [workload('sales'), workload('sales', 'empty')] }, ...FILTERED },
+      { body: { workloads: [workload('finance')] }, reveals: true },
+    ],
     'POST /api/what-if/workload': [
       { body: workload('sales'), ...FILTERED },
       { body: workload('sales', 'empty'), ...FILTERED },

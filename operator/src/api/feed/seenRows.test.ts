@@ -44,6 +44,13 @@ beforeEach(async () => {
   api = await ApiHarness.start({
     journal: { read: () => Promise.resolve({ entries: [entry, gap] }) },
     whatIf: () => Promise.resolve({ running: 0, wanted: 0, asked: 0, starts: [] }),
+    whatIfManifest: ({ workloads, objects }) =>
+      Promise.resolve({
+        answers: workloads.map(() => ({ running: 0, wanted: 0, asked: 0, starts: [] })),
+        notes: objects.map(
+          ({ apiVersion, kind, metadata }) => `${apiVersion} ${kind} ${metadata.name}`,
+        ),
+      }),
     whatIfReclaim: () =>
       Promise.resolve({ victims: [{ ...victim, forJob }, forFramework], truncated: false }),
     whatIfAdmit: () =>
@@ -88,6 +95,41 @@ test.each([
   expect((await api.get('/api/why-no-offers?framework=waiting', headers)).status).toBe(status);
   for (const name of ['roles', 'agents'])
     expect(await read(`/api/${name}`)).toEqual(list(name, 1, token === 'console'));
+});
+
+const askManifest = (body: object, user: string) =>
+  api.post(body, { authorization: `Bearer ${user}` }, '/api/what-if/manifest');
+const role = (spec: object) => ({ ...whatIf, kind: 'Role', metadata: { name: 'x' }, spec });
+
+test('a manifest is evaluated only as far as the caller may see', async () => {
+  const workloads = [{ ...whatIf, metadata: { name: 'web', namespace: 'payroll' } }, whatIf];
+  const namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+  const body = { workloads, objects: [role({ path: 'x' }), ...['apps', 'payroll'].map(namespace)] };
+  const answer = expect.objectContaining({ starts: [] });
+  expect(await (await askManifest(body, 'console')).json()).toEqual({
+    answers: [answer, answer],
+    notes: ['mezzo.dev/v1alpha1 Role x', 'v1 Namespace apps', 'v1 Namespace payroll'],
+  });
+  expect(await (await askManifest(body, 'viewer')).json()).toEqual({
+    answers: [{ refused: 'You may not list servicejobs.mezzo.dev in namespace payroll' }, answer],
+    notes: ['undefined Role x (the caller may not list Roles and Quotas)', 'v1 Namespace apps'],
+  });
+});
+
+test.each([
+  [{ workloads: Array.from({ length: 501 }, () => whatIf) }, 'at most 500'],
+  [{ workloads: [whatIf, { ...whatIf, spec: {} }] }, 'workload 2 of the manifest: spec.'],
+  [{ workloads: [whatIf], objects: [role({})] }, 'Role x: spec.path'],
+  [
+    {
+      workloads: [whatIf],
+      objects: [{ ...role({}), apiVersion: 'v1', kind: 'PersistentVolumeClaim', spec: 1 }],
+    },
+    'PersistentVolumeClaim x: ',
+  ],
+])('a faulty manifest is refused with 400 (%#)', async (body, text) => {
+  const response = await askManifest(body, 'console');
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining(text)]);
 });
 
 test('a framework may query /api/why-no-offers for itself without any permission', async () => {

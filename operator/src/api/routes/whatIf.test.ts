@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
-import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
+import type { WhatIf } from '../../whatIf/types.ts';
 
 const ANSWER: WhatIf = {
   running: 0,
@@ -20,7 +20,7 @@ const job = (more: object = {}) => ({
 
 describe('POST /api/what-if', () => {
   let api: ApiHarness;
-  let asked: ImaginedJob[];
+  let asked: object[];
 
   beforeEach(async () => {
     asked = [];

@@ -218,7 +218,7 @@ const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';
  * Returns the storage class of a claim. An undefined `name` means the default class, and an empty
  * name means no class.
  */
-async function findStorageClass(
+export async function findStorageClass(
   kube: Pick<KubeApi, 'get' | 'list'>,
   name: string | undefined,
 ): Promise<StorageClass | undefined> {

@@ -19,6 +19,8 @@ export interface SimulationSources
   readonly kept: QuotaLedger;
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
+  /** Replaces `tasks` if several jobs are simulated. */
+  readonly tasksOf?: (jobUid: string) => readonly TaskView[];
   /** See `QuotaUse.holder`. */
   readonly holder?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
@@ -30,7 +32,7 @@ export interface SimulationSources
  * not.
  */
 export function gatherSimulation(sources: SimulationSources): Simulation {
-  const { snapshot, kept, role, tasks, nowMs, cluster, podSlots } = sources;
+  const { snapshot, kept, role, tasks, tasksOf = () => tasks, nowMs, cluster, podSlots } = sources;
   const { roomOn, attributesOf } = clusterFigures(snapshot);
   const hosts = (sources.agents ?? snapshot.agents).map((agent) =>
     hostOf(agent, roomOn(agent), role),
@@ -38,7 +40,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
   return new Simulation({
     hosts,
     attributesOf,
-    agentsOfJob: () => tasks.filter((task) => !task.terminal).map((task) => task.agent),
+    agentsOfJob: (uid) => tasksOf(uid).flatMap((task) => (task.terminal ? [] : task.agent)),
     deficitOn: (agent) => {
       const running = roomOn(agent).taken.filter(({ kind }) => kind === 'task');
       return {
@@ -46,7 +48,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
         revocable: subtract(sumOf(running.map(({ revocable }) => revocable)), agent.revocable),
       };
     },
-    refusedBy: () => refusalsOf(tasks, nowMs),
+    refusedBy: (uid) => refusalsOf(tasksOf(uid), nowMs),
     cluster,
     podSlots,
     knownPools: () => ({

@@ -1,8 +1,9 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
-import { hasQuota } from '../../allocator/quotaCheck.ts';
+import { countsPreemptible, hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
+import { hasTierLimits } from '../../allocator/tierCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { holdKey, isAssumed, isWhole } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
@@ -55,7 +56,7 @@ export function gatherPreemption(
     readonly ignoresQuota?: true;
   },
   imagined?: Parameters<Shares['read']>[1],
-  imaginedRoles?: readonly RoleSpec[],
+  imaginedRoles: readonly RoleSpec[] | undefined = imagined?.roles,
 ): GatheredState {
   const { world, allocation, clock, holds, workloads } = sources;
   const [nowMs, refusals] = [clock.nowMs(), sources.refusedEvictions.current()];
@@ -148,7 +149,7 @@ function besideHolds(offer: Offer, requests: readonly HoldRequest[]): Rescindabl
 
 /**
  * Returns the quota that tasks use; holds and offers do not count. `roles` differs from the
- * snapshot's roles only when a user previews another reclaim policy.
+ * snapshot's roles only in a what-if question.
  */
 function quotaOfTasks(
   index: PreemptionSources['index'],
@@ -158,10 +159,10 @@ function quotaOfTasks(
 ): QuotaUse | undefined {
   if (!roles.some(hasQuota)) return undefined;
   const { agents, sums, roles: actual } = gathered.snapshot;
-  // A user may preview a policy that turns reclaim on or off. Such a preview cannot use the running
-  // sums, because they track preemptible tasks only while reclaim is on.
+  // The running sums track preemptible tasks and tiers only while the real roles need them.
+  const needs = [hasReclaim, countsPreemptible, hasTierLimits];
   const ofTasks =
-    sums && hasReclaim(roles) === hasReclaim(actual)
+    sums && needs.every((isNeeded) => isNeeded(roles) === isNeeded(actual))
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
   // The forecast starts the task of each whole hold. That task may also have a promise as a

@@ -7,6 +7,7 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import type { Decision } from '../../placement/preemption/decidePreemption.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
@@ -48,7 +49,7 @@ import { stepMove } from './moves/stepMove.ts';
 import type { PlanOptions, PlanTools } from './planTools.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { previewReclaim, previewSupposed, type SupposedPreview } from './previewReclaim.ts';
-import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';
+import { hasRoomForGang, proposeRoom, type Supposed } from './proposeRoom.ts';
 import { type ProposedVictims, proposeVictims, type VictimQuestion } from './proposeVictims.ts';
 import { StepRound } from './stepRound.ts';
 import type { SupposedTasks } from './supposeTasks.ts';
@@ -92,7 +93,12 @@ export interface PreemptionAnswers {
    * waiting times and minimum run times.
    * Input: `besides` lists agents. Each is assumed to start one more task of the group now.
    */
-  propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
+  propose(
+    group: TaskGroup,
+    besides: readonly AgentId[],
+    tasks?: number,
+    supposed?: Supposed,
+  ): Decision;
   /** Returns the tasks that the successors of an update would preempt now, and changes nothing. */
   proposeVictims(question: VictimQuestion): ProposedVictims;
   /** Whether `minCount` members of a gang could start now without evicting any task. */
@@ -103,6 +109,8 @@ export interface PreemptionAnswers {
 export interface PreemptionController extends Controller, PreemptionAnswers {
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
+  /** Returns how many more tasks of the group's service are essential, as of the last pass. */
+  lackedBy(group: TaskGroup): number;
   readonly latestBooks: Shares['latest'];
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   previewSupposed(tasks: SupposedTasks): Promise<SupposedPreview>;
@@ -171,7 +179,9 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     previewSupposed: (tasks) => inSlices(previewSupposed(tools, tasks), { clock, sliceMs }),
     reconcile: (key) => drive(tools, key, inherited()),
-    propose: (group, besides, tasks = 1) => proposeRoom(tools, group, besides, tasks),
+    propose: (group, besides, tasks = 1, supposed = {}) =>
+      proposeRoom(tools, group, besides, { ...supposed, tasks }),
+    lackedBy: (group) => new Essentials(tools.index.quorums).lackedBy(group),
     proposeVictims: (question) => proposeVictims(tools, question),
     hasRoomForGang: (group) => hasRoomForGang(tools, group),
   };

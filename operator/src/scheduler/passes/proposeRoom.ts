@@ -2,6 +2,8 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
+import { expectEnd } from '../../placement/preemption/state.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
@@ -31,19 +33,33 @@ function releaseOwnParts(
   for (const placed of own.slice(0, tasks)) forecast.unplace(placed);
 }
 
+/** What the rest of a manifest does before a group searches for room. */
+export interface Supposed
+  extends Pick<NonNullable<Parameters<typeof gatherPreemption>[1]>, 'others' | 'roles'> {
+  readonly started?: readonly { readonly group: TaskGroup; readonly agent: AgentId }[];
+  readonly stopped?: readonly TaskView[];
+}
+
 /** Returns the preemption plans that a pass would make for a group's tasks. Changes nothing. */
 export function proposeRoom(
   tools: PlanTools,
   group: TaskGroup,
   besides: readonly AgentId[],
-  tasks: number,
+  { tasks, started = [], stopped = [], ...rest }: Supposed & { readonly tasks: number },
 ): Decision {
-  const imagined = { group, tasks: besides.length + tasks };
+  const imagined = { ...rest, group, tasks: besides.length + tasks };
   const { found, yielding } = searchWithYielding(tools, { imagined }, (state, displaces) => {
     const { forecast } = state;
     releaseOwnParts(state, group, imagined.tasks);
-    for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
-      forecast.place(group, agent);
+    for (const { agent, key } of stopped) {
+      // The index may have read a newer version of the task since it was chosen.
+      const task = forecast.tasksOn(agent).find((each) => each.key === key);
+      if (task !== undefined) expectEnd(state, task);
+    }
+    for (const start of [...started, ...besides.map((agent) => ({ group, agent }))]) {
+      const agent = forecast.agents.get(start.agent);
+      if (agent !== undefined) forecast.place(start.group, agent);
+    }
     const { usable, kept } = splitGatherers(tools, state, group);
     const isWorthIt =
       hasVictims(state, group).now || forecast.hasOffers || usable.length > 0 || displaces;

@@ -50,6 +50,10 @@ interface Imagined {
    * the hypothetical tasks take their place.
    */
   readonly replaces?: readonly TaskView[];
+  /** The tasks of the other groups of a manifest. */
+  readonly others?: readonly { readonly group: TaskGroup; readonly tasks: number }[] | undefined;
+  /** The roles, if the manifest changes a Role or Quota. */
+  readonly roles?: AllocatorSnapshot['roles'] | undefined;
 }
 
 interface Options extends IndexSources {
@@ -123,7 +127,7 @@ export class Shares {
   /**
    * Builds new books from the running tasks that the last `refresh` has indexed.
    * Input: the argument `imagined` adds hypothetical waiting tasks. The argument `roles` overrides
-   * `snapshot.roles`, but may change only the reclaim policies.
+   * `snapshot.roles`, except in the choice of pools that their quotas leave to a task.
    * Guarantees: consecutive results share one `entitlements` object for as long as the input of
    * `decideEntitlements` stays the same.
    */
@@ -196,8 +200,10 @@ export class Shares {
         wanted.push({ group: headOf(backlog).group, tasks, workloads });
     const isWaiting = ({ jobKey }: TaskGroup): boolean =>
       backlogs?.behind(jobKey) !== undefined || wanted.some(({ group }) => group.jobKey === jobKey);
+    const others = imagined?.others?.filter(({ group }) => !isWaiting(group)) ?? [];
     if (imagined && (imagined.replaces !== undefined || !isWaiting(imagined.group)))
       wanted.push({ ...imagined, workloads: 1 });
+    wanted.push(...others.map((other) => ({ ...other, workloads: 1 })));
     return wanted.map(({ group, tasks, workloads }) => ({
       ...classOf(group, group),
       count:

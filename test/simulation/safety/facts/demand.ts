@@ -1,4 +1,5 @@
 import { LABEL } from '../../../../common/model/labels.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -228,7 +229,7 @@ export function neededMembers(
   facts: Facts,
   { pod, owner = '' }: PodRecord,
 ): readonly Pod['spec'][] {
-  const size = writtenGangSize(pod) ?? minParallelismOf(facts, pod);
+  const size = writtenGangSize(pod) ?? minParallelismOf(facts, pod) ?? podGroupSize(facts, pod);
   const parts = size === undefined ? facts.gangOwners.membershipOf(pod)?.parts : undefined;
   if (parts !== undefined)
     return parts.flatMap(({ minCount, template }) =>
@@ -247,6 +248,21 @@ export function neededMembers(
     ...Array.from({ length: Number(size ?? 1) }, (_, at) => (existing[at]?.pod ?? pod).spec),
     ...Array.from({ length: Number(settingOf(pod, 'children') ?? 0) }, () => child),
   ];
+}
+
+export const POD_GROUPS: ResourceRef = {
+  group: 'scheduling.k8s.io',
+  version: 'v1beta1',
+  kind: 'PodGroup',
+  plural: 'podgroups',
+  namespaced: true,
+};
+
+function podGroupSize({ api }: Facts, { metadata: { namespace = '' }, spec }: Pod) {
+  const name = spec.schedulingGroup?.podGroupName;
+  const group = name === undefined ? undefined : api.peek(POD_GROUPS, { namespace, name });
+  type Group = { spec?: { schedulingPolicy?: { gang?: { minCount: number } } } } | undefined;
+  return (group as Group)?.spec?.schedulingPolicy?.gang?.minCount;
 }
 
 const movingWaiters = (facts: Facts, sinceMs: number): readonly Waiter[] =>

@@ -3,8 +3,8 @@ import {
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
-} from '../../../../common/schema/kubeKinds.ts';
-import type { PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
+} from '../../../common/schema/kubeKinds.ts';
+import type { PersistentVolumeClaim } from '../../../common/schema/kubeObjects.ts';
 import {
   API_VERSION,
   POOLS,
@@ -12,10 +12,10 @@ import {
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../../../common/schema/mezzoKinds.ts';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
+} from '../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../test/support/controllers.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { WhatIf } from './types.ts';
 
 let all: OperatorWorld;

@@ -1,7 +1,7 @@
-import { type World } from '../../runtime/world.ts';
-import { PodTrials, type Trial } from '../shared/podTrials.ts';
-import { templateHashOf } from '../shared/revision.ts';
-import { trialOf } from '../shared/tryTemplate.ts';
+import { PodTrials, type Trial } from '../jobs/shared/podTrials.ts';
+import { templateHashOf } from '../jobs/shared/revision.ts';
+import { trialOf } from '../jobs/shared/tryTemplate.ts';
+import type { SupposedCluster } from './supposeCluster.ts';
 import type { ImaginedJob } from './types.ts';
 
 /** The owner reference of a Pod needs a uid, and a new job has none. */
@@ -11,10 +11,10 @@ const IMAGINED_UID = 'what-if';
  * Makes a fresh dry run of the job's Pod. It shares no cache with existing jobs, so that a question
  * cannot change how they are placed.
  */
-export function tryImagined(
-  options: ConstructorParameters<typeof PodTrials>[0] & { readonly world: World },
-  { kind, job }: ImaginedJob,
-): Promise<Trial> {
+export function tryImagined(options: SupposedCluster, { kind, job }: ImaginedJob): Promise<Trial> {
+  // The API server refuses every Pod of a namespace that does not exist yet.
+  if (options.newNamespaces.has(job.metadata.namespace ?? ''))
+    return Promise.resolve({ kind: 'undecided', isSizeUnknown: false });
   const owner = { ...job, metadata: { ...job.metadata, uid: IMAGINED_UID } };
   const template = { hash: templateHashOf(job), spec: job.spec };
   return trialOf({ kind, world: options.world, trials: new PodTrials(options) }, owner, template);

@@ -1,9 +1,9 @@
-import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { OwnedPart, Template } from '../../tasks/gangKinds/gangKind.ts';
-import { type OwnerObject, ownerKindOf } from '../../tasks/ownerKinds.ts';
-import { asPod } from '../decideMembership.ts';
+import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { asPod } from '../guests/decideMembership.ts';
+import type { OwnedPart, Template } from '../tasks/gangKinds/gangKind.ts';
+import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 
 /** A workload of another controller, with the fields from which its Pods follow. */
 export interface WrittenOwner extends KubeObject {

@@ -1,13 +1,12 @@
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { poolOf, poolsToTry } from '../../../../common/model/pools.ts';
-import { poolsAmong } from '../../allocator/poolRoles.ts';
-import { brokenConstraint } from '../../placement/constraints.ts';
-import { decideStarts } from '../../placement/decideStarts.ts';
-import { copiesIn, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import type { Simulation } from '../../placement/simulation.ts';
-import { largestDomains, withDomain } from '../gang/gangDomain.ts';
-import { inGangPools } from '../gang/gangPools.ts';
-import type { WhatIf } from './types.ts';
+import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { poolOf, poolsToTry } from '../../../common/model/pools.ts';
+import { poolsAmong } from '../allocator/poolRoles.ts';
+import { largestDomains, withDomain } from '../jobs/gang/gangDomain.ts';
+import { inGangPools } from '../jobs/gang/gangPools.ts';
+import { brokenConstraint } from '../placement/constraints.ts';
+import { decideStarts } from '../placement/decideStarts.ts';
+import { copiesIn, fitsWhenEmpty } from '../placement/roomWhenEmpty.ts';
+import type { Simulation } from '../placement/simulation.ts';
 
 /** Each trial reads every agent, so only the domains with the most free resources are tried. */
 const MAX_TRIED_DOMAINS = 8;
@@ -75,24 +74,4 @@ function tryStarts(simulation: Simulation, group: TaskGroup, pending: readonly P
   );
   for (const _agent of agents) simulation.undo();
   return agents;
-}
-
-/** Corrects the answer for a gang without tasks: it starts and preempts for all, or for none. */
-export function allOrNone(answer: WhatIf, minCount: number): WhatIf {
-  const { preempts, ...others } = answer;
-  const room = answer.starts.reduce((sum, { instances }) => sum + instances, 0);
-  if (room >= minCount) return answer;
-  if (room === answer.asked) {
-    const rest = `whether all ${minCount} instances of the gang have room; none starts otherwise`;
-    return {
-      ...answer,
-      unjudged: answer.unjudged === undefined ? rest : `${answer.unjudged}; ${rest}`,
-    };
-  }
-  const isWhole = preempts !== undefined && room + preempts.inAll.instances >= minCount;
-  return {
-    ...(isWhole ? answer : others),
-    starts: [],
-    why: `the gang starts ${minCount} instances or none, and there is room for ${room}; for the next one: ${answer.why}`,
-  };
 }

@@ -1,62 +1,59 @@
-import { GUEST_SETTING } from '../../../../common/model/guest.ts';
-import { NAMESPACE_QUEUES } from '../../../../common/model/queues.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
-import { guestOwnerOf } from '../../../../common/schema/guestOwner.ts';
-import { settingOf } from '../../../../common/schema/guestTier.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { resumingPatchOf } from '../../../../common/schema/workloadKinds.ts';
-import { limitsBorrowers } from '../../capacity/agents.ts';
-import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
-import {
-  MAX_EVALUATED_INSTANCES,
-  MAX_EVALUATED_MEMBERS,
-  type WhatIfOptions,
-} from '../../jobs/whatIf/whatIf.ts';
-import type { World } from '../../runtime/world.ts';
-import { hasNode } from '../../tasks/agentOfPod.ts';
-import { withMovedCpu } from '../../tasks/borrowerShape.ts';
-import { hasClaims } from '../../tasks/hasClaims.ts';
-import { decideMembership } from '../decideMembership.ts';
-import { gatherPodGroups, gatherReadings } from '../gatherReadings.ts';
-import { asIfAdmitted, namespaceSettingsOf } from '../guestBook.ts';
-import { type GuestPod, isGuestPod, membersAmong } from '../rules/members.ts';
-import { givesWay } from '../rules/needs.ts';
-import { queueLabelOf } from '../rules/queues.ts';
-import { enabledGangOwnerOf } from '../rules/readings.ts';
-import { gatherSupposedClaims, supposeDemand } from '../supposeDemand.ts';
+import { GUEST_SETTING } from '../../../common/model/guest.ts';
+import { NAMESPACE_QUEUES } from '../../../common/model/queues.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
+import { guestOwnerOf } from '../../../common/schema/guestOwner.ts';
+import { settingOf } from '../../../common/schema/guestTier.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { resumingPatchOf } from '../../../common/schema/workloadKinds.ts';
+import { limitsBorrowers } from '../capacity/agents.ts';
+import { decideMembership } from '../guests/decideMembership.ts';
+import { gatherPodGroups, gatherReadings } from '../guests/gatherReadings.ts';
+import { asIfAdmitted, namespaceSettingsOf } from '../guests/guestBook.ts';
+import { type GuestPod, isGuestPod, membersAmong } from '../guests/rules/members.ts';
+import { givesWay } from '../guests/rules/needs.ts';
+import { queueLabelOf } from '../guests/rules/queues.ts';
+import { enabledGangOwnerOf } from '../guests/rules/readings.ts';
+import type { World } from '../runtime/world.ts';
+import { hasNode } from '../tasks/agentOfPod.ts';
+import { withMovedCpu } from '../tasks/borrowerShape.ts';
+import { hasClaims } from '../tasks/hasClaims.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import {
   type ImaginedPart,
   type ImaginedPods,
   imaginePods,
   type WrittenOwner,
 } from './imaginePods.ts';
-import { placeImagined } from './placeImagined.ts';
-
-export interface ImaginedOwner extends Pick<ImaginedJob, 'mayReadClaims' | 'hidesOtherNamespaces'> {
-  readonly object: WrittenOwner;
-}
+import { claimNamesOf, MAX_EVALUATED_INSTANCES, MAX_EVALUATED_MEMBERS } from './lines.ts';
+import type { ImaginedOwner, Subject, WhatIfOptions } from './types.ts';
 
 type GuestPart = ImaginedPart & { readonly pod: GuestPod };
 
 /** Each part is compared with every agent. */
 const MAX_PARTS = 32;
 
-const unanswered = (unjudged: string): WhatIf => ({
-  running: 0,
-  wanted: 0,
-  asked: 0,
-  starts: [],
-  unjudged,
-});
+/** A workload, and the Pods that its controller would create. */
+export interface ImaginedGuests {
+  readonly question: ImaginedOwner;
+  readonly subject: Subject;
+  readonly pods: readonly GuestPod[];
+}
 
-/** Predicts what Mezzo would do with the Pods of a Deployment, Job or training job. Changes nothing. */
-export async function whatIfOwner(
+/** Returns the Pods that a Deployment, Job or training job lacks, with their terms. Changes nothing. */
+export async function imagineOwner(
   options: WhatIfOptions,
   question: ImaginedOwner,
-): Promise<WhatIf> {
+): Promise<ImaginedGuests> {
   const { world } = options;
-  const { object, mayReadClaims, hidesOtherNamespaces = false } = question;
+  const { object } = question;
+  const { name, namespace = '' } = object.metadata;
+  const idle = { name, namespace, tasks: [], claims: [], isDeferred: false, shrinks: false };
+  const unanswered = (unjudged: string): ImaginedGuests => ({
+    question,
+    subject: { ...idle, known: { running: 0, wanted: 0, asked: 0, unjudged } },
+    pods: [],
+  });
   const imagined = readPods(object);
   if (imagined === undefined) return unanswered(`its spec is not that of a ${object.kind}`);
   if (imagined.parts.length > MAX_PARTS)
@@ -65,39 +62,25 @@ export async function whatIfOwner(
   const head = parts[0]?.pod;
   if (head === undefined) return unanswered('it has no Pod template of its own');
   const running = runningPodsOf(world, imagined.owner);
-  const { wanted, sets } = missingPods(parts, imagined.groups, running);
-  const pods = sets.flat();
-  const claims = await gatherSupposedClaims(options, mayReadClaims ? pods : []);
-  const demands = sets.map((set) => supposeDemand(options, set, claims));
-  const [fault] = demands.flatMap(({ blocked }) => [...blocked.values()]);
-  const tasks = demands.map(({ pending }) => pending.map(({ task }) => task));
-  const placed = await placeImagined(options, {
-    sets: tasks,
-    namespace: object.metadata.namespace ?? '',
-    running,
-    hidesOtherNamespaces,
-  });
-  const why =
-    hidesOtherNamespaces && pods.some(({ guest }) => guest.fault?.reason === 'NamespaceNotAllowed')
-      ? ROLE_NOT_ALLOWED
-      : fault?.message;
-  const pauses = placed.why === undefined ? [] : pauseNote(world, head);
-  const unjudged = [placed.unjudged ?? [], pauses, omissionsOf(question, parts)].flat().join('; ');
-  const expected = tasks.flat().filter(({ isExpected }) => isExpected).length;
-  return {
-    running: running.length,
-    wanted: Math.max(wanted, pods.length + expected),
-    asked: pods.length + expected,
-    ...(why && { why }),
-    ...placed,
-    ...(unjudged && { unjudged }),
-    notes: notesOn(world, object, head),
+  const { wanted, shrinks, pods } = missingPods(parts, imagined.groups, running);
+  const unjudged = omissionsOf(question, parts).join('; ');
+  const subject: Subject = {
+    ...idle,
+    known: {
+      running: running.length,
+      wanted,
+      asked: pods.length,
+      ...(unjudged && { unjudged }),
+      notes: notesOn(world, object, head),
+    },
+    tasks: running.map(taskViewOf),
+    claims: parts.flatMap(({ pod }) => claimNamesOf(pod.spec)),
+    isDeferred: object.kind === 'CronJob' || staysSuspended(world, object),
+    shrinks,
+    unjudgedIfWaiting: pauseNote(world, head)[0],
   };
+  return { question, subject, pods };
 }
-
-/** Replaces a reason that lists the namespaces of the role. */
-const ROLE_NOT_ALLOWED =
-  'its role may not be used from this namespace; ask the platform team to add it to spec.namespaces of the Role';
 
 /** No API server has validated an object whose CRD is missing. */
 function readPods(object: WrittenOwner): ImaginedPods | undefined {
@@ -157,7 +140,7 @@ function runningPodsOf({ pods }: World, { kind, metadata }: WrittenOwner): reado
   );
 }
 
-/** Returns the number of Pods that do not run yet, and the first of them by PodSet. */
+/** Returns the number of Pods that do not run yet, and the first of them. */
 function missingPods(parts: readonly GuestPart[], groups: number, running: readonly GuestPod[]) {
   const size = parts.reduce((sum, { count }) => sum + count, 0);
   const wanted = Math.max(0, size * groups - running.length);
@@ -183,7 +166,7 @@ function missingPods(parts: readonly GuestPart[], groups: number, running: reado
       skipped = Math.max(0, skipped - count);
     }
   }
-  return { wanted, sets: [...Map.groupBy(pods, ({ guest }) => guest.set).values()] };
+  return { wanted, shrinks: size * groups < running.length, pods };
 }
 
 const pauseNote = ({ pods }: World, head: GuestPod): string[] =>
@@ -208,14 +191,22 @@ function omissionsOf(
   ].filter((text) => text !== false);
 }
 
+/** Admission resumes a workload with a queue label, if its namespace has queues. */
+function staysSuspended({ namespaces }: World, object: WrittenOwner): boolean {
+  const { namespace: name = '' } = object.metadata;
+  const isResumed =
+    object.kind !== 'CronJob' &&
+    queueLabelOf(object) !== undefined &&
+    namespaces.get({ name })?.metadata.annotations?.[NAMESPACE_QUEUES] !== undefined;
+  return !isResumed && resumingPatchOf(object.spec) !== undefined;
+}
+
 /** Returns the terms of the Pods, and what the answer assumes. */
 function notesOn(world: World, object: WrittenOwner, head: GuestPod): string[] {
-  const { namespace: name = '', uid } = object.metadata;
+  const { namespace: name = '' } = object.metadata;
   const { role, tier, gang, fault } = head.guest;
   const queues = world.namespaces.get({ name })?.metadata.annotations?.[NAMESPACE_QUEUES];
   const hasQueue = queueLabelOf(object) !== undefined;
-  // An object with a uid comes from a dry run, in which admission has resumed it or not.
-  const isResumed = hasQueue && queues !== undefined && !uid && object.kind !== 'CronJob';
   const gangKind = enabledGangOwnerOf(head, world.gangsOf) ? undefined : gangOwnerOf(head)?.kind;
   return [
     !fault && `role ${role}, tier ${tier}${gang ? `, in a gang of ${gang.size}` : ''}`,
@@ -225,9 +216,7 @@ function notesOn(world: World, object: WrittenOwner, head: GuestPod): string[] {
     hasQueue &&
       queues === undefined &&
       `its queue label has no effect, because namespace ${name} lacks the annotation ${NAMESPACE_QUEUES}`,
-    !isResumed &&
-      resumingPatchOf(object.spec) !== undefined &&
-      'it is suspended, so this applies only once it is resumed',
+    staysSuspended(world, object) && 'it is suspended, so this applies only once it is resumed',
     !namespaceSettingsOf(world, head).admits &&
       `this applies only once namespace ${name} is admitted; until then, kube-scheduler starts its Pods without shares, quotas or gangs`,
   ].filter((text) => text !== false);
