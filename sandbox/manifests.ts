@@ -1,11 +1,11 @@
 import { checkObject, type ManifestEntry } from '../common/manifests/parseManifest.ts';
 import { errorMessage } from '../common/model/errorMessage.ts';
 import { isKubeError, type KubeObject, type ResourceRef } from '../common/ports/kubeApi.ts';
+import { shapeFaultOf } from '../common/schema/builtInShapes.ts';
 import { NAMESPACES, NODES } from '../common/schema/kubeKinds.ts';
 import { laterSettingsOf } from '../common/schema/laterSettings.ts';
 import { API_VERSION, FRAMEWORKS } from '../common/schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../common/schema/schemaFault.ts';
-import { shapeFaultOf } from './builtInShapes.ts';
 import { isMap, valueAt } from './fakeApi/json.ts';
 import { BUILT_IN_KINDS } from './fakeApi/kinds.ts';
 import { type MemoryApiServer, tolerant } from './fakeApi/memoryApiServer.ts';

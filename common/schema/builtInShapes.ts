@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isQuantity, parseQuantity } from '../common/schema/quantity.ts';
+import { isQuantity, parseQuantity } from './quantity.ts';
 
 const Quantity = z.union([z.string(), z.number()]).refine(isQuantity, {
   error: ({ input }) =>
