@@ -18,22 +18,25 @@ import type { Line } from './types.ts';
 const ORDERS = { fewest: 2, most: 24, visits: 200_000 } as const;
 const MAX_REPLAYS = 3;
 
+/** A line that would evict tasks which another line of the manifest has started in free room. */
+type Eviction = readonly [evictor: Line, evicted: Line];
+
 /**
  * Plays waves of arrivals to their end. A rehearsal cannot evict the manifest's own tasks. So if a
- * line stays short of room beside a line that it could evict, it is moved ahead of that line, which
- * starts as many tasks, and all is played again. `evicted` collects the lines that were passed.
+ * line stays short of room beside lines that it could evict, these are moved behind it, which starts
+ * as many tasks, and all is played again. `evictions` collects such pairs.
  */
 export function* settle(
   setting: Setting,
   arrivals: readonly (readonly Line[])[],
-  evicted = new Set<Line>(),
+  evictions: Eviction[] = [],
 ): Generator<void, Rehearsal> {
   let waves = arrivals;
   for (let replays = 0; ; replays += 1) {
     const rehearsal = new Rehearsal(setting);
     for (const wave of waves) yield* rehearsal.arrive(wave);
     const reordered =
-      replays < MAX_REPLAYS && withEvictorsFirst(setting, rehearsal, waves, evicted);
+      replays < MAX_REPLAYS && withEvictorsFirst(setting, rehearsal, waves, evictions);
     if (!reordered) return rehearsal;
     waves = reordered;
   }
@@ -43,7 +46,7 @@ function withEvictorsFirst(
   { cluster }: Setting,
   rehearsal: Rehearsal,
   arrivals: readonly (readonly Line[])[],
-  evicted: Set<Line>,
+  evictions: Eviction[],
 ): readonly (readonly Line[])[] | undefined {
   let waves = arrivals;
   for (const line of arrivals.flat()) {
@@ -51,12 +54,19 @@ function withEvictorsFirst(
     if (!isShort || preemptionDelayMs(cluster, headOf(line)) === undefined) continue;
     const couldEvict = (other: Line): boolean =>
       rehearsal.servedOf(other) > 0 && ruleFor(headOf(line), headOf(other)) !== undefined;
-    const at = waves.findIndex((wave) => wave.some(couldEvict));
-    if (at < 0 || at > waves.findIndex((wave) => wave.includes(line))) continue;
-    for (const other of waves.flat().filter(couldEvict)) evicted.add(other);
-    waves = waves.map((wave) => wave.filter((each) => each !== line)).toSpliced(at, 0, [line]);
+    const after = waves.findIndex((wave) => wave.includes(line)) + 1;
+    const ahead = waves.slice(0, after);
+    const evicted = ahead.flat().filter(couldEvict);
+    if (evicted.length === 0) continue;
+    for (const other of evicted)
+      if (roomOf(rehearsal.outcomeOf(other)) > 0) evictions.push([line, other]);
+    waves = [
+      ...ahead.map((wave) => wave.filter((each) => !couldEvict(each))),
+      ...ahead.map((wave) => wave.filter(couldEvict)),
+      ...waves.slice(after),
+    ].filter((wave) => wave.length > 0);
   }
-  return waves === arrivals ? undefined : waves.filter((wave) => wave.length > 0);
+  return waves === arrivals ? undefined : waves;
 }
 
 /** Returns the lines whose starts or victims differ from `expected` in another order of arrival. */
@@ -69,12 +79,12 @@ export function* findRaces(
   if (lines.length < 2) return racing;
   const affordable = ORDERS.visits / (lines.length * setting.gathered.snapshot.agents.length);
   const count = Math.min(ORDERS.most, Math.max(ORDERS.fewest, Math.floor(affordable)));
-  const evicted = new Set<Line>();
+  const evictions: Eviction[] = [];
   for (const order of ordersOf(lines, count)) {
     const other = yield* settle(
       setting,
       order.map((line) => [line]),
-      evicted,
+      evictions,
     );
     for (const line of lines)
       if (
@@ -83,12 +93,20 @@ export function* findRaces(
       )
         racing.add(line);
   }
+  // If both evict other tasks too, the order decides for which of them these are stopped.
+  for (const pair of evictions)
+    if (pair.every((line) => expected.victimsOf(line).length > 0))
+      for (const line of pair) racing.add(line);
+  const evicted = new Set(evictions.map(([, line]) => line));
   // An evicted task leaves a hole that no rehearsal shows. A larger task with no room to spare may
-  // then find the free room too scattered.
+  // then find the free room too scattered. So may the evictor, if a third line has filled the gaps.
+  const hasThird = lines.length > 2;
   for (const line of lines) {
     const isLarger = (other: Line) => !fits(headOf(line).resources, headOf(other).resources);
     const cannotEvict = (other: Line) => ruleFor(headOf(line), headOf(other)) === undefined;
-    const mayLoseRoom = [...evicted].some((other) => isLarger(other) && cannotEvict(other));
+    const mayLoseRoom = [...evicted].some(
+      (other) => isLarger(other) && (hasThird || cannotEvict(other)),
+    );
     if (mayLoseRoom && roomOf(expected.outcomeOf(line)) > 0 && !expected.hasSpareRoom(line))
       racing.add(line);
     yield;

@@ -133,12 +133,17 @@ function startAll(
     const why = `PersistentVolumeClaim ${claims.onePod} is ReadWriteOncePod, so only one Pod can mount it`;
     return { agents: [first], next: undefined, whyNot: pending.length > 1 ? { why } : {} };
   }
-  const values = [hostnameOf(world, first)];
-  const here = { attribute: 'hostname', operator: 'In', values, claim: volume } as const;
-  const pinned = { ...group, constraints: [...group.constraints, here] };
+  const pinned = tiedTo(world, group, volume, first);
   const followers = pending.slice(1).map((task) => ({ ...task, group: pinned }));
   const others = startIn(simulation, followers);
   return { ...others, agents: [first, ...others.agents] };
+}
+
+/** Confines a group to the agent to which its first task has tied a claim. */
+export function tiedTo(world: World, group: TaskGroup, claim: string, agent: AgentId): TaskGroup {
+  const values = [hostnameOf(world, agent)];
+  const here = { attribute: 'hostname', operator: 'In', values, claim } as const;
+  return { ...group, constraints: [...group.constraints, here] };
 }
 
 function startIn(simulation: Simulation, pending: readonly PendingTask[]): StartResult {

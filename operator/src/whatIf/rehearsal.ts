@@ -11,7 +11,7 @@ import type { Simulation } from '../placement/simulation.ts';
 import { byTierAndPriority } from '../sharing/rank.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { headOf } from './lines.ts';
-import { type Batch, placeLine } from './placeLine.ts';
+import { type Batch, placeLine, tiedTo } from './placeLine.ts';
 import type { SupposedCluster } from './supposeCluster.ts';
 import { preemptionDelayMs, TurnOrder } from './turnOrder.ts';
 import type { Line } from './types.ts';
@@ -150,19 +150,25 @@ export class Rehearsal {
     const own = outcome.isServed ? [] : startsOf(line, outcome.batches);
     for (const { next, tasks, agents } of outcome.batches) {
       if (next === undefined) continue;
-      const { group } = next;
+      let { group } = next;
+      // If no task has free room, the first plan ties the claim to its agent.
+      let untied =
+        roomOf(outcome) === 0 && line.claims?.oneByOne ? line.claims.exclusive : undefined;
       let missing =
         line.together > 0 ? tasks.length - agents.length : line.tasks.length - roomOf(outcome);
       // A search may stop after the tasks that one rule serves. The next pass then continues.
       for (let search = 0; missing > 0 && search < MAX_SEARCHES; search += 1) {
         yield;
-        const decision = this.#search(line, group, missing, [...this.#steps, ...own]);
+        const decision = this.#search(line, group, untied ? 1 : missing, [...this.#steps, ...own]);
         outcome.decisions.push(decision);
         for (const { agent, victims } of decision.plans) {
           own.push(...victims.map((task): Step => ({ line, kind: 'stop', task })));
           own.push({ line, kind: 'start', group, agent: agent.id });
         }
-        if (decision.plans.length === 0 || decision.noPlan !== undefined) break;
+        const [first] = decision.plans;
+        if (first === undefined || decision.noPlan !== undefined || line.claims?.onePod) break;
+        if (untied) group = tiedTo(this.#setting.cluster.world, group, untied, first.agent.id);
+        untied = undefined;
         missing -= decision.plans.length;
       }
     }
