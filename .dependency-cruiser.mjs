@@ -5,6 +5,7 @@ const ROOMS = [
   'common/model',
   'common/ports',
   'common/schema',
+  'common/manifests',
   'common/system',
   'common/kube',
   'common/http',
@@ -248,7 +249,7 @@ const sizeRules = [
     {
       pathNot: [
         '^cli/',
-        '^common/(model/|schema/|system/(decodeText|endWithReader|programVersion)\\.ts$)',
+        '^common/(model/|schema/|manifests/|system/(decodeText|endWithReader|manifestFiles|programVersion|userFile)\\.ts$)',
         'node_modules/(commander|js-yaml)/',
       ],
       dependencyTypesNot: ['core'],
@@ -258,7 +259,7 @@ const sizeRules = [
     'pages-know-no-server',
     'Browsers load only types and pure rules.',
     { path: '^console/(web/|words/|[^/]+\\.ts$)', pathNot: '/build[^/]*$' },
-    { path: '^console/server/|^common/(?!model|schema|ports)' },
+    { path: '^console/server/|^common/(?!model|schema|ports|manifests)' },
   ),
 ];
 

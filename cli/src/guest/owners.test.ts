@@ -128,7 +128,7 @@ esac`;
 });
 
 test('a workload without its CRD still gets the defaults of its Pods', async () => {
-  const tryOut = async ({ text = '' }: Manifest) => {
+  const tryOut = async ({ text }: Manifest) => {
     if (text.includes('JobSet')) throw new Error('no matches for kind "JobSet"');
     return [{ spec: { containers: [], priority: 7 } }];
   };
