@@ -21,6 +21,11 @@ const MAX_REPLAYS = 3;
 /** A line that would evict tasks which another line of the manifest has started in free room. */
 type Eviction = readonly [evictor: Line, evicted: Line];
 
+/** A higher rank is not enough: Pods that are never preempted keep their room if they come first. */
+const mayEvict = (line: Line, other: Line): boolean =>
+  ruleFor(headOf(line), headOf(other)) !== undefined &&
+  !other.subjects.some(({ isNeverPreempted }) => isNeverPreempted);
+
 /**
  * Plays waves of arrivals to their end. A rehearsal cannot evict the manifest's own tasks. So if a
  * line stays short of room beside lines that it could evict, these are moved behind it, which starts
@@ -53,7 +58,7 @@ function withEvictorsFirst(
     const isShort = rehearsal.servedOf(line) < line.tasks.length;
     if (!isShort || preemptionDelayMs(cluster, headOf(line)) === undefined) continue;
     const couldEvict = (other: Line): boolean =>
-      rehearsal.servedOf(other) > 0 && ruleFor(headOf(line), headOf(other)) !== undefined;
+      rehearsal.servedOf(other) > 0 && mayEvict(line, other);
     const after = waves.findIndex((wave) => wave.includes(line)) + 1;
     const ahead = waves.slice(0, after);
     const evicted = ahead.flat().filter(couldEvict);
@@ -103,9 +108,8 @@ export function* findRaces(
   const hasThird = lines.length > 2;
   for (const line of lines) {
     const isLarger = (other: Line) => !fits(headOf(line).resources, headOf(other).resources);
-    const cannotEvict = (other: Line) => ruleFor(headOf(line), headOf(other)) === undefined;
     const mayLoseRoom = [...evicted].some(
-      (other) => isLarger(other) && (hasThird || cannotEvict(other)),
+      (other) => isLarger(other) && (hasThird || !mayEvict(line, other)),
     );
     if (mayLoseRoom && roomOf(expected.outcomeOf(line)) > 0 && !expected.hasSpareRoom(line))
       racing.add(line);

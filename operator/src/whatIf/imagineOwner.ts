@@ -3,7 +3,7 @@ import { NAMESPACE_QUEUES } from '../../../common/model/queues.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { guestOwnerOf } from '../../../common/schema/guestOwner.ts';
-import { settingOf } from '../../../common/schema/guestTier.ts';
+import { evictability, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { resumingPatchOf } from '../../../common/schema/workloadKinds.ts';
 import { limitsBorrowers } from '../capacity/agents.ts';
@@ -18,6 +18,7 @@ import type { World } from '../runtime/world.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
 import { withMovedCpu } from '../tasks/borrowerShape.ts';
 import { hasClaims } from '../tasks/hasClaims.ts';
+import { whyJobWouldFail } from '../tasks/jobTracking.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import {
   type ImaginedPart,
@@ -61,6 +62,7 @@ export async function imagineOwner(
   const parts = await gatherTerms(options, imagined);
   const head = parts[0]?.pod;
   if (head === undefined) return unanswered('it has no Pod template of its own');
+  const { metadata, spec } = imagined.owner;
   const running = runningPodsOf(world, imagined.owner);
   const { wanted, shrinks, pods } = missingPods(parts, imagined.groups, running);
   const unjudged = omissionsOf(question, parts).join('; ');
@@ -77,9 +79,17 @@ export async function imagineOwner(
     claims: parts.flatMap(({ pod }) => claimNamesOf(pod.spec)),
     isDeferred: object.kind === 'CronJob' || staysSuspended(world, object),
     shrinks,
+    isNeverPreempted:
+      whyJobWouldFail({ metadata, spec }) !== undefined ||
+      parts.some(({ pod }) => !isEvictableOnceStarted(world, pod)),
     unjudgedIfWaiting: pauseNote(world, head)[0],
   };
   return { question, subject, pods };
+}
+
+function isEvictableOnceStarted(world: World, pod: GuestPod): boolean {
+  const { tier, hasOwnNode } = pod.guest;
+  return evictability(pod, tier, { ...namespaceSettingsOf(world, pod), hasOwnNode }).isEvictable;
 }
 
 /** No API server has validated an object whose CRD is missing. */

@@ -81,6 +81,8 @@ export interface Subject {
   readonly isDeferred: boolean;
   /** True if it has more instances than it asks for. */
   readonly shrinks: boolean;
+  /** True if no rank may evict its Pods, such as production Pods without a controller. */
+  readonly isNeverPreempted?: boolean;
   /** What is not evaluated, as far as it matters only if a task waits. */
   readonly unjudgedIfWaiting?: string | undefined;
 }

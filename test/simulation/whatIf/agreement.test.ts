@@ -15,8 +15,11 @@ const WITH_NEW_LIMIT = Array.from({ length: 3_000 }, (_, index) => index + 1)
     );
   })
   .slice(0, 6);
-/** An order that decides among three workloads; a claim tied by a preemption; victims of two workloads. */
-const ONCE_WRONG = [231, 240, 314];
+/**
+ * An order that decides among three workloads; a claim tied by a preemption; victims of two
+ * workloads; Pods of a lower priority that are never preempted.
+ */
+const ONCE_WRONG = [231, 240, 314, 456];
 
 const isWrong = (each: Comparison): boolean => each.uncertain === undefined && !agrees(each);
 

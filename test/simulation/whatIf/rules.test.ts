@@ -62,6 +62,26 @@ test('a higher priority gets the room wherever it stands in the manifest, withou
   expect(texts.join()).not.toContain('otherwise');
 });
 
+const LOW = guestTemplate('low', { cpus: 3, tier: 'production' });
+const FAIL_JOB = { action: 'FailJob', onExitCodes: { operator: 'NotIn', values: [0] } };
+
+test.each([
+  object('v1', 'Pod', { ...LOW.metadata, name: 'low', namespace: 'web' }, LOW.spec),
+  object(
+    'batch/v1',
+    'Job',
+    { name: 'low', namespace: 'web' },
+    { template: LOW, podFailurePolicy: { rules: [FAIL_JOB] } },
+  ),
+])('a higher priority races with a $kind that is never preempted', async (low) => {
+  const { texts } = await ask(await start(), [
+    { mayReadClaims: true, object: low },
+    job('high', 8, { tier: 'production', priority: 1 }),
+  ]);
+  expect(texts[0]).toContain('competes with high, and the order');
+  expect(texts[1]).toContain('competes with low, and the order');
+});
+
 test('a job that waits for a parent takes no room from the others', async () => {
   const child = job('child', 8, { priority: 1, after: [{ job: 'parent' }] });
   const { texts } = await ask(await start(), [child, job('parent', 6)]);
