@@ -95,7 +95,8 @@ export function eventsOf(part: Part, source: string): { text: string; events: re
       parsed += text.length;
       if (error.reason === SHALLOW) open ??= error;
       const { line = 0, column = 0 } = error.mark ?? {};
-      const repair = repaired(lines[line] ?? '', column, error.reason);
+      const repair =
+        repaired(lines[line] ?? '', column, error.reason) ?? indentedHeader(lines, line);
       if (repair === undefined || line >= lines.length - 1 || parsed > MAX_REPARSED_CHARACTERS)
         throw syntaxError(error, { part, source, open, parsedLine: lines[line] });
       lines[line] = repair;
@@ -126,6 +127,21 @@ function repaired(line: string, column: number, reason: string): string | undefi
   const [, found, replacement = ''] =
     REPAIRS.find(([cause, form]) => cause.test(reason) && form.test(marked)) ?? [];
   return found && marked.replace(found, replacement).replace('\0', '');
+}
+
+/** A key or a `-` whose value is not on its line. The group is what stands to the left of it. */
+const AWAITS_VALUE = /^( *(?:- +)*)(?:-|[^#\s].*?:)(?:\s+[&!]\S*)*(?:\s+#.*|\s*)$/;
+
+/**
+ * kubectl accepts the `|` or `>` of a block scalar below its key, at the key's margin. Unlike the
+ * rows of `REPAIRS`, this depends on the line above: after a value, the same line is a mistake.
+ */
+function indentedHeader(lines: readonly string[], line: number): string | undefined {
+  const header = lines[line] ?? '';
+  const margin = /^ *(?=[|>])/.exec(header)?.[0];
+  if (margin === undefined) return undefined;
+  const above = lines.slice(0, line).findLast((text) => /^\s*[^#\s]/.test(text)) ?? '';
+  return AWAITS_VALUE.exec(above)?.[1]?.length === margin.length ? ` ${header}` : undefined;
 }
 
 /** Advice for a line that cannot be parsed, by what it or the line above it contains. */
