@@ -30,7 +30,7 @@ export async function manifestOf(call: Call): Promise<Manifest> {
   return {
     file: '-',
     text: objects.map((object) => exactJsonOf(madeWithCause(object, call))).join('\n'),
-    source: namesOf(call.options),
+    source: sourceOf(call.options),
   };
 }
 
@@ -44,11 +44,12 @@ async function objectsOf({ cluster, options }: Call, exact: boolean) {
         : readManifestFiles(path, reading),
     );
   const objects = read.flat().map((entry) => checkObject(entry) as object as KubeObject);
-  if (objects.length === 0) throw new Error(`${namesOf(options)}: the manifest has no object`);
+  if (objects.length === 0) throw new Error(`${sourceOf(options)}: the manifest has no object`);
   return objects;
 }
 
-const namesOf = (options: Options): string => pathsOf(options).map(sourceNameOf).join(', ');
+/** Names what the `-f` options read, for messages. */
+export const sourceOf = (options: Options): string => pathsOf(options).map(sourceNameOf).join(', ');
 
 /** As in kubectl, commas separate paths, except in double quotes. */
 function pathsOf({ filename }: Options): readonly string[] {

@@ -5,6 +5,7 @@ import type { Cluster } from './cluster.ts';
 import { type Call, listOf } from './command.ts';
 import { templatesIn, tryWorkload, writtenName } from './guest/tryWorkload.ts';
 import { isJob } from './job/findJob.ts';
+import { sourceOf } from './manifests.ts';
 import type { CronObject, KubeObject } from './objects.ts';
 
 export interface Question {
@@ -48,6 +49,7 @@ export async function gatherManifest(
   written: readonly KubeObject[],
 ): Promise<AskedManifest> {
   const { cluster, options, now } = call;
+  const source = sourceOf(options);
   const current = await cluster.namespace();
   const newNamespaces = await findNewNamespaces(cluster, written);
   // Published manifests often name a namespace that the cluster lacks, so `-n` replaces it.
@@ -57,7 +59,7 @@ export async function gatherManifest(
     newNamespaces.has(namespaceOf(object)) && (isJob(object) || isCron(object));
   const own = written.filter((object) => isOfMezzo(object) && !isUntried(object));
   // This dry run fails if the user may not create the objects.
-  const tried = own.length === 0 ? [] : await tryOut(cluster, listOf(own));
+  const tried = own.length === 0 ? [] : await tryOut(cluster, listOf(own), source);
   const [questions, objects] = [[] as Question[], [] as KubeObject[]];
   const keyOf = (object: KubeObject): unknown =>
     object.metadata.name
@@ -74,15 +76,17 @@ export async function gatherManifest(
         ...questionsOf([object], now).map((one) => ({ ...one, ...(notes && { notes }) })),
       );
     if (!isOfMezzo(each) && isWorkload(each))
-      questions.push(await workloadQuestion(cluster.in(namespace), each, notes));
+      questions.push(
+        await workloadQuestion(cluster.in(namespace), each, { source, untried: notes }),
+      );
     else if (effectOf(each) !== undefined) objects.push(await withDefaults(cluster, object));
     else if (!isOfMezzo(each) && templatesIn(each).length > 0) objects.push(headOf(placed));
   }
   return { questions, objects, newNamespaces };
 }
 
-const tryOut = (cluster: Cluster, object: object) =>
-  cluster.tryOut({ file: '-', text: JSON.stringify(object) });
+const tryOut = (cluster: Cluster, object: object, source?: string) =>
+  cluster.tryOut({ file: '-', text: JSON.stringify(object), ...(source && { source }) });
 
 const asWritten = (namespace: string): string =>
   `it is evaluated as written, without the cluster's defaults and checks, because namespace ${namespace} does not exist yet`;
@@ -101,10 +105,13 @@ async function findNewNamespaces(cluster: Cluster, written: readonly KubeObject[
 async function workloadQuestion(
   cluster: Cluster,
   written: KubeObject,
-  untried: readonly string[] | undefined,
+  { source, untried }: { readonly source: string; readonly untried: readonly string[] | undefined },
 ): Promise<Question> {
   const name = `${written.kind.toLowerCase()}/${writtenName(written)}`;
-  const { object: job, notes } = await tryWorkload(cluster, written, untried === undefined);
+  const { object: job, notes } = await tryWorkload(cluster, written, {
+    source,
+    namespaceExists: untried === undefined,
+  });
   return { name: job.kind === 'CronJob' ? `a run of ${name}` : name, job, notes: untried ?? notes };
 }
 

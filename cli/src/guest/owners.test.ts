@@ -1,3 +1,6 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { mezzoWith } from '../../../test/support/fakeKubectl.ts';
@@ -135,19 +138,35 @@ test('a workload without its CRD still gets the defaults of its Pods', async () 
   const written = object('jobset.x-k8s.io/v1alpha2', 'JobSet/a', {
     spec: { jobs: [{ spec: { containers: [] } }] },
   });
-  expect(await tryWorkload({ ...methods, tryOut } as unknown as Cluster, written)).toMatchObject({
+  expect(
+    await tryWorkload({ ...methods, tryOut } as unknown as Cluster, written, { source: 'a.yaml' }),
+  ).toMatchObject({
     object: { spec: { jobs: [{ spec: { priority: 7 } }] } },
     notes: [expect.stringContaining('lacks the kind JobSet')],
   });
 });
 
+test.each([object('batch/v1', 'Job/a'), object('mezzo.dev/v1alpha1', 'AdhocJob/a')])(
+  'what-if names the file of a $kind that kubectl refuses',
+  async (written) => {
+    const folder = await mkdtemp(join(tmpdir(), 'mezzo-what-if-'));
+    const file = join(folder, 'a.json');
+    await writeFile(file, JSON.stringify(written));
+    const script = `case "$*" in
+  apply*) echo 'error: error validating "STDIN": unknown field' >&2; exit 1 ;;
+esac`;
+    const { stderr } = await mezzoWith(script, { args: ['what-if', '-f', file, '-n', 'ml'] });
+    await rm(folder, { recursive: true });
+    expect(stderr).toContain(`error validating "${file}": unknown field`);
+  },
+);
+
 test('what-if tries a workload in the namespace of -n, and skips other objects', async () => {
   const objects = [object('v1', 'Service/a'), object('batch/v1', 'Job/a')];
   const script = `case "$*" in
-  annotate*--namespace*) exit 1 ;;
-  annotate*) echo '${objects.map((each) => JSON.stringify(each)).join('\n')}' ;;
   apply*) cat >&2; exit 1 ;;
 esac`;
-  const { stderr } = await mezzoWith(script, { args: ['what-if', '-f', '-', '-n', 'ml'] });
+  const input = objects.map((each) => JSON.stringify(each)).join('\n');
+  const { stderr } = await mezzoWith(script, { args: ['what-if', '-f', '-', '-n', 'ml'], input });
   expect(stderr).toContain('"kind":"Job","metadata":{"namespace":"ml"');
 });

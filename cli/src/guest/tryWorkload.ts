@@ -13,6 +13,12 @@ type Workload = KubeObject & {
   readonly spec?: { readonly volumeClaimTemplates?: readonly KubeObject[] };
 };
 
+interface Trial {
+  /** The user's files, which errors name. */
+  readonly source: string;
+  readonly namespaceExists?: boolean;
+}
+
 /** Returns the Pod templates anywhere in an object. */
 export function templatesIn(value: unknown): readonly Template[] {
   if (typeof value !== 'object' || value === null) return [];
@@ -29,7 +35,11 @@ export const writtenName = ({ metadata }: Workload): string =>
  * namespace that does not exist yet.
  * Errors: those of `kubectl apply`, except that the cluster lacks the kind.
  */
-export async function tryWorkload(cluster: Cluster, written: Workload, namespaceExists = true) {
+export async function tryWorkload(
+  cluster: Cluster,
+  written: Workload,
+  { source, namespaceExists = true }: Trial,
+) {
   const namespace = await cluster.namespace();
   // An exported object has the uid and version that it had in its own cluster.
   const {
@@ -49,7 +59,8 @@ export async function tryWorkload(cluster: Cluster, written: Workload, namespace
   };
   if (!namespaceExists) return { object: named, notes: [] };
   const notes = new Set<string>();
-  const tryOut = (object: object) => cluster.tryOut({ file: '-', text: JSON.stringify(object) });
+  const tryOut = (object: object) =>
+    cluster.tryOut({ file: '-', text: JSON.stringify(object), source });
   const [object = structuredClone(named)] = await tryOut(named).catch((error: unknown) => {
     if (!errorMessage(error).includes('no matches for kind')) throw error;
     notes.add(
@@ -75,7 +86,7 @@ export async function tryWorkload(cluster: Cluster, written: Workload, namespace
       Object.assign(template.spec, templatesIn(pod)[0]?.spec, { restartPolicy });
     } catch (error) {
       const [reason] = errorMessage(error)
-        .replace(/^error when creating "STDIN": /, '')
+        .replace(`error when creating "${source}": `, '')
         .split('\n\n');
       notes.add(`its Pods are evaluated as written, because a dry run failed: ${reason}`);
     }
