@@ -58,6 +58,24 @@ test.each([
   },
 );
 
+const IN_KUEUE_GROUP = {
+  labels: { 'kueue.x-k8s.io/pod-group-name': 'a' },
+  annotations: { 'kueue.x-k8s.io/pod-group-total-count': '4' },
+};
+const sized = (size: number) => ({ labels: { 'mezzo.dev/gang-size': `${size}` } });
+
+test.each([
+  { source: 'PodGroup ring', plan: MEMBER },
+  { source: 'PodGroup ring', plan: { ...MEMBER, ...sized(2) } },
+  { source: 'mezzo.dev/gang-size', plan: { ...MEMBER, ...sized(4) } },
+  { source: 'kueue.x-k8s.io/pod-group-total-count', plan: IN_KUEUE_GROUP },
+])('a gang that is too large names $source, which sets its size (%#)', async ({ source, plan }) => {
+  const { world } = await start(3, gangOf(4));
+  const job = world.run(BatchJob, 'batch/a', 4, plan);
+  await world.untilEvent(() => job.gated[0], /GangTooLarge/);
+  expect(world.events(job.gated[0])).toContain(`GangTooLarge: ${source}: 4 Pods must run together`);
+});
+
 test('Pods wait for their PodGroup, and say so', async () => {
   const { world, create } = await start(2);
   const job = world.run(BatchJob, 'batch/a', 2, MEMBER);

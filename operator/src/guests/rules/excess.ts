@@ -12,6 +12,7 @@ import type { ClaimsVerdict } from '../../jobs/claims/decideClaims.ts';
 import { exceedsLimit, gangExcess } from '../../jobs/gang/decideGangFault.ts';
 import { type JobPolicy, limitBelowOneTask } from '../../jobs/shared/decideJobFault.ts';
 import type { GuestPod } from './members.ts';
+import { readSettings } from './settings.ts';
 
 /** Returns the limit that a single Pod exceeds. */
 export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
@@ -66,16 +67,14 @@ type Member = Pick<PendingTask, 'group' | 'podName' | 'isExpected'>;
 
 /** Returns why a gang, or one of its parts, could not start even if nothing else ran. */
 export function guestGangExcess(
-  { guest }: GuestPod,
+  head: GuestPod,
   members: readonly Member[],
   { policy, bounds }: { readonly policy: JobPolicy; readonly bounds: GangBounds },
 ): JobFault | undefined {
-  const { parts, childResources } = guest.gang ?? {};
+  const { guest } = head;
+  const { parts } = guest.gang ?? {};
   const isOfJob = guest.reading?.gangSize !== undefined;
-  const field =
-    parts || isOfJob
-      ? `${guest.owner.kind} ${guest.owner.name}`
-      : GUEST_SETTING[childResources ? 'children' : 'gangSize'];
+  const field = readSettings(head).sizedBy ?? `${guest.owner.kind} ${guest.owner.name}`;
   const words = {
     field,
     keyField: isOfJob ? KUEUE_SETTING.requiredTopology : GUEST_SETTING.topologyKey,

@@ -33,6 +33,8 @@ export interface Settings {
   readonly movable: boolean | undefined;
   readonly gangName: string | undefined;
   readonly gang: GuestGang | undefined;
+  /** The setting or object that gives the gang its size, for messages. Unset if the Pod's owner does. */
+  readonly sizedBy?: string | undefined;
   /** Describes the first setting that is invalid. */
   readonly error: string | undefined;
 }
@@ -118,7 +120,8 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
   const pools = read(GUEST_SETTING.pools, POOLS);
   const own = member ? ownedGang(member, errors) : statedGang(pod, { read, errors }, reading);
-  const { gangName, gang } = tier === 'revocable' ? own : withPodGroup(pod, own, reading?.group);
+  const { gangName, gang, sizedBy } =
+    tier === 'revocable' ? own : withPodGroup(pod, own, reading?.group);
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
   const topologyKey =
     read(GUEST_SETTING.topologyKey, NODE_LABEL) ??
@@ -131,6 +134,7 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
     pools,
     movable: read(GUEST_SETTING.movable, BOOLEAN),
     gangName,
+    sizedBy,
     gang: gang && {
       ...gang,
       ...(seconds !== undefined && { timeoutMs: seconds * 1000 }),
@@ -141,13 +145,13 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
   };
 }
 
-type NamedGang = Pick<Settings, 'gangName' | 'gang'>;
+type NamedGang = Pick<Settings, 'gangName' | 'gang' | 'sizedBy'>;
 
 /** Kubernetes enforces the minimum of a PodGroup, so only a gang of at least that size can replace it. */
 function withPodGroup(pod: Pod, own: NamedGang, group: GroupReading | undefined): NamedGang {
   if (group?.kind !== 'read' || group.size <= (own.gang?.size ?? 1)) return own;
   const gangName = settingOf(pod, GUEST_SETTING.gang) ?? `PodGroup/${podGroupOf(pod)}`;
-  return { gangName, gang: { size: group.size } };
+  return { gangName, gang: { size: group.size }, sizedBy: `PodGroup ${podGroupOf(pod)}` };
 }
 
 function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): NamedGang {
@@ -180,13 +184,18 @@ function statedGang(
   const named = settingOf(pod, GUEST_SETTING.gang);
   if (children !== undefined) {
     const gang = { size: children + 1, childResources: requests ?? podRequests(pod) };
-    return { gangName: named ?? pod.metadata.name, gang };
+    return { gangName: named ?? pod.metadata.name, gang, sizedBy: GUEST_SETTING.children };
   }
   const ofJob = jobGangSizeOf(pod, reading);
   if (ofJob !== undefined && ofJob > MAX_GANG_SIZE)
     errors.push(
       `its Job needs ${ofJob} Pods together, but a gang has at most ${MAX_GANG_SIZE}, so it must set ${KUEUE_MIN_PARALLELISM} to at most that`,
     );
-  const size = own ?? (group === undefined ? ofJob : read(KUEUE_SETTING.groupSize, sizes));
-  return { gangName: named ?? group, gang: size === undefined ? undefined : { size } };
+  const sized = (size: number | undefined, sizedBy?: string): NamedGang => ({
+    gangName: named ?? group,
+    ...(size === undefined ? { gang: undefined } : { gang: { size }, sizedBy }),
+  });
+  if (own !== undefined) return sized(own, GUEST_SETTING.gangSize);
+  if (group === undefined) return sized(ofJob);
+  return sized(read(KUEUE_SETTING.groupSize, sizes), KUEUE_SETTING.groupSize);
 }
