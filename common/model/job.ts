@@ -97,6 +97,8 @@ export interface TaskGroup {
   readonly growsTo?: number;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
   readonly service?: string;
+  /** The uid of a guest's controller. Its other Pods are no victims, because it would replace them. */
+  readonly controller?: string;
   /** The `namespace/name` of the Pod with which a guest ends. That Pod is no victim either. */
   readonly parent?: string;
   /** The PodDisruptionBudget, namespace label or other cause that speaks against reclaiming the tasks. They borrow no guarantee. */

@@ -134,3 +134,13 @@ test('a Pod with its own queue starts in the end if its Job cannot be read', asy
   const job = world.submit('sum', { template: { labels: kueue({ 'queue-name': 'main' }) } });
   await world.until(() => job.running.length === 1, 180);
 });
+
+test('a Job that gets a higher class does not preempt its own running Pods', async () => {
+  const world = await QueueWorld.open();
+  const job = world.submit('wide', { pods: 7, labels: LOW });
+  await world.until(() => job.running.length === 5);
+  const before = uidsOf(job.running);
+  world.relabel('wide', { labels: HIGH });
+  await world.pass(30);
+  expect([prioritiesIn(world).includes(1000), uidsOf(job.running)]).toEqual([true, before]);
+});

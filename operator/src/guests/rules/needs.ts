@@ -72,12 +72,21 @@ function readNeeds(pod: GuestPod): Needs {
     (volume) => volume.persistentVolumeClaim ?? volume.ephemeral ?? [],
   );
   // Controllers give each Pod labels of its own, such as an index, which would split the group.
-  const rules = { ...placement, labels: controllerOf(pod)?.uid ?? placement.labels };
+  const controller = controllerOf(pod)?.uid;
+  const rules = { ...placement, labels: controller ?? placement.labels };
   const parentName = parentNameOf(pod);
   const parent = parentName !== undefined && { parent: `${namespace}/${parentName}` };
   return {
     shape: shortHash(JSON.stringify([terms, rules, claims, pod.spec.resourceClaims]), 10),
-    group: { ...terms, ...parent, jobKey, jobUid: jobKey, constraints, placement },
+    group: {
+      ...terms,
+      ...parent,
+      ...(controller && { controller }),
+      jobKey,
+      jobUid: jobKey,
+      constraints,
+      placement,
+    },
   };
 }
 

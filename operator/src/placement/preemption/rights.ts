@@ -20,9 +20,9 @@ import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { Taker } from '../../sharing/taker.ts';
 import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
-import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
+import { isOwnWork } from './isOwnWork.ts';
 import { isNeededByGang, ruleForMember, ruleInFamily } from './ruleInFamily.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
@@ -353,9 +353,8 @@ export class Rights {
   ruleWithConsent(task: TaskView): EvictionRule | undefined {
     const { forecast, order } = this.#state;
     const { stopsNothing, times } = this.#terms;
-    if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
-    if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
-    if (task.key === this.#group.parent) return undefined;
+    if (stopsNothing || task.deleting || isOwnWork(task, this.#group)) return undefined;
+    if (task.pod.guest?.isEvictable === false) return undefined;
     if (forecast.essentials.awaitsReturnOf(task, this.#group)) return undefined;
     if (this.#mustStay(task)) return undefined;
     const { grade } = forecast.essentials.judge(task);
@@ -524,9 +523,6 @@ export class Rights {
     return false;
   }
 }
-
-const isOfService = ({ pod }: TaskView, { service }: TaskGroup): boolean =>
-  service !== undefined && ownerKeyOfPod(pod) === service;
 
 /** A class of tasks in the book of their pool. */
 interface Booked {
