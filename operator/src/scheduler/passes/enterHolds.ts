@@ -230,7 +230,10 @@ function placeWhole(
   handovers.add(placed, request.victims);
   // A job starts only when all of its room is free, but a framework would be offered a part of it.
   const awaitsOthers =
-    request.framework !== undefined && request.victims.length === 0 && awaitsTasks;
+    request.framework !== undefined &&
+    request.victims.length === 0 &&
+    awaitsTasks &&
+    othersLeaving(forecast, request).length > 0;
   return waits || awaitsOthers
     ? { state: 'waiting', placed }
     : { state: 'usable', isFree: !awaitsTasks, placed };
