@@ -1,3 +1,4 @@
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { scheduledRunOf } from '../../common/schema/cronRun.ts';
 import { effectOf, groupOf } from '../../common/schema/http/whatIfKinds.ts';
 import { isWorkload } from '../../common/schema/workloadKinds.ts';
@@ -71,6 +72,12 @@ export async function gatherManifest(
     const placed = { ...each, metadata: { ...each.metadata, name: writtenName(each), namespace } };
     const object = tried[own.indexOf(each)] ?? placed;
     const notes = newNamespaces.has(namespace) ? [asWritten(namespace)] : undefined;
+    if (notes && !isOfMezzo(each) && isWorkload(each))
+      await checkFields(
+        cluster,
+        { ...placed, metadata: { ...placed.metadata, namespace: current } },
+        source,
+      );
     if (isOfMezzo(each))
       questions.push(
         ...questionsOf([object], now).map((one) => ({ ...one, ...(notes && { notes }) })),
@@ -87,6 +94,16 @@ export async function gatherManifest(
 
 const tryOut = (cluster: Cluster, object: object, source?: string) =>
   cluster.tryOut({ file: '-', text: JSON.stringify(object), ...(source && { source }) });
+
+/**
+ * An object of a new namespace has no dry run of its own. One in another namespace still shows
+ * whether the API server can read its fields. Its other refusals may be due to that namespace.
+ */
+async function checkFields(cluster: Cluster, object: KubeObject, source: string): Promise<void> {
+  await tryOut(cluster, object, source).catch((error: unknown) => {
+    if (errorMessage(error).includes('cannot be handled as a')) throw error;
+  });
+}
 
 const asWritten = (namespace: string): string =>
   `it is evaluated as written, without the cluster's defaults and checks, because namespace ${namespace} does not exist yet`;

@@ -85,6 +85,25 @@ test('what-if predicts the placement of a job without creating it', async () => 
   expect((await all.kube.list(SERVICE_JOBS, { namespace: NAMESPACE })).items).toEqual([]);
 }, 120_000);
 
+test('what-if refuses a malformed quantity in a namespace that the manifest creates', async () => {
+  const askWith = async (cpu: string) => {
+    const containers = [{ name: 'app', image: 'shop:1', resources: { requests: { cpu } } }];
+    const metadata = { name: 'one', namespace: 'fresh' };
+    const items = [
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'fresh' } },
+      { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers } },
+    ];
+    const file = join(all.cluster.dir, 'fresh.json');
+    await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    return await mezzo('what-if', '-f', file);
+  };
+  expect(await askWith('100m')).toMatchObject({ code: 0 });
+  expect(await askWith('lots')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('quantities must match'),
+  });
+}, 60_000);
+
 test('update waits until all instances have the new template, and diff lists the instances that would restart', async () => {
   const first = await run('job', 'update', '-f', await manifest());
   expect(first).toMatchObject({ code: 0, stdout: 'web is done: 2 of 2 instances run\n' });
