@@ -138,6 +138,15 @@ export const OTHER_KEYS = {
     'node.kubernetes.io/unschedulable',
   ],
   'a field, which a move sets': mezzo('admission stand-in task revocable-cpu revocable-memory'),
+  'an API group with a kind': [
+    ...mezzo('Agent Framework MaintenanceWindow Pool Quota Reservation Role Stage'),
+    'node.k8s.io/RuntimeClass',
+    'resource.k8s.io/ResourceClaim',
+    'resource.k8s.io/ResourceClaimTemplate',
+    'scheduling.k8s.io/PodGroup',
+    'scheduling.k8s.io/PriorityClass',
+    'storage.k8s.io/StorageClass',
+  ],
   'no key of an object': [
     ...mezzo('operator ungate webhook'),
     'authentication.kubernetes.io/node-name',
