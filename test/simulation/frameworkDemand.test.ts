@@ -433,13 +433,13 @@ test.each([
 });
 
 test('a borrower gathers no room while a framework tells a new leader what it waits for', async () => {
-  let tasks = 0;
-  // Only the first task ends, while no operator leads.
-  const stepsOf = ({ metadata }: Pod) =>
-    metadata.labels?.[LABEL.role] === 'a' && tasks++ === 0
-      ? [{ afterMs: 68_000, exitCode: 0 }]
-      : [];
-  world = plainWorld([4, 5], { stepsOf });
+  // One task ends early, so that its successor overtakes the job. Another ends while nobody leads.
+  const ends = [20_000, 68_000];
+  const stepsOf = ({ metadata }: Pod) => {
+    const afterMs = metadata.labels?.[LABEL.role] === 'a' ? ends.shift() : undefined;
+    return afterMs === undefined ? [] : [{ afterMs, exitCode: 0 }];
+  };
+  world = plainWorld([4, 6], { stepsOf });
   for (const role of ['a', 'b']) world.role(role);
   const sharing = { reclaim: 'FairShare', afterMs: 30_000, minRunMs: 0 } as const;
   operator = await world.startLeader({ config: { sharing } });
