@@ -318,7 +318,7 @@ export class GatheringPasses {
     const { clock, workloads, holds, shares, scheduler } = this.#tools;
     const nowMs = clock.nowMs();
     for (const [key, { untilMs }] of this.#avoided) if (untilMs <= nowMs) this.#avoided.delete(key);
-    const awaitsDemand = lazy(this.#tools.pace.awaitsDemand);
+    const awaitsDemand = this.#tools.pace.awaitsDemand();
     const served = new Set([
       ...workloads.gathering().map(({ key }) => key),
       ...holds.requests().map(({ jobKey }) => jobKey),
@@ -333,7 +333,7 @@ export class GatheringPasses {
     const due = unserved.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
       if (nowMs - sinceMs < GATHER_AFTER_MS) return false;
       // Until the frameworks have told a new leader their demand, the shares of others seem too large.
-      if (group.tier === 'preemptible' && awaitsDemand()) return false;
+      if (group.tier === 'preemptible' && awaitsDemand) return false;
       const last = searches.get(group.jobKey);
       if (last !== undefined) this.#searches.set(group.jobKey, last);
       const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;
