@@ -20,21 +20,23 @@ export const isAvoided = (group: TaskGroup, cluster: CachedCluster): boolean =>
   cluster.hasPodThatAvoids() && cluster.countPods(avoiding(groupPlacement(group))).size > 0;
 
 /** The part of the shape that the group alone determines. */
-export const needsOf = memoize(({ jobKey, jobUid: _uid, ...rest }: TaskGroup) => {
-  const { spread = [], podAffinity = [], podAntiAffinity = [] } = rest.placement ?? {};
-  return {
-    // A report names only Pods of the workload's own namespace.
-    needs: JSON.stringify([
-      parseJobKey(jobKey).namespace,
-      { ...rest, placement: rest.placement && { ...rest.placement, labels: undefined } },
-    ]),
-    // Every Job labels its Pods with its name, so labels count only where a rule reads them.
-    labels: JSON.stringify(rest.placement?.labels),
-    countsPods:
-      spread.length + podAffinity.length + podAntiAffinity.length > 0 ||
-      rest.constraints.some(({ operator }) => operator === 'MaxPerValue'),
-  };
-});
+export const needsOf = memoize(
+  ({ jobKey, jobUid: _uid, controller: _controller, ...rest }: TaskGroup) => {
+    const { spread = [], podAffinity = [], podAntiAffinity = [] } = rest.placement ?? {};
+    return {
+      // A report names only Pods of the workload's own namespace.
+      needs: JSON.stringify([
+        parseJobKey(jobKey).namespace,
+        { ...rest, placement: rest.placement && { ...rest.placement, labels: undefined } },
+      ]),
+      // Every Job labels its Pods with its name, so labels count only where a rule reads them.
+      labels: JSON.stringify(rest.placement?.labels),
+      countsPods:
+        spread.length + podAffinity.length + podAntiAffinity.length > 0 ||
+        rest.constraints.some(({ operator }) => operator === 'MaxPerValue'),
+    };
+  },
+);
 
 type Sources = JobShareSources & { readonly clock: Clock };
 
