@@ -16,6 +16,7 @@ export const EARLIER_RELEASES: readonly EarlierRelease[] = [
   },
   { version: '0.3.0', commit: '8c42a8d9', sign: 'the kind PodSet, but no kind Pool' },
   { version: '0.4.0', commit: '12068233', sign: 'the kind Pool' },
+  { version: '0.5.0', commit: '11a7ca72d' },
 ];
 
 /** The version that the first four releases all report. */

@@ -18,6 +18,7 @@ import {
   MASTER_READS,
   MASTER_WRITES,
   NODE_REQUESTS,
+  PAST_USE_REQUEST,
   RECLAIM_REQUEST,
   RETURNS,
   relayRequests,
@@ -91,6 +92,7 @@ async function laterAnswers(cluster: ServedCluster, release: Release): Promise<A
     ...TIMED_REQUESTS,
     ...(hasGuests ? [RECLAIM_REQUEST] : []),
     ...(isSince(release, '12068233') ? [ADMIT_REQUEST] : []),
+    ...(isSince(release, '11a7ca72d') ? [PAST_USE_REQUEST] : []),
   ];
   try {
     return {

@@ -9,7 +9,7 @@ import type { Bundle, Program } from '../../images/bundle.ts';
 import type { AllAnswers } from './asking.ts';
 
 /** The releases, oldest first. README.md says how to add the next. */
-export const RELEASES = ['2b77a2c', 'd61e1363', '8c42a8d9', '12068233'] as const;
+export const RELEASES = ['2b77a2c', 'd61e1363', '8c42a8d9', '12068233', '11a7ca72d'] as const;
 export type Release = (typeof RELEASES)[number];
 
 export const isRelease = (name: unknown): name is Release =>
@@ -25,6 +25,7 @@ export const KIND_COUNTS: Readonly<Record<Release, number>> = {
   d61e1363: 9,
   '8c42a8d9': 11,
   '12068233': 12,
+  '11a7ca72d': 12,
 };
 
 /** Path of a file that was recorded from a release. */

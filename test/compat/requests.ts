@@ -43,6 +43,12 @@ export const TASKS: Readonly<Record<Release, StoredTask>> = {
     pod: 'keep-1-2kcnl6n3cp2h',
     uid: '8cbc325a-1f20-49a2-a76a-1a0391f7c0a4',
   },
+  '11a7ca72d': {
+    id: 'keep-1',
+    namespace: 'fw',
+    pod: 'keep-1-2kcnl6n3cp2h',
+    uid: '7f5e0b7a-b372-400d-be0a-acaa056deefd',
+  },
 };
 
 const gets = (...paths: readonly string[]): readonly Asked[] =>
@@ -130,6 +136,7 @@ export const RETURNS: Readonly<Record<Release, Asked>> = {
   d61e1363: resubscription(FRAMEWORK, { name: 'tick-tock' }),
   '8c42a8d9': resubscription(FRAMEWORK, { name: 'keeper', role: 'eng/batch' }),
   '12068233': resubscription(FRAMEWORK, { name: 'keeper', role: 'batch' }),
+  '11a7ca72d': resubscription(FRAMEWORK, { name: 'keeper', role: 'batch' }),
 };
 
 /** What only the operator serves. */
@@ -225,6 +232,9 @@ export const RECLAIM_REQUEST: Asked = post('/api/what-if/reclaim', { reclaim: 'F
 
 /** The route of the operator since 12068233. It answers only while the clock advances. */
 export const ADMIT_REQUEST: Asked = post('/api/what-if/admit', { namespace: 'legacy' });
+
+/** The route of the operator since 11a7ca72d. */
+export const PAST_USE_REQUEST: Asked = { method: 'GET', path: '/api/past-use' };
 
 /** The request of the API server to the operator's webhook, since 8c42a8d9. */
 export const GATE_REQUEST: Asked = post('/gate', {

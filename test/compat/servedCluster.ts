@@ -22,6 +22,7 @@ export interface ServedCluster extends StoredCluster {
 /** The settings of the operator that stored the objects, where they were not the defaults. */
 const SETTINGS: Partial<Record<Release, ConfigChanges>> = {
   '12068233': { sharing: { ...DEFAULT_SHARING, reclaim: 'FairShare' } },
+  '11a7ca72d': { sharing: { ...DEFAULT_SHARING, reclaim: 'FairShare' } },
 };
 
 /** Today's operator over the objects and the journal of a release, with its HTTP API on loopback. */

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
-import { SHARED_VERSION } from '../../../cli/src/earlierReleases.ts';
+import { EARLIER_RELEASES, SHARED_VERSION } from '../../../cli/src/earlierReleases.ts';
 import { programVersion } from '../../../common/system/programVersion.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
@@ -29,6 +29,7 @@ const RENDERINGS: Readonly<Record<Release, readonly (readonly string[])[]>> = {
   ],
   '8c42a8d9': [ON_8C42A8D9, ...OTHERS_8C42A8D9],
   '12068233': [[...ON_8C42A8D9, 'on-12068233.yaml'], ...OTHERS_8C42A8D9],
+  '11a7ca72d': [[...ON_8C42A8D9, 'on-12068233.yaml', 'on-11a7ca72d.yaml'], ...OTHERS_8C42A8D9],
 };
 const pathOf = (file: string): string => join(import.meta.dirname, '..', 'values', file);
 
@@ -40,11 +41,12 @@ beforeAll(async () => {
   ({ helm } = await ensureAssets(['helm']));
 }, 20 * 60_000);
 
-/** Today's version is replaced with that of the released charts, because no value causes that difference. */
+/** Every version is replaced with that of the first releases, because no value causes that difference. */
 async function render(chart: string, ...flags: readonly string[]): Promise<string> {
   const where = ['--namespace', 'mezzo-system', '--kube-version=1.36.0'];
   const manifests = await exec(helm, ['template', 'mezzo', chart, ...where, ...flags]);
-  return manifests.replaceAll(programVersion(), SHARED_VERSION);
+  const versions = [programVersion(), ...EARLIER_RELEASES.map(({ version }) => version)];
+  return versions.reduce((text, version) => text.replaceAll(version, SHARED_VERSION), manifests);
 }
 
 /** Sentences for people, which may become clearer. */
@@ -98,7 +100,9 @@ describe.each(RELEASES)('values of %s', (release) => {
     async ({ files }) => {
       const values = files.map((file) => `--values=${pathOf(file)}`);
       const released = await render(chart, ...values);
-      const today = await render(TODAY, ...values);
+      // This value holds for one version, and users name the next one when they upgrade.
+      const accepted = files.includes('on-11a7ca72d.yaml') ? programVersion() : '';
+      const today = await render(TODAY, ...values, `--set=image.acceptFor=${accepted}`);
       const lost = lostEffects({ plain, set: linesOf(released) }, linesOf(today)).filter(
         (effect) => !ALERT_TEXT.test(effect) && !QUERY.test(effect),
       );

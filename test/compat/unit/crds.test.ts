@@ -12,7 +12,7 @@ import { processRules } from '../../../common/schema/crd/processes.ts';
 import type { StructuralSchema } from '../../../common/schema/structuralSchema.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
-import { KIND_COUNTS, RELEASES, type Release, releasedChartFiles } from '../release.ts';
+import { isSince, KIND_COUNTS, RELEASES, type Release, releasedChartFiles } from '../release.ts';
 
 const IMAGE_RULE = `there is a new rule, self.matches(${celString(PULLABLE.source)})`;
 const NEVER_PULLED = 'no node has ever pulled what it refuses, and stored objects may keep it';
@@ -207,6 +207,9 @@ const PER_AGENT_RULES = [
 const SINCE_ALL_RELEASES: Findings = {
   'agents.mezzo.dev: spec.overcommit.maxRevocableCpuPercent: default was 50 and is 60':
     'the API server has stored the former default in every existing Agent',
+};
+
+const CHANGED_IN_11A7CA72D: Findings = {
   ...Object.fromEntries(PER_AGENT_RULES.map((rule) => [rule, 'it concerns only a new field'])),
   'frameworks.mezzo.dev: spec: there is a new rule, !has(self.templates) || has(self.principal)':
     'it concerns only a new field',
@@ -242,6 +245,7 @@ const HARMLESS: Readonly<Record<Release, Findings>> = {
   },
   '8c42a8d9': POOL_RULES,
   '12068233': {},
+  '11a7ca72d': {},
 };
 
 test.each(RELEASES)(
@@ -259,8 +263,9 @@ test.each(RELEASES)(
         ...crdLosses(load(text) as Crd, today === undefined ? undefined : (load(today) as Crd)),
       );
     }
+    const changed = isSince(release, '11a7ca72d') ? {} : CHANGED_IN_11A7CA72D;
     expect(losses.toSorted()).toEqual(
-      Object.keys({ ...HARMLESS[release], ...SINCE_ALL_RELEASES }).toSorted(),
+      Object.keys({ ...HARMLESS[release], ...changed, ...SINCE_ALL_RELEASES }).toSorted(),
     );
   },
 );
