@@ -60,6 +60,9 @@ const countOf = (
 ): number =>
   typeof value === 'number' ? value : round((replicas * Number.parseInt(value, 10)) / 100);
 
+const sizeOf = (set: object): number | undefined =>
+  (set as { spec?: { replicas?: number } }).spec?.replicas;
+
 interface ReplicaSet {
   readonly hash: string;
   readonly template: PodTemplateSpec;
@@ -83,6 +86,7 @@ export class Deployment extends RollingOwner {
   readonly #sets: ReplicaSet[] = [];
   /** The replicas for which the ReplicaSets were last sized. */
   #sizedFor = this.replicas;
+  #sharesSizes = false;
 
   /** Its running Pods that have another template than the first. */
   get renewed(): readonly Pod[] {
@@ -91,12 +95,13 @@ export class Deployment extends RollingOwner {
     );
   }
 
-  /** From now on, obeys others who scale its ReplicaSets. */
+  /** From now on, publishes the sizes of its ReplicaSets, and obeys others who scale them. */
   watchReplicaSets(): void {
+    this.#sharesSizes = true;
     this.api.onCommit(({ change: { object } }) => {
       const set = this.#sets.find(({ hash }) => object.metadata.name === `${this.name}-${hash}`);
       if (set === undefined) return;
-      set.wanted = (object as { spec?: { replicas?: number } }).spec?.replicas ?? set.wanted;
+      set.wanted = sizeOf(object) ?? set.wanted;
       this.syncSoon();
     });
   }
@@ -142,6 +147,8 @@ export class Deployment extends RollingOwner {
     this.#scaleSets(current);
     for (const set of this.#sets) {
       const owner = this.ownerObject(REPLICA_SETS, `${this.name}-${set.hash}`, revisionOf(set));
+      if (this.#sharesSizes && sizeOf(owner) !== set.wanted)
+        this.api.patch(REPLICA_SETS, keyOf(owner), 'merge', { spec: { replicas: set.wanted } });
       const labels = { 'pod-template-hash': set.hash };
       const ofSet = set === current ? template : set.template;
       this.keepActive(this.#podsOf(set), set.wanted, () =>

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Lease } from '../../../operator/src/runtime/lease.ts';
-import { FAILS_TO_START } from '../kubelet.ts';
 import { BatchJob, DaemonSet, Deployment } from './controllers.ts';
 import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -134,7 +133,7 @@ const requesting = (cpu: string) => ({
 test('the extra Pods of a rollout take the room of the old ones, the operators last', async () => {
   const { world, operator, web, backlog } = await beforeRollout();
   for (const own of [operator, web]) own.rollOut();
-  await world.until(() => operator.running.length === 0, 60);
+  await world.until(() => operator.running.length < 2, 60);
   expect(web.pods).toHaveLength(1);
   await world.pass(60);
   expect([operator.renewed.length, web.renewed.length, backlog.created]).toEqual([2, 1, 6]);
@@ -150,12 +149,8 @@ test('in a rollback, the operators stop for a console whose room an early operat
     own.strategy = { maxSurge: 1, maxUnavailable: 0 };
     own.watchReplicaSets();
   }
-  // The priority gives the new operator the room of the old console. It never becomes ready, so its
-  // Deployment stops no old operator.
-  const first = {
-    podSpec: { priority: 1, preemptionPolicy: 'Never' },
-    annotations: { [FAILS_TO_START]: 'true' },
-  };
+  // The priority gives the new operator the room of the old console.
+  const first = { podSpec: { priority: 1, preemptionPolicy: 'Never' } };
   operator.rollOut(guestTemplate('own', early('operator', first)));
   web.rollOut(guestTemplate('web', early('console')));
   await world.pass(30);

@@ -18,11 +18,7 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      {{- if include "mezzo.former.isEarly" . }}
-      # A leader of 0.1.0 to 0.4.0 makes no room for a new replica, and gives that of an old one to waiting tasks. So all stop together.
-      maxSurge: 0
-      maxUnavailable: 100%
-      {{- else if gt (int .Values.operator.replicas) 1 }}
+      {{- if gt (int .Values.operator.replicas) 1 }}
       # A new replica takes the room of an old one while another leads, so an upgrade needs no free room.
       maxSurge: 0
       maxUnavailable: 1

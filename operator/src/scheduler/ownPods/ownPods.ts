@@ -4,6 +4,7 @@ import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
+import { componentOf, isChartPod } from '../../capacity/chartPods.ts';
 import { daemonSetOf, hasOtherObstacle } from '../../capacity/daemonBook.ts';
 import { isWhole } from '../../capacity/hold.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
@@ -17,7 +18,8 @@ import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { Evictions } from '../evictions/evictVictims.ts';
 import { gatherPreemption } from '../passes/gatherPreemption.ts';
 import type { PlanTools } from '../passes/planTools.ts';
-import { componentOf, isOfEarlyChart, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
+import { isOfEarlyChart, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
+import { ProvenImages } from './provenImages.ts';
 
 export interface OwnPodOptions {
   /** The namespace of the release. No tenant may create Pods there. */
@@ -27,7 +29,6 @@ export interface OwnPodOptions {
   readonly readClaims: (pod: Pod) => Promise<Pick<TaskGroup, 'constraints'> | undefined>;
 }
 
-const COMPONENTS = new Set(['operator', 'watchdog', 'agent', 'journal', 'console', 'test']);
 /** The node agents of all nodes may wait at once. The passes rotate among them. */
 const MAX_PODS_PER_PASS = 5;
 
@@ -41,18 +42,20 @@ const MAX_PODS_PER_PASS = 5;
 export class OwnPods {
   readonly #tools: PlanTools;
   readonly #options: OwnPodOptions;
+  readonly #images: ProvenImages;
   #next = 0;
 
   constructor(tools: PlanTools, options: OwnPodOptions) {
     this.#tools = tools;
     this.#options = options;
+    this.#images = new ProvenImages(tools.clock);
   }
 
   async run(): Promise<void> {
     const waiting = this.#ownAmong(UNSCHEDULABLE).toSorted((left, right) =>
       left.metadata.name < right.metadata.name ? -1 : 1,
     );
-    const rollouts = await stepOwnRollouts(this.#tools, waiting);
+    const rollouts = await stepOwnRollouts({ ...this.#tools, images: this.#images }, waiting);
     if (isReplacing(rollouts)) {
       // Nothing is evicted meanwhile: the room of the old Pods may be enough for all that wait.
       for (const pod of waiting) {
@@ -73,8 +76,7 @@ export class OwnPods {
   #ownAmong(index: typeof UNSCHEDULABLE | typeof TERMINATING): readonly Pod[] {
     return this.#tools.world.pods
       .byIndex(index, index)
-      .filter(({ metadata }) => metadata.namespace === this.#options.namespace)
-      .filter((pod) => COMPONENTS.has(componentOf(pod)));
+      .filter((pod) => isChartPod(pod, this.#options.namespace));
   }
 
   async #makeRoom(listed: Pod, mayEvict: boolean): Promise<void> {

@@ -6,6 +6,7 @@ import { REPLICA_SETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
+import { componentOf, releaseOf } from '../../capacity/chartPods.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
@@ -17,18 +18,17 @@ import {
   type Predecessor,
   type ReplicaSet,
 } from './decideOwnRollout.ts';
+import type { ProvenImages } from './provenImages.ts';
 
-type Tools = Pick<PlanTools, 'kube' | 'world' | 'clock' | 'recorder'>;
+interface Tools extends Pick<PlanTools, 'kube' | 'world' | 'clock' | 'recorder'> {
+  readonly images: ProvenImages;
+}
 
 /** The smallest goes first, or it could take the room of a larger one. The leader must go last. */
 const DEPLOYMENTS = ['watchdog', 'console', 'operator'];
 
-export const componentOf = ({ metadata }: Pod): string =>
-  metadata.labels?.['app.kubernetes.io/component'] ?? '';
-
 /** The releases up to 0.4.0 all have this label. Their operator gives any free room to waiting tasks. */
-export const isOfEarlyChart = ({ metadata }: Pod): boolean =>
-  metadata.labels?.['app.kubernetes.io/version'] === '0.1.0';
+export const isOfEarlyChart = (pod: Pod): boolean => releaseOf(pod) === '0.1.0';
 
 /** Returns an operator of a release up to 0.4.0 that has a node, and so may become the leader. */
 export const findEarlyOperator = ({ pods }: Tools['world'], namespace: string): Pod | undefined =>
@@ -41,10 +41,9 @@ export const findEarlyOperator = ({ pods }: Tools['world'], namespace: string): 
  * Stops the old Pods of one of the chart's Deployments if its new Pod finds no room beside them.
  * The chart cannot do this: a rollback applies the strategy and runs the hooks of the old release.
  *
- * The old ReplicaSet is scaled to 0. Helm owns none of its fields, and the Deployment then completes
- * the rollout. All operators stop together, because a leader up to 0.4.0 would give the room of the
- * next one to waiting tasks. They also stop if such an operator already has a node while the
- * watchdog or console of its release still waits: it may have taken the room that was left for them.
+ * The old ReplicaSet is scaled down, as far as `decideOwnRollout` allows. Helm owns none of its fields,
+ * and the Deployment then completes the rollout. Operators also stop if one up to 0.4.0 has a node while
+ * the watchdog or console of its release still waits: it may have taken the room that was left for them.
  *
  * Output: the decisions about the `waiting` Pods, by name.
  */
@@ -88,10 +87,13 @@ async function step(
   const others = unschedulable.filter(
     ({ metadata }) => metadata.namespace !== pod.metadata.namespace,
   );
-  const rollout = decideOwnRollout({ pod, set, predecessors, others });
-  if (isNext && rollout?.kind === 'inherit' && rollout.from.set.spec?.replicas !== 0) {
-    const [key, none] = [keyOf(rollout.from.set), { spec: { replicas: 0 } }];
-    await tools.kube.patch(REPLICA_SETS, key, 'merge', none, { subresource: 'scale' });
+  const successors = boundPodsOf(tools, extra).filter(
+    (other) => setOf(other) === setOf(extra) && !other.metadata.deletionTimestamp,
+  );
+  const rollout = decideOwnRollout({ pod, set, predecessors, successors, others });
+  if (isNext && rollout?.kind === 'inherit' && rollout.from.set.spec?.replicas !== rollout.keep) {
+    const [key, fewer] = [keyOf(rollout.from.set), { spec: { replicas: rollout.keep } }];
+    await tools.kube.patch(REPLICA_SETS, key, 'merge', fewer, { subresource: 'scale' });
   }
   return rollout;
 }
@@ -99,28 +101,33 @@ async function step(
 function whenRefused(error: unknown): OwnRollout | undefined {
   if (isKubeError(error, 'notFound')) return undefined;
   if (!isKubeError(error, 'forbidden')) throw error;
-  const why = 'the operator may not read and scale its ReplicaSet; scale that to 0, or add a node';
+  const why =
+    'the operator may not read and scale its ReplicaSet; scale the old one down by one replica, or add a node';
   return { kind: 'wait', why };
 }
 
-async function gatherPredecessors(tools: Tools, extra: Pod): Promise<readonly Predecessor[]> {
-  const { world, clock } = tools;
+/** Returns the Pods that take room and belong to the same Deployment as `extra`. */
+function boundPodsOf({ world, clock }: Tools, extra: Pod): readonly Pod[] {
   const deployment = deploymentOf(extra);
   if (deployment === undefined) return [];
-  const olds = world.pods
+  return world.pods
     .list()
     .filter(({ metadata }) => metadata.namespace === extra.metadata.namespace)
-    .filter((pod) => deploymentOf(pod) === deployment && setOf(pod) !== setOf(extra))
+    .filter((pod) => deploymentOf(pod) === deployment)
     .filter((pod) => takesRoom(pod) && !isStuckTerminating(pod, clock.nowMs()));
+}
+
+async function gatherPredecessors(tools: Tools, extra: Pod): Promise<readonly Predecessor[]> {
+  const { world, images } = tools;
+  const olds = boundPodsOf(tools, extra).filter((pod) => setOf(pod) !== setOf(extra));
   const places = olds.flatMap((pod) => {
     const name = pod.spec.nodeName ?? '';
     const node = world.nodes.get({ name });
     if (node === undefined) return [];
-    const staying = world.pods
-      .byIndex('node', name)
-      .filter((other) => other !== pod && takesRoom(other));
-    const used = sumOf(staying.map(podRequests));
-    return { pod, node, room: subtract(resourcesFromKube(node.status?.allocatable), used) };
+    const onNode = world.pods.byIndex('node', name).filter(takesRoom);
+    const used = sumOf(onNode.filter((other) => other !== pod).map(podRequests));
+    const room = subtract(resourcesFromKube(node.status?.allocatable), used);
+    return { pod, node, room, isImageProven: images.isProven(extra, onNode) };
   });
   return await Promise.all(
     places.map(async (old) => ({ ...old, set: await readSet(tools, old.pod) })),
