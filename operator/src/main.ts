@@ -34,7 +34,7 @@ import { uninstallCommand } from './commands/uninstall/command.ts';
 import { configOf } from './configOf.ts';
 import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 import { GATE_PROBE_INTERVAL_MS, GateProbe } from './guests/gateProbe.ts';
-import { JournalBuffer } from './journal/journalBuffer.ts';
+import { FLUSH_TIMEOUT_MS, JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
 import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
@@ -130,7 +130,9 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   else log.error('this process must end', { reason: lost });
   for (const stop of selfChecks) stop();
   await operator.stop();
-  await Promise.all([kept?.stop(), ...servers.map((server) => server.close(1_000))]);
+  // After a lost lease the Pod is not ending, and a long wait would delay the restart.
+  const flushed = kept?.stop(lost === 0 ? undefined : FLUSH_TIMEOUT_MS);
+  await Promise.all([flushed, ...servers.map((server) => server.close(1_000))]);
   await kube.close();
   return code;
 }
@@ -138,8 +140,8 @@ async function run(flags: Flags, log: Logger): Promise<number> {
 interface RunningJournal {
   readonly journal: Journal;
   readonly buffer: JournalBuffer;
-  /** Flushes buffered entries, as far as possible within a short time. */
-  readonly stop: () => Promise<void>;
+  /** Flushes buffered entries. By default it keeps trying for as long as a Pod has to stop. */
+  readonly stop: JournalBuffer['stop'];
 }
 
 function startJournal(
@@ -169,9 +171,9 @@ function startJournal(
   return {
     journal,
     buffer,
-    stop: async () => {
+    stop: async (withinMs) => {
       stopRetention();
-      await buffer.stop();
+      await buffer.stop(withinMs);
     },
   };
 }

@@ -43,11 +43,23 @@ async function start(identity: string) {
   });
   const stop = async () => {
     await Promise.all([operator.stop(), world.clock.advance(1_000)]);
-    await buffer.stop();
+    await Promise.all([buffer.stop(1_000), world.clock.advance(1_000)]);
     await journal.close();
   };
-  return { journal, stop };
+  return { journal, buffer, stop };
 }
+
+const ENTRY = {
+  kind: 'job',
+  namespace: 'web',
+  subject: 'report',
+  job: '',
+  role: '',
+  status: 'NOTED',
+  message: '',
+  scheduler: 'operator-1',
+  details: {},
+} as const;
 
 const resources = { requests: { cpu: '100m', memory: '64Mi' } };
 const podTemplate = { spec: { containers: [{ name: 'report', image: 'report:1', resources }] } };
@@ -78,7 +90,7 @@ test("the journal still has a task's result an hour later, after Pod deletion an
   await second.stop();
 });
 
-test('the journal records a gap when an operator stops while the journal is unavailable', async () => {
+test('the next leader writes the entries of one that stopped while the journal was unavailable', async () => {
   const first = await start('operator-1');
   isUnavailable = true;
   createReport();
@@ -88,9 +100,30 @@ test('the journal records a gap when an operator stops while the journal is unav
   isUnavailable = false;
   const second = await start('operator-2');
   await world.clock.advance(10_000);
-  const { entries } = await second.journal.read({ kind: 'gap', limit: 10 });
-  expect(entries).toMatchObject([{ subject: 'operator-1', scheduler: 'operator-2' }]);
-  expect(entries[0]?.details['lost']).toBeGreaterThan(3);
+  const { entries } = await second.journal.read({ limit: 100 });
+  expect(entries.filter(({ kind }) => kind === 'gap')).toEqual([]);
+  expect(entries).toContainEqual(
+    expect.objectContaining({ kind: 'task', status: 'RUNNING', scheduler: 'operator-1' }),
+  );
+  await second.stop();
+});
+
+test('a gap counts exactly the entries that did not fit in the checkpoint', async () => {
+  const first = await start('operator-1');
+  isUnavailable = true;
+  for (let index = 0; index < 10_013; index += 1)
+    first.buffer.record({ ...ENTRY, id: `job/${index}`, timestampMs: world.clock.nowMs() });
+  await first.stop();
+
+  isUnavailable = false;
+  const second = await start('operator-2');
+  await world.clock.advance(4_000);
+  const { entries } = await second.journal.read({ limit: 20_000 });
+  const stored = entries.filter(({ status }) => status === ENTRY.status).length;
+  expect(entries.filter(({ kind }) => kind === 'gap')).toMatchObject([
+    { subject: 'operator-1', scheduler: 'operator-2', details: { lost: 10_013 - stored } },
+  ]);
+  expect(stored).toBeGreaterThan(9_990);
   await second.stop();
 });
 

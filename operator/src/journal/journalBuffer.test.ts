@@ -110,13 +110,23 @@ describe('JournalBuffer', () => {
   });
 
   test.each<Answer>(['refused', 'silent'])(
-    'stops quickly when the journal is %s, and counts the unwritten entries',
+    'gives up before its Pod is killed when the journal is %s, and counts the unwritten entries',
     async (answer) => {
       const { clock, state, buffer } = harness();
       state.answer = answer;
       buffer.record(entry('a'));
-      await Promise.all([buffer.stop(), clock.advance(2_000)]);
+      await Promise.all([buffer.stop(), clock.advance(25_000)]);
       expect(state.lost).toBe(1);
     },
   );
+
+  test('keeps trying while it stops, until the journal is back', async () => {
+    const { clock, state, buffer, written } = harness();
+    const { answer } = state;
+    state.answer = 'refused';
+    buffer.record(entry('a'));
+    clock.setTimer(20_000, () => Object.assign(state, { answer }));
+    await Promise.all([buffer.stop(), clock.advance(21_000)]);
+    expect([written(), state.lost]).toEqual([['a'], 0]);
+  });
 });

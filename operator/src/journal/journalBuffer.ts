@@ -1,4 +1,4 @@
-import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
+import { type CancelTimer, type Clock, sleep, within } from '../../../common/ports/clock.ts';
 import type { Journal, JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { gapEntry, type JournalGap } from './journalGap.ts';
@@ -45,7 +45,10 @@ const WRITE_MS = 10_000;
 /** A journal that has accepted nothing for this long may be down. */
 const SLOW_MS = 2_000;
 /** Flush timeout. It is short because another process may be waiting for this process to exit. */
-const STOP_MS = 2_000;
+export const FLUSH_TIMEOUT_MS = 2_000;
+/** A Pod has 30 seconds to stop. Its `preStop` hook and the handover of the lease take up to five. */
+const STOP_MS = 24_000;
+const STOP_RETRY_MS = 500;
 
 /**
  * Collects entries and writes them in batches. `record` never throws or waits: while the journal is
@@ -69,7 +72,9 @@ export class JournalBuffer {
   }
 
   record(entry: JournalEntry): void {
-    if (this.#stopped || this.#waiting.length >= (this.#options.maxEntries ?? MAX_ENTRIES)) {
+    // Teams are charged by usage, so a flood of other entries must leave room for it.
+    const room = (this.#options.maxEntries ?? MAX_ENTRIES) * (entry.kind === 'use' ? 2 : 1);
+    if (this.#stopped || this.#waiting.length >= room) {
       this.#lose('late', 1);
       return;
     }
@@ -81,6 +86,11 @@ export class JournalBuffer {
   /** The number of waiting entries. */
   waiting(): number {
     return this.#waiting.length;
+  }
+
+  /** The waiting entries, oldest first. */
+  unconfirmed(): readonly JournalEntry[] {
+    return this.#waiting;
   }
 
   /**
@@ -112,14 +122,21 @@ export class JournalBuffer {
     this.#planned?.();
     this.#planned = undefined;
     if (!this.#hasWork()) return;
-    await Promise.race([this.#writeRest(), sleep(this.#options.clock, STOP_MS)]);
+    await within(this.#options.clock, FLUSH_TIMEOUT_MS, this.#writeRest());
     if (this.#hasWork()) this.#plan(RETRY_MS);
   }
 
-  /** Flushes the buffer. Entries that could not be written are lost. */
-  async stop(): Promise<void> {
+  /** Tries for `withinMs` to write the waiting entries, and then drops them. */
+  async stop(withinMs = STOP_MS): Promise<void> {
+    const { clock } = this.#options;
     this.#stopped = true;
-    await this.flush();
+    this.#planned?.();
+    const deadlineMs = clock.monotonicMs() + withinMs;
+    const leftMs = () => Math.max(0, deadlineMs - clock.monotonicMs());
+    while (this.#hasWork() && leftMs() > 0) {
+      await within(clock, leftMs(), this.#writeRest());
+      if (this.#hasWork() && leftMs() > 0) await sleep(clock, Math.min(STOP_RETRY_MS, leftMs()));
+    }
     const lost = this.#waiting.length;
     if (lost === 0) return;
     this.#waiting.length = 0;

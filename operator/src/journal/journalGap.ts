@@ -29,3 +29,16 @@ export function gapEntry(
     details: { sinceMs, untilMs, lost },
   };
 }
+
+/** Returns the entry about a period in which usage may not have been metered. */
+export function unmeteredEntry(
+  { scheduler, sinceMs, untilMs }: Omit<JournalGap, 'lost'>,
+  why: string,
+  recorder: string,
+): JournalEntry {
+  const seconds = Math.ceil((untilMs - sinceMs) / 1000);
+  return {
+    ...gapEntry({ scheduler, sinceMs, untilMs, lost: 0 }, why, recorder),
+    message: `up to ${seconds} s of usage may be missing: ${why}`,
+  };
+}

@@ -1,32 +1,42 @@
-import type { Clock } from '../../../common/ports/clock.ts';
+import { type Clock, within } from '../../../common/ports/clock.ts';
 import type { Journal, JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
+import type { LeaderElection } from '../runtime/leaderElection.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import type { JournalBuffer } from './journalBuffer.ts';
+import { CheckpointStore } from './checkpointStore.ts';
+import type { Takeover } from './entries/decideTakeover.ts';
+import { Handover } from './handover.ts';
+import { FLUSH_TIMEOUT_MS, type JournalBuffer } from './journalBuffer.ts';
 import { JournalSource } from './journalSource.ts';
 import { recordMissedEnds } from './missedEnds.ts';
 import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
-import { UnwrittenNote, type UnwrittenNoteOptions } from './unwrittenNote.ts';
+import { UnwrittenNote } from './unwrittenNote.ts';
 
 /** Receives entries while this process leads. */
-export type JournalSink = Pick<JournalBuffer, 'record' | 'flush' | 'unwritten' | 'behindMs'>;
+export type JournalSink = Pick<
+  JournalBuffer,
+  'record' | 'flush' | 'unwritten' | 'unconfirmed' | 'behindMs'
+>;
 
 interface JournalSetup {
   readonly journal?: JournalSink;
   readonly history?: Pick<Journal, 'read'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly config: { readonly identity: string };
+  readonly config: { readonly identity: string; readonly namespace: string };
 }
 
 interface JournalInputs {
   readonly world: World;
   readonly causes: ChangeCauses;
   readonly usage: RoleUseOptions['usage'];
-  readonly lease: UnwrittenNoteOptions['lease'];
+  readonly lease: LeaderElection;
+  /** Writes only while this process leads. */
+  readonly kube: KubeApi;
+  readonly pastUseBytes: () => number;
 }
 
 /** Creates the operator's journal recorder; undefined if no journal is configured. */
@@ -39,27 +49,36 @@ export const createOperatorJournal = (
 /** Everything that one operator records while it leads. */
 export class OperatorJournal {
   readonly source: JournalSource;
-  readonly #sink: JournalSink;
-  readonly #world: World;
+  readonly #options: Required<JournalSetup> & JournalInputs;
+  readonly #store: CheckpointStore;
   readonly #roleUse: RoleUseMeter;
   readonly #unwritten: UnwrittenNote;
   readonly #ownDeletions = new OwnDeletions();
-  readonly #recordMissedEnds: (signal: AbortSignal) => void;
+  #handover: Handover | undefined;
   #unfollow: () => void = () => undefined;
 
   constructor(options: Required<JournalSetup> & JournalInputs) {
-    const { journal: sink, history, clock, log, config, world, causes, usage, lease } = options;
-    this.#sink = sink;
-    this.#world = world;
+    const { journal: sink, clock, log, config, world, causes, usage, lease } = options;
+    this.#options = options;
+    this.#store = new CheckpointStore({ ...options, namespace: config.namespace });
     const record = (entry: JournalEntry): void => sink.record(entry);
     const here = { clock, scheduler: config.identity, record };
     this.source = new JournalSource({ ...here, log, causes, ownDeletions: this.#ownDeletions });
-    this.#roleUse = new RoleUseMeter({ ...here, usage, pods: world.pods, nodes: world.nodes });
-    this.#recordMissedEnds = (signal) => {
-      const caches = [world.pods, ...mezzoCaches(world)];
-      if (history !== undefined) void recordMissedEnds({ ...here, history, caches, log, signal });
-    };
-    this.#unwritten = new UnwrittenNote({ ...here, lease, unwritten: () => sink.unwritten() });
+    this.#roleUse = new RoleUseMeter({
+      ...here,
+      usage,
+      lease,
+      pods: world.pods,
+      nodes: world.nodes,
+      // While the journal is away, recording early would only fill the buffer.
+      save: async () => (await this.#handover?.save()) === true || sink.unwritten() !== undefined,
+    });
+    this.#unwritten = new UnwrittenNote({
+      ...here,
+      lease,
+      unwritten: () => sink.unwritten(),
+      saved: () => this.#store.countSaved(sink.unconfirmed()),
+    });
   }
 
   /**
@@ -72,15 +91,29 @@ export class OperatorJournal {
 
   /** Starts recording. Assumes that the caches are complete. */
   start(): void {
+    const { journal: sink, history, clock, log, config, world } = this.#options;
     this.#unwritten.start();
-    const unfollow = this.source.follow(this.#world);
-    const search = new AbortController();
-    this.#recordMissedEnds(search.signal);
+    const unfollow = this.source.follow(world);
+    const term = new AbortController();
+    const record = (entry: JournalEntry): void => sink.record(entry);
+    const here = { clock, log, record, signal: term.signal };
+    const caches = [world.pods, ...mezzoCaches(world)];
+    if (history !== undefined)
+      void recordMissedEnds({ ...here, scheduler: config.identity, history, caches });
     this.#unfollow = () => {
       unfollow();
-      search.abort();
+      term.abort();
     };
+    this.#handover = new Handover({
+      ...here,
+      history,
+      store: this.#store,
+      meter: this.#roleUse,
+      unconfirmed: () => sink.unconfirmed(),
+      takeover: this.#takeover(),
+    });
     this.#roleUse.start();
+    void this.#handover.save();
   }
 
   stop(): void {
@@ -90,11 +123,25 @@ export class OperatorJournal {
   }
 
   /**
-   * Writes as many buffered entries as possible in a short time, and records the remaining gap on
-   * the lease. Must finish before another process becomes the leader.
+   * Gives the buffered entries to the journal and to the next leader, as far as possible in a short
+   * time, and records the remaining gap on the lease. Must finish before the lease is released.
    */
   async flush(): Promise<void> {
-    await this.#sink.flush();
+    const { journal: sink, clock, lease } = this.#options;
+    const saving = lease.isLeader() ? this.#handover?.save() : undefined;
+    await Promise.all([sink.flush(), saving && within(clock, FLUSH_TIMEOUT_MS, saving)]);
     this.#unwritten.update();
+  }
+
+  #takeover(): Takeover {
+    const { clock, config, lease, world } = this.#options;
+    return {
+      scheduler: config.identity,
+      epoch: lease.epoch() ?? 0,
+      startMs: clock.nowMs(),
+      former: lease.formerTerm(),
+      pods: [...world.pods.list()],
+      poolOf: (name) => world.nodes.get({ name })?.status?.pool?.name,
+    };
   }
 }

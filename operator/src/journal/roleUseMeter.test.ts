@@ -14,17 +14,21 @@ function startMeter(clock: Clock, ...running: Pod[]) {
   const hours: JournalEntry['details'][] = [];
   const all = new OperatorWorld(new FakeClock());
   for (const pod of running) all.pod(pod);
+  const lease = { untilMs: Number.POSITIVE_INFINITY };
+  const store = { isUp: true };
   const usage = new UsageBoard(all.world, clock);
   const meter = new RoleUseMeter({
     clock,
     usage,
+    lease: { leadsUntilMonotonicMs: () => lease.untilMs },
+    save: () => Promise.resolve(store.isUp),
     scheduler: 'operator-1',
     record: ({ role, details }) => hours.push({ role, ...details }),
     pods: all.world.pods,
     nodes: all.world.nodes,
   });
   meter.start();
-  return { meter, hours, all, usage };
+  return { meter, hours, all, usage, lease, store };
 }
 
 test("records each role's allocation and usage every hour, and the partial hour when it stops", async () => {
@@ -71,16 +75,28 @@ test.each(['modified', 'deleted'] as const)(
   },
 );
 
-test('does not record the time during which the process was paused, so that the next leader can record it', async () => {
+test('a paused process records no time after its lease ran out, because the next leader records that', async () => {
   const world = new FakeClock();
   const clock = world.forProcess();
-  const { meter, hours, all } = startMeter(clock);
-  all.pod(taskPod({ cpus: '60' }));
+  const { meter, hours, all, lease } = startMeter(clock);
+  all.pod(taskPod({ cpus: '360' }));
+  lease.untilMs = clock.monotonicMs() + 10_000;
+  const untilMs = clock.nowMs() + 10_000;
   clock.pause();
   await world.advance(7_200_000);
   clock.resume();
   meter.stop();
-  expect(hours).toMatchObject([{ heldCpuHours: 2 }]);
+  expect(hours).toMatchObject([{ heldCpuHours: 1, untilMs }]);
+});
+
+test('records every four minutes while the running hour cannot be saved', async () => {
+  const clock = new FakeClock();
+  const { hours, store } = startMeter(clock, taskPod({ cpus: '60' }));
+  store.isUp = false;
+  await clock.advance(9 * 60_000);
+  store.isUp = true;
+  await clock.advance(51 * 60_000);
+  expect(hours.map(({ heldCpuHours }) => heldCpuHours)).toEqual([4, 4, 52]);
 });
 
 test("splits a task's hours when its node changes its pool, and names no pool without Pools", async () => {

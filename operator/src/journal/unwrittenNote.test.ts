@@ -15,7 +15,7 @@ function setUp() {
   };
   const lead = (scheduler: string, unwritten: () => JournalGap | undefined): UnwrittenNote => {
     const record = (entry: JournalEntry) => entries.push(entry);
-    const note = new UnwrittenNote({ clock, scheduler, lease, record, unwritten });
+    const note = new UnwrittenNote({ clock, scheduler, lease, record, unwritten, saved: () => 0 });
     note.start();
     return note;
   };

@@ -8,6 +8,11 @@ import { gapEntry, type JournalGap } from './journalGap.ts';
  * this moment.
  */
 const ANNOTATION = 'mezzo.dev/journal-unwritten';
+/**
+ * How many of those entries are in the leader's checkpoint. It is a second annotation, because
+ * releases up to 0.5.0 read no checkpoint and must report the whole number.
+ */
+const SAVED_ANNOTATION = 'mezzo.dev/journal-saved';
 const CHECK_MS = 5_000;
 
 export interface UnwrittenNoteOptions {
@@ -18,11 +23,13 @@ export interface UnwrittenNoteOptions {
   /** Records a journal entry. Must not throw or block. */
   readonly record: (entry: JournalEntry) => void;
   readonly unwritten: () => JournalGap | undefined;
+  /** Counts the unwritten entries that are in the checkpoint. */
+  readonly saved: () => number;
 }
 
 /**
  * Writes to the lease how many of the leader's journal entries are still unwritten. A new leader
- * that finds this annotation records those entries as lost.
+ * that finds this annotation records those entries as lost, unless they are in the checkpoint.
  */
 export class UnwrittenNote {
   readonly #options: UnwrittenNoteOptions;
@@ -30,7 +37,7 @@ export class UnwrittenNote {
    * The gap left by a previous leader. Cleared once the journal contains the entry about that gap.
    */
   #left: JournalGap | undefined;
-  #noted = '';
+  #noted = { text: '', saved: '' };
   #cancel: CancelTimer = () => undefined;
 
   constructor(options: UnwrittenNoteOptions) {
@@ -40,8 +47,9 @@ export class UnwrittenNote {
   /** Must only be called while this process is the leader. */
   start(): void {
     const { clock, scheduler, lease, record } = this.#options;
-    this.#noted = lease.noted(ANNOTATION) ?? '';
-    this.#left = gapIn(this.#noted);
+    const [text = '', saved = ''] = [lease.noted(ANNOTATION), lease.noted(SAVED_ANNOTATION)];
+    this.#noted = { text, saved };
+    this.#left = withoutSaved(gapIn(text), saved);
     if (this.#left !== undefined) {
       const why = `up to ${this.#left.lost} were still unconfirmed when the previous operator exited`;
       // The previous operator may have written them after its last note.
@@ -59,14 +67,23 @@ export class UnwrittenNote {
 
   /** Writes the current journal gap to the lease. */
   update(): void {
-    const { lease, unwritten } = this.#options;
+    const { lease, unwritten, scheduler } = this.#options;
     const own = unwritten();
     if (own === undefined) this.#left = undefined;
     const text = own === undefined ? '' : textOf(joined(own, this.#left));
-    if (text === this.#noted) return;
-    this.#noted = text;
-    lease.note(ANNOTATION, text);
+    const count = own === undefined ? 0 : this.#options.saved();
+    const saved = count === 0 ? '' : `${count} entries of ${scheduler}`;
+    if (text !== this.#noted.text) lease.note(ANNOTATION, text);
+    if (saved !== this.#noted.saved) lease.note(SAVED_ANNOTATION, saved);
+    this.#noted = { text, saved };
   }
+}
+
+function withoutSaved(gap: JournalGap | undefined, saved: string): JournalGap | undefined {
+  const [, count, scheduler] = /^([0-9]{1,9}) entries of (\S+)$/.exec(saved) ?? [];
+  if (gap === undefined || gap.scheduler !== scheduler) return gap;
+  const lost = gap.lost - Number(count);
+  return lost > 0 ? { ...gap, lost } : undefined;
 }
 
 const joined = (own: JournalGap, left: JournalGap | undefined): JournalGap =>

@@ -220,6 +220,8 @@ class OperatorProcess implements Operator {
     this.#quarantine = new Quarantine({ clock, log, quarantineMs, lease: this.#election });
     this.#journal = createOperatorJournal(options, {
       lease: this.#election,
+      kube: guarded,
+      pastUseBytes: () => this.#controllers.pastUse.savedBytes(),
       world: this.#watches.world,
       causes: this.#watches.causes,
       usage: this.usage,

@@ -111,6 +111,18 @@ describe('LeaderElection', () => {
     expect([next.election.isLeader(), next.election.leaderAddress()]).toEqual([true, 'http://a']);
   });
 
+  test.each([false, true])('a stop writes the last notes (keepsLease: %s)', async (keepsLease) => {
+    const { world, server, lease } = setUp();
+    const { election } = new Contender(world, server, 'a');
+    election.note('unwritten', '2');
+    await world.advance(5_000);
+    election.note('unwritten', '13');
+    await election.stop({ keepsLease });
+    const { metadata, spec } = await lease();
+    expect(metadata.annotations?.['unwritten']).toBe('13');
+    expect(spec?.holderIdentity).toBe(keepsLease ? 'a' : undefined);
+  });
+
   test('exactly one of many simultaneously started processes becomes the leader', async () => {
     const { world, server } = setUp();
     const all = ['a', 'b', 'c', 'd', 'e'].map((name) => new Contender(world, server, name));

@@ -6,6 +6,8 @@ import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import { errorFields } from '../../../common/system/errors.ts';
 import {
   acquiredLease,
+  type FormerTerm,
+  HolderClock,
   LEADER_ADDRESS_ANNOTATION,
   type Lease,
   type LeaseClaim,
@@ -98,6 +100,7 @@ export class LeaderElection implements Leadership {
   readonly #renewDeadlineMs: number;
   readonly #retryPeriodMs: number;
   readonly #observer = new LeaseObserver();
+  readonly #holderClock = new HolderClock();
   readonly #stopping = new AbortController();
   #state: LeadershipState = { kind: 'standby' };
   #term = abortedController();
@@ -108,6 +111,7 @@ export class LeaderElection implements Leadership {
   #annotations: Readonly<Record<string, string>> = {};
   #leaderAddress: string | undefined;
   #refusedRenewal = false;
+  #leadsUntilMonotonicMs = 0;
   #formerRenewal: string | undefined;
   #olderMezzo: string | undefined;
   #olderMezzoCheckMs = 0;
@@ -142,14 +146,14 @@ export class LeaderElection implements Leadership {
 
   /**
    * Ends the term immediately, then releases the lease, so that a standby need not wait for its
-   * expiry. With `keepsLease`, the standbys wait as after a crash.
+   * expiry. With `keepsLease`, the standbys wait as after a crash. The notes are written either way.
    */
   async stop({ keepsLease = false } = {}): Promise<void> {
     const wasLeading = this.#state.kind === 'leading';
     this.#end('stopped');
     this.#stopping.abort(new Error('leader election was stopped'));
     await this.#running;
-    if (wasLeading && !keepsLease) await this.#release();
+    if (wasLeading) await this.#writeLast(keepsLease ? (held) => held : releasedLease);
   }
 
   isLeader(): boolean {
@@ -198,6 +202,19 @@ export class LeaderElection implements Leadership {
   /** The last time at which another process renewed or released the lease, by its own clock. */
   formerRenewal(): string | undefined {
     return this.#formerRenewal;
+  }
+
+  /** Returns undefined if nobody held the lease before this process. */
+  formerTerm(): FormerTerm | undefined {
+    const renewedMs = Date.parse(this.#formerRenewal ?? '');
+    if (Number.isNaN(renewedMs)) return undefined;
+    const latestEndMs = renewedMs + this.#renewDeadlineMs;
+    return { latestEndMs, clockBehindMs: this.#holderClock.behindMs() };
+  }
+
+  /** When the last successful renewal runs out, or ran out. */
+  leadsUntilMonotonicMs(): number {
+    return this.#leadsUntilMonotonicMs;
   }
 
   /** The namespace of the older Mezzo that prevents this process from leading, if any. */
@@ -319,7 +336,10 @@ export class LeaderElection implements Leadership {
     const { api, clock } = this.#options;
     const { name, namespace, leaseDurationMs } = this.#claim;
     try {
+      const sentMs = clock.nowMs();
       const lease = await api.get<Lease>(LEASES, { name, namespace }, signal);
+      if (this.#state.kind === 'standby')
+        this.#holderClock.see(lease, { sentMs, answeredMs: clock.nowMs() });
       this.#observer.see(lease, clock.monotonicMs(), leaseDurationMs);
       this.#leaderAddress =
         (lease.spec?.holderIdentity ?? '') === ''
@@ -341,6 +361,7 @@ export class LeaderElection implements Leadership {
     this.#annotations = lease.metadata.annotations ?? {};
     const untilMonotonicMs = startMs + this.#renewDeadlineMs;
     if (this.#state.kind === 'ended' || clock.monotonicMs() >= untilMonotonicMs) return;
+    this.#leadsUntilMonotonicMs = untilMonotonicMs;
     if (this.#state.kind === 'leading') {
       this.#state = { ...this.#state, untilMonotonicMs };
       this.#armDeadline(untilMonotonicMs);
@@ -379,15 +400,15 @@ export class LeaderElection implements Leadership {
     this.#term.abort(new Error(`no longer leading: ${LOSS_MESSAGES[reason]}`));
   }
 
-  async #release(): Promise<void> {
+  async #writeLast(change: (held: Lease, nowMs: number) => Lease): Promise<void> {
     const { api, clock, log } = this.#options;
     const deadline = new AbortController();
     const cancel = clock.setTimer(this.#renewDeadlineMs / 2, () => deadline.abort());
     try {
       const held = this.#lease ?? (await this.#read(deadline.signal));
       if (held?.spec?.holderIdentity !== this.#claim.identity) return;
-      const released = notedLease(releasedLease(held, clock.nowMs()), this.#notes);
-      await api.update(LEASES, released, { signal: deadline.signal });
+      const last = notedLease(change(held, clock.nowMs()), this.#notes);
+      await api.update(LEASES, last, { signal: deadline.signal });
     } catch (error) {
       log.info('could not release the lease; it will expire', {
         ...errorFields(error),

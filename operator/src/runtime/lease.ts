@@ -71,6 +71,37 @@ export function releasedLease(held: Lease, nowMs: number): Lease {
   return { ...held, spec: { ...spec, leaseDurationSeconds: 1, renewTime: microTime(nowMs) } };
 }
 
+/** What a new leader knows about the end of the former term. */
+export interface FormerTerm {
+  /** The former leader cannot have led after this time, by its own clock. */
+  readonly latestEndMs: number;
+  /** How far its clock is behind ours, as far as that was observed. Negative if it is ahead. */
+  readonly clockBehindMs: number;
+}
+
+/**
+ * Estimates how far the clock of the lease's holder is behind ours. A renewal that is new in one
+ * read happened after the read before it. If its timestamp lies outside those two reads, the clocks
+ * differ by at least that much.
+ */
+export class HolderClock {
+  #last: { readonly renewTime: string | undefined; readonly readMs: number } | undefined;
+  #behindMs = 0;
+
+  /** `read` is when the request was sent and answered, by our wall clock. */
+  see({ spec }: Lease, read: { readonly sentMs: number; readonly answeredMs: number }): void {
+    const renewedMs = Date.parse(spec?.renewTime ?? '');
+    const last = this.#last;
+    this.#last = { renewTime: spec?.renewTime, readMs: read.sentMs };
+    if (last === undefined || last.renewTime === spec?.renewTime || Number.isNaN(renewedMs)) return;
+    this.#behindMs = Math.min(Math.max(0, last.readMs - renewedMs), read.answeredMs - renewedMs);
+  }
+
+  behindMs(): number {
+    return this.#behindMs;
+  }
+}
+
 /**
  * Decides when another process's lease may be taken. That is allowed once the lease has not changed
  * for its full duration, measured by our monotonic clock. The timestamps in the lease come from the

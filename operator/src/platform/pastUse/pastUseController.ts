@@ -55,6 +55,7 @@ export class PastUseController implements Controller {
   readonly #due = new Channel();
   #levels: ReadonlyMap<string, LevelRecord> = new Map();
   #isEdited = true;
+  #savedBytes = 0;
 
   constructor(options: Options) {
     this.#options = options;
@@ -77,6 +78,7 @@ export class PastUseController implements Controller {
     const halfLives = this.#readHalfLives();
     if (halfLives.size === 0) return;
     const text = await this.#read();
+    this.#savedBytes = Buffer.byteLength(text ?? '');
     const saved = text === undefined ? undefined : parseLevels(text);
     if (saved === undefined) {
       const fault = text === undefined ? 'is missing, empty or forbidden' : 'is damaged';
@@ -94,6 +96,11 @@ export class PastUseController implements Controller {
 
   async reconcile(key: string): Promise<WorkResult> {
     return key === 'save' ? await this.#save() : this.#decide();
+  }
+
+  /** The size of the record that was last read or sent. The journal uses the rest of the map. */
+  savedBytes(): number {
+    return this.#savedBytes;
   }
 
   view(role: string): PastUseView {
@@ -162,6 +169,7 @@ export class PastUseController implements Controller {
     const metadata = { name: PAST_USE_MAP, namespace: config.namespace };
     const data = { levels: formatLevels(levels, allocation.pastUse().averageOf, clock.nowMs()) };
     const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata, data };
+    this.#savedBytes = Buffer.byteLength(data.levels);
     try {
       await kube.patch(CONFIG_MAPS, metadata, 'apply', map, { fieldManager: 'mezzo', force: true });
     } catch (error) {

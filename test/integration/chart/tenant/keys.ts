@@ -119,7 +119,7 @@ export const OTHER_KEYS = {
     'topology.kubernetes.io/region',
     'topology.kubernetes.io/zone',
   ],
-  "on the operator's Lease": mezzo('journal-unwritten leader-address'),
+  "on the operator's Lease": mezzo('journal-saved journal-unwritten leader-address'),
   "in Mezzo's namespace": [
     'app.kubernetes.io/version',
     'deployment.kubernetes.io/desired-replicas',

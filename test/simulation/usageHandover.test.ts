@@ -1,0 +1,204 @@
+import { afterEach, expect, test } from '@jest/globals';
+import { createSeededRng } from '../../common/model/seededRng.ts';
+import type { Journal, JournalKind } from '../../common/ports/journal.ts';
+import type { Rng } from '../../common/ports/rng.ts';
+import { ADHOC_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
+import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
+import { allowErrors } from '../support/failures/judgedLog.ts';
+import { directClient } from '../support/fakeApi/directTransport.ts';
+import { silentLog } from '../support/frameworkHarness.ts';
+import { createTestOperator } from '../support/testOperator.ts';
+import { plainWorld } from './exampleWorld.ts';
+import { isTerminal } from './podFacts.ts';
+
+const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000];
+const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
+
+/** A cluster with one service, in which every task has one CPU, and a journal that can fail. */
+class Cluster {
+  readonly world = plainWorld([8], {
+    stepsOf: ({ metadata }) =>
+      metadata.name.startsWith('run') ? [{ afterMs: 97 * SECOND, exitCode: 0 }] : [],
+  });
+  readonly clock = this.world.clock;
+  readonly journal = createSqlJournal({ kind: 'file', path: ':memory:' });
+  /** `unanswered` stores the entries, but the operator does not learn of it. */
+  journalIs: 'up' | 'away' | 'unanswered' = 'up';
+  /** CPU seconds, counted from the API server's Pods without any of the operator's code. */
+  heldSeconds = 0;
+  #started = 0;
+
+  constructor() {
+    allowErrors(this.clock, 'leadership lost');
+    this.world.role('shop');
+    this.world.make(SERVICE_JOBS, 'shop/web', { role: 'shop', template });
+    let [countedMs, live] = [this.clock.monotonicMs(), 0];
+    this.clock.afterEachStep(() => {
+      this.heldSeconds += (live * (this.clock.monotonicMs() - countedMs)) / SECOND;
+      countedMs = this.clock.monotonicMs();
+      live = this.world.pods.filter((pod) => !isTerminal(pod)).length;
+    });
+    clusters.push(this);
+  }
+
+  readonly #append: Journal['append'] = async (entries) => {
+    if (this.journalIs !== 'away') await this.journal.append(entries);
+    if (this.journalIs !== 'up') throw new Error(this.journalIs);
+    return [];
+  };
+
+  /** Starts an operator, which leads or stands by. */
+  async start({ offsetMs = 0, hasJournal = true } = {}) {
+    this.#started += 1;
+    const [identity, clock] = [`operator-${this.#started}`, this.clock.forProcess({ offsetMs })];
+    const buffer = new JournalBuffer({
+      journal: { append: this.#append },
+      clock,
+      log: silentLog,
+      scheduler: identity,
+      onLost: () => undefined,
+    });
+    const operator = createTestOperator({
+      kube: directClient(this.world.api, identity),
+      clock,
+      recounts: false,
+      config: { identity },
+      ...(hasJournal && { journal: buffer, history: this.journal }),
+    });
+    await operator.start();
+    const exit = () => operator.stop().then(() => buffer.stop());
+    void operator.exited.then((reason) => (reason === 'stopped' ? undefined : exit()));
+    return {
+      clock,
+      leads: async () => {
+        expect(await this.clock.runUntil(() => operator.hub() !== undefined, MINUTE)).toBe(true);
+      },
+      stop: () => void exit(),
+    };
+  }
+
+  async entries(kind: JournalKind) {
+    return (await this.journal.read({ kind, limit: 10_000 })).entries;
+  }
+
+  /** Stops the last leader, and returns the CPU seconds that the journal lacks. */
+  async missingAfter(leader: { stop: () => void }): Promise<number> {
+    this.journalIs = 'up';
+    await this.clock.advance(10 * SECOND);
+    const { heldSeconds } = this;
+    leader.stop();
+    await this.clock.advance(5 * SECOND);
+    const hours = (await this.entries('use')).map(({ details }) => Number(details['heldCpuHours']));
+    return heldSeconds - 3_600 * hours.reduce((sum, part) => sum + part, 0);
+  }
+}
+
+const clusters: Cluster[] = [];
+afterEach(async () => {
+  await Promise.all(clusters.splice(0).map(({ journal }) => journal.close()));
+});
+
+type Process = Awaited<ReturnType<Cluster['start']>>;
+
+async function led(forMs: number) {
+  const cluster = new Cluster();
+  const leader = await cluster.start();
+  await leader.leads();
+  await cluster.clock.advance(forMs);
+  return { cluster, leader };
+}
+
+const ENDS = {
+  stop: (_: Cluster, leader: Process) => leader.stop(),
+  crash: (_: Cluster, leader: Process) => leader.clock.kill(),
+  freeze: ({ clock }: Cluster, leader: Process) => {
+    leader.clock.pause();
+    clock.setTimer(100 * SECOND, () => leader.clock.resume());
+  },
+} as const;
+
+/** Plays five changes of leader at random moments, and returns the missing CPU seconds. */
+async function play(rng: Rng, ends: readonly (keyof typeof ENDS)[]): Promise<number> {
+  const { cluster, ...first } = await led(45 * MINUTE);
+  let { leader } = first;
+  for (let change = 0; change < 5; change += 1) {
+    await cluster.clock.advance(rng.int(4 * MINUTE));
+    cluster.world.make(ADHOC_JOBS, `shop/run-${change}`, { role: 'shop', template });
+    cluster.journalIs = (['up', 'away', 'unanswered'] as const)[rng.int(3)] ?? 'up';
+    await cluster.clock.advance(5 * SECOND + rng.int(2 * MINUTE));
+    ENDS[ends[rng.int(ends.length)] ?? 'stop'](cluster, leader);
+    await cluster.clock.advance(rng.int(MINUTE));
+    leader = await cluster.start();
+    await leader.leads();
+  }
+  await cluster.clock.advance(2 * MINUTE);
+  return await cluster.missingAfter(leader);
+}
+
+test.each([1, 2, 3])('stops lose no usage, whatever the journal does (seed %i)', async (seed) => {
+  // The times on a Pod have whole seconds.
+  expect(Math.abs(await play(createSeededRng(`stops ${seed}`), ['stop']))).toBeLessThan(5);
+});
+
+test.each([1, 2, 3])('a crash loses at most 70 s, and none count twice (seed %i)', async (seed) => {
+  const missing = await play(createSeededRng(`crashes ${seed}`), ['stop', 'crash', 'freeze']);
+  expect(missing).toBeGreaterThan(-5);
+  // Five changes, with two tasks at most.
+  expect(missing).toBeLessThan(5 * 2 * 70);
+});
+
+test('a crash while the journal is away keeps the finished hour, and the gap has the size of the loss', async () => {
+  const { cluster, leader } = await led(50 * MINUTE);
+  cluster.journalIs = 'away';
+  await cluster.clock.advance(20.5 * MINUTE);
+  leader.clock.kill();
+  const next = await cluster.start();
+  await next.leads();
+  const missing = await cluster.missingAfter(next);
+  const [gap, ...others] = await cluster.entries('gap');
+  const seconds = (Number(gap?.details['untilMs']) - Number(gap?.details['sinceMs'])) / SECOND;
+  expect([gap?.message, others]).toEqual([expect.stringContaining('s of usage may be'), []]);
+  expect(seconds).toBeLessThanOrEqual(70);
+  expect(missing).toBeCloseTo(seconds, 0);
+  // Two hours of the first leader, the time between the leaders, and the second leader's part.
+  expect(await cluster.entries('use')).toHaveLength(4);
+});
+
+test('a frozen leader that writes after its successor counts nothing twice', async () => {
+  const { cluster, leader } = await led(30 * SECOND);
+  const next = await cluster.start();
+  ENDS.freeze(cluster, leader);
+  await cluster.clock.advance(3 * MINUTE);
+  expect(Math.abs(await cluster.missingAfter(next))).toBeLessThan(1);
+});
+
+test.each([-3 * MINUTE, 3 * MINUTE])('a standby whose clock differs by %i ms', async (offsetMs) => {
+  const { cluster, leader } = await led(MINUTE);
+  const next = await cluster.start({ offsetMs });
+  await cluster.clock.advance(20 * SECOND);
+  leader.stop();
+  await next.leads();
+  expect(Math.abs(await cluster.missingAfter(next))).toBeLessThan(4);
+});
+
+test('the hours without any operator are charged', async () => {
+  const { cluster, leader } = await led(MINUTE);
+  leader.stop();
+  await cluster.clock.advance(2.5 * HOUR);
+  const next = await cluster.start();
+  await next.leads();
+  expect(Math.abs(await cluster.missingAfter(next))).toBeLessThan(1);
+});
+
+test('the term of a leader that reads no checkpoint is left to it, and the checkpoint outlasts it', async () => {
+  const { cluster, leader } = await led(10 * MINUTE);
+  cluster.journalIs = 'away';
+  leader.stop();
+  const older = await cluster.start({ hasJournal: false });
+  await cluster.clock.advance(3 * MINUTE);
+  older.stop();
+  const next = await cluster.start();
+  await next.leads();
+  expect(Math.abs((await cluster.missingAfter(next)) - 180)).toBeLessThan(5);
+});
