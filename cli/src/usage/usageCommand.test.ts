@@ -14,9 +14,11 @@ function hour(role: string, since: string) {
   };
 }
 const answering =
-  (first: object, second?: object): Ask =>
-  <T>(path: string) =>
-    Promise.resolve((path.includes('after=') ? second : first) as T);
+  (first: object, second?: object, gaps: readonly object[] = []): Ask =>
+  <T>(path: string) => {
+    const page = path.includes('after=') ? second : first;
+    return Promise.resolve((path.includes('kind=gap') ? { entries: gaps } : page) as T);
+  };
 
 test('sums all pages by role, splits an hour at the end of the period, and states the recorded times', async () => {
   const ask = answering(
@@ -28,6 +30,20 @@ test('sums all pages by role, splits an hour at the end of the period, and state
     'batch,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,4,1,0,0,0,0,0',
     'web,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,6,1.5,0,0,0,0,0',
   ]);
+});
+
+test('names the whole time without usage around a gap, but no idle time and no gap that was filled', async () => {
+  const entries = ['00:00', '01:50', '02:50', '08:00'].map((at) =>
+    hour('web', `2026-02-10T${at}Z`),
+  );
+  const gaps = ['01:49', '02:49'].map((at) => {
+    const sinceMs = Date.parse(`2026-02-10T${at}Z`);
+    return { details: { sinceMs, untilMs: sinceMs + 2_000, lost: 13 } };
+  });
+  const { text, data } = await usageReport(answering({ entries }, {}, gaps), FEBRUARY, {});
+  const [from, to] = ['2026-02-10T01:00:00Z', '2026-02-10T01:50:00Z'];
+  expect(data).toMatchObject({ missing: [{ from, to, seconds: 3_000 }] });
+  expect(text).toContain(`no usage for 3000 s, from ${from} to ${to}`);
 });
 
 test('the table fits a narrow terminal', async () => {

@@ -2,6 +2,7 @@ import { type Answer, type Call, type CommandEntry, type Options, UsageError } f
 import { type Ask, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import { type Column, formatTable, type TableStyle } from '../table.ts';
 import { wrap } from '../terminal.ts';
+import { findHoles, timeCoveredBy } from './findHoles.ts';
 import { formatCsv } from './formatCsv.ts';
 import {
   FIGURES,
@@ -63,9 +64,13 @@ export function periodOf({ options, now }: Pick<Call, 'options' | 'now'>): Perio
   );
 }
 
-async function* entriesIn(ask: Ask, { fromMs, toMs }: Period): AsyncGenerator<UseEntry> {
+async function* entriesIn(
+  ask: Ask,
+  kind: 'use' | 'gap',
+  { fromMs, toMs }: Period,
+): AsyncGenerator<UseEntry> {
   const query = new URLSearchParams({
-    kind: 'use',
+    kind,
     since: iso(fromMs),
     until: iso(toMs + LOOK_AHEAD_MS),
     limit: '1000',
@@ -82,19 +87,38 @@ async function* entriesIn(ask: Ask, { fromMs, toMs }: Period): AsyncGenerator<Us
   }
 }
 
+/** Returns the sums, and the parts of the period whose usage was lost. */
+async function readUsage(ask: Ask, period: Period & { readonly isByPool?: boolean }) {
+  // All roles share the times of their entries, so these are few.
+  const covered = new Map<string, Period>();
+  async function* entries(): AsyncGenerator<UseEntry> {
+    for await (const entry of entriesIn(ask, 'use', period)) {
+      const time = timeCoveredBy(entry);
+      covered.set(`${time.fromMs} ${time.toMs}`, time);
+      yield entry;
+    }
+  }
+  const usage = await sumUsage(period.isByPool ? splitByPool(entries()) : entries(), period);
+  const gaps: Period[] = [];
+  for await (const gap of entriesIn(ask, 'gap', period)) gaps.push(timeCoveredBy(gap));
+  const missing = findHoles(period, [...covered.values()], gaps).map(({ fromMs, toMs }) => ({
+    from: iso(fromMs),
+    to: iso(toMs),
+    seconds: Math.round((toMs - fromMs) / 1000),
+  }));
+  return { ...usage, missing };
+}
+
 /** `from` and `to` of the report are the times that the journal covers within the period. */
 export async function usageReport(
   ask: Ask,
   period: Period & { readonly isByPool?: boolean },
   style: TableStyle | 'csv',
 ): Promise<Answer> {
-  const [entries, layout] = [entriesIn(ask, period), period.isByPool ? BY_POOL : BY_ROLE];
-  const { roles, recorded = period } = await sumUsage(
-    period.isByPool ? splitByPool(entries) : entries,
-    period,
-  );
+  const layout = period.isByPool ? BY_POOL : BY_ROLE;
+  const { roles, recorded = period, missing } = await readUsage(ask, period);
   const [from, to] = [iso(recorded.fromMs), iso(recorded.toMs)];
-  const data = { from, to, roles };
+  const data = { from, to, roles, ...(missing.length > 0 && { missing }) };
   if (style === 'csv') {
     const names = [
       ...layout.keys,
@@ -110,11 +134,14 @@ export async function usageReport(
       data,
       text: `the journal has no usage from ${from} to ${to}; an hour is recorded when it ends`,
     };
-  const units = wrap(
+  const notes = [
     `CPU, GiB and GPU hours, recorded from ${from} to ${to}`,
-    style.width ?? Infinity,
-  );
-  return { data, text: [formatTable(columnsOf(layout), roles, style), '', ...units].join('\n') };
+    ...missing.map(
+      (hole) =>
+        `the journal has a gap: no usage for ${hole.seconds} s, from ${hole.from} to ${hole.to}`,
+    ),
+  ].flatMap((note) => wrap(note, style.width ?? Infinity));
+  return { data, text: [formatTable(columnsOf(layout), roles, style), '', ...notes].join('\n') };
 }
 
 export const USAGE_COMMAND: CommandEntry = {
