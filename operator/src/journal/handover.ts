@@ -107,6 +107,8 @@ export class Handover {
         log.debug('the journal cannot be searched for the last recorded usage', { error });
         await sleep(clock, RETRY_MS, signal).catch(() => undefined);
       }
+    const why = 'no operator led, and the journal was unavailable afterwards';
+    record(unmeteredEntry({ scheduler, sinceMs: leaseEndMs, untilMs: startMs }, why, scheduler));
   }
 }
 

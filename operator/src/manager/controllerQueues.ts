@@ -1,4 +1,4 @@
-import type { Clock } from '../../../common/ports/clock.ts';
+import { type Clock, within } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
@@ -15,14 +15,18 @@ interface QueueOptions {
 }
 
 const DEFAULT_CONCURRENCY = 4;
+/** The next leader waits for the lease meanwhile. */
+const SAVE_MS = 2_000;
 
 /** Runs controllers, each on its own work queue. */
 export class ControllerQueues {
+  readonly #options: QueueOptions;
   readonly #queues: ReadonlyMap<Controller, WorkQueue>;
   readonly #unwatch: (() => void)[] = [];
   #isStopped = false;
 
   constructor(controllers: readonly Controller[], options: QueueOptions) {
+    this.#options = options;
     this.#queues = new Map(
       controllers.map((controller) => [controller, createQueue(controller, options)]),
     );
@@ -47,6 +51,19 @@ export class ControllerQueues {
     this.#isStopped = true;
     for (const unwatch of this.#unwatch.splice(0)) unwatch();
     for (const queue of this.#queues.values()) void queue.stop();
+  }
+
+  /** Lets the controllers store what they have accrued. Never rejects. */
+  async saveAtStop(): Promise<void> {
+    const { clock, log } = this.#options;
+    const saves = [...this.#queues.keys()].map(async (controller) => {
+      try {
+        await controller.saveAtStop?.();
+      } catch (error) {
+        log.warn('the last measurements were not saved', { controller: controller.name, error });
+      }
+    });
+    await within(clock, SAVE_MS, Promise.all(saves));
   }
 
   stats(): readonly (WorkQueueStats & { readonly controller: string })[] {

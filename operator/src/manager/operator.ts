@@ -269,8 +269,9 @@ class OperatorProcess implements Operator {
   }
 
   async stop(): Promise<void> {
+    const wasActing = this.#acting;
     this.#leave('stopped');
-    await this.#journal?.flush();
+    await Promise.all([this.#journal?.flush(), wasActing && this.#queues.saveAtStop()]);
     // A leader up to 0.4.0 would give this Pod's room to a waiting task. While the lease runs out,
     // kube-scheduler can give the room to the next Pod of the rollback instead.
     const early = findEarlyOperator(this.#watches.world, this.#options.config.namespace);

@@ -13,6 +13,8 @@ export interface Controller {
   /** Selects the keys that get a head start in the queue: see `FairKeys`. */
   readonly isUrgent?: (key: string) => boolean;
   reconcile(key: string): Promise<WorkResult>;
+  /** Stores what has accrued in memory since the last write. Called when the leader stops. */
+  saveAtStop?(): Promise<void>;
 }
 
 /** Enqueues the keys affected by each change, until the returned function is called. */

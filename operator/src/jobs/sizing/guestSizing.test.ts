@@ -20,6 +20,7 @@ let clock: FakeClock;
 let all: OperatorWorld;
 let sizing: GuestSizing;
 let storeDueMaps: () => Promise<void>;
+let saveAtStop: () => Promise<void> | undefined;
 let refusedCalls: RegExp | undefined;
 
 beforeEach(() => {
@@ -46,6 +47,7 @@ function startLeader(): void {
     log: silentLog,
     namespace: 'mezzo',
   });
+  saveAtStop = () => store.saveAtStop?.();
   const dueMs = new Map<string, number>();
   for (const watch of store.watches) watch((name) => dueMs.set(name, 0));
   storeDueMaps = async () => {
@@ -96,6 +98,17 @@ test('a suggestion is for the live Pods that have the newest requests', async ()
   expect([sizing.of(WEB)?.instances, sizing.of(WEB, 'other')]).toEqual([2, undefined]);
   all.report('web-b', { phase: 'Failed' });
   expect(sizing.of(WEB, '*')?.instances).toBe(1);
+});
+
+test('a leader that stops stores the samples since its last write', async () => {
+  const task = start('web-a');
+  await measure([task], 2);
+  const used = { uid: '', cpuMillis: 900, memoryBytes: 0 };
+  sizing.record({ task, used, reading: { isSample: true, isFull: false }, nowMs: clock.nowMs() });
+  await saveAtStop();
+  startLeader();
+  await measure([task], 1);
+  expect(sizing.of(WEB)?.peak).toEqual({ cpus: 900 });
 });
 
 test('the Jobs of a CronJob are measured together', async () => {

@@ -41,6 +41,9 @@ export function createGuestSizingStore(options: StoreOptions): Controller {
     name: 'guestSizing',
     concurrency: 1,
     watches: [watch(guests.dueMaps, (name) => [name])],
+    async saveAtStop() {
+      await Promise.all([...restored].map(store));
+    },
     async reconcile(name) {
       try {
         await store(name);

@@ -98,6 +98,10 @@ export class PastUseController implements Controller {
     return key === 'save' ? await this.#save() : this.#decide();
   }
 
+  async saveAtStop(): Promise<void> {
+    if (this.#levels.size > 0) await this.#save();
+  }
+
   /** The size of the record that was last read or sent. The journal uses the rest of the map. */
   savedBytes(): number {
     return this.#savedBytes;
