@@ -436,10 +436,15 @@ export interface Node extends KubeObject {
      */
     readonly devicesByClaim?: { readonly total: Resources; readonly foreign: Resources };
     /**
-     * Set only in the operator's cache, while Pods of DaemonSets may be about to be created: whether
-     * the node has just become usable, and the room that is held for replacements.
+     * Set only in the operator's cache, while Pods of DaemonSets or of the chart may be about to be
+     * created: whether the node has just become usable, the room that is held for replacements, and
+     * the components of the chart whose Pod has just ended there.
      */
-    readonly daemons?: { readonly isOpening: boolean; readonly held: Resources };
+    readonly daemons?: {
+      readonly isOpening: boolean;
+      readonly held: Resources;
+      readonly vacatedBy: readonly string[];
+    };
     /** Set only in the operator's cache, after the kubelet has rejected Pods with devices. */
     readonly deviceFaults?: DeviceFaults;
     /** Set only in the operator's cache, unless the node is in the default pool. */

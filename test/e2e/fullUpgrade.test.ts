@@ -28,6 +28,8 @@ const LARGE = { ...BACKLOG, name: 'large', instances: 2, cpus: '1200m' };
 const ENDED = { name: 'ended', role: 'ended', cpus: '10m', seconds: 0 };
 const CONSOLE = '--set=console.enabled=true,console.resources.requests.cpu=190m';
 const KEEP_SOON = '--set=operator.extraArgs={--retention-seconds=1,--kept-pods=10}';
+const CURRENT = `--set=image.tag=${MEZZO_IMAGE.tag}`;
+const MISSING = '--set=image.tag=missing';
 const UPGRADE = ['upgrade', RELEASE, CHART, '--reuse-values'];
 
 let cluster: ChartCluster;
@@ -70,6 +72,25 @@ async function expectNoRestart(tag: string, change: () => Promise<unknown>): Pro
   expect(await jobs.runs()).toMatchObject(before);
 }
 
+/** Waits for an event on a pending operator. */
+const expectWaiting = (why: RegExp): Promise<void> =>
+  eventually(`an event that matches ${why}`, 180_000, async () => {
+    const pending = (await podsOf('operator')).filter(({ spec }) => !spec.nodeName);
+    const events = await Promise.all(
+      pending.map(({ metadata }) => kubectl('events', `--for=pod/${metadata.name}`)),
+    );
+    return events.some((text) => why.test(text)) || events.join('\n');
+  });
+
+async function readyTags(): Promise<readonly (string | undefined)[]> {
+  return (await podsOf('operator'))
+    .filter(
+      ({ metadata, status }) =>
+        !metadata.deletionTimestamp && status?.containerStatuses?.[0]?.ready,
+    )
+    .map(({ spec }) => spec.containers[0]?.image.split(':').at(-1));
+}
+
 realNodesSuite('on a full cluster with a backlog', () => {
   beforeAll(async () => {
     cluster = await startChartCluster();
@@ -86,12 +107,35 @@ realNodesSuite('on a full cluster with a backlog', () => {
   }, 2 * STEP_MS);
   afterAll(() => cluster?.stop(), STEP_MS);
 
-  const upgrade = () =>
-    cluster.helm('helm', ...UPGRADE, ...WAITING, KEEP_SOON, `--set=image.tag=${MEZZO_IMAGE.tag}`);
+  /** Takes the steps of docs/reference/early-releases.md. */
+  async function upgradeFromEarly(): Promise<void> {
+    const before = await readyTags();
+    await cluster.helm('helm', ...UPGRADE, '-n', NAMESPACE, KEEP_SOON, CURRENT);
+    await expectWaiting(/Insufficient cpu/);
+    await kubectl('rollout', 'status', 'daemonset/mezzo-agent', '--timeout=4m');
+    expect(await readyTags()).toEqual(before);
+    const early = 'app.kubernetes.io/component=operator,app.kubernetes.io/version=0.1.0';
+    await kubectl('scale', 'replicaset', '-l', early, '--replicas=0');
+    for (const name of (await kubectl('get', 'deployments', '-o=name')).trim().split('\n'))
+      await kubectl('rollout', 'status', name, '--timeout=4m');
+  }
 
   test(
-    'the upgrade from 0.4.0 restarts no task',
-    () => expectNoRestart(MEZZO_IMAGE.tag, upgrade),
+    'the upgrade from 0.4.0 waits with both operators, and its last step restarts no task',
+    () => expectNoRestart(MEZZO_IMAGE.tag, upgradeFromEarly),
+    STEP_MS,
+  );
+
+  test(
+    'a return to 0.4.0 with a missing image leaves one operator, and restarts no task',
+    () =>
+      expectNoRestart(MEZZO_IMAGE.tag, async () => {
+        const back = ['upgrade', RELEASE, releasedChart(FROM), '--reuse-values', '-n', NAMESPACE];
+        await cluster.helm('helm', ...back, MISSING);
+        await expectWaiting(/the new operator \S+ is not ready/);
+        expect(await readyTags()).toEqual([MEZZO_IMAGE.tag]);
+        await cluster.helm('helm', 'rollback', RELEASE, ...WAITING);
+      }),
     STEP_MS,
   );
 
@@ -107,7 +151,7 @@ realNodesSuite('on a full cluster with a backlog', () => {
         async () => (await uids('mezzo.dev/kept')).length > 0 || 'none',
       );
       const kept = await uids('mezzo.dev/kept');
-      await expectNoRestart(FROM, () => cluster.helm('helm', 'rollback', RELEASE, ...WAITING));
+      await expectNoRestart(FROM, () => cluster.helm('helm', 'rollback', RELEASE, '1', ...WAITING));
       expect([kept, []]).toContainEqual(await uids(`mezzo.dev/role=${ENDED.role}`));
     },
     STEP_MS,
@@ -128,9 +172,23 @@ realNodesSuite('on a full cluster with a backlog', () => {
         async () => (await podsOf('operator')).length === 1 || 'two',
       );
       await fill();
-      await expectNoRestart(MEZZO_IMAGE.tag, upgrade);
+      await expectNoRestart(MEZZO_IMAGE.tag, upgradeFromEarly);
     },
     STEP_MS,
+  );
+
+  test(
+    'an only replica stays for a missing image, and gives up its room to one that runs',
+    async () => {
+      const before = await jobs.runs();
+      await cluster.helm('helm', ...UPGRADE, '-n', NAMESPACE, MISSING);
+      await expectWaiting(/:missing has not run on/);
+      expect(await readyTags()).toEqual([MEZZO_IMAGE.tag]);
+      expect(await jobs.runs()).toMatchObject(before);
+      await expectNoRestart(FROM, () => cluster.helm('helm', 'rollback', RELEASE, '6', ...WAITING));
+      await expectNoRestart(MEZZO_IMAGE.tag, upgradeFromEarly);
+    },
+    2 * STEP_MS,
   );
 
   test(
@@ -157,6 +215,20 @@ realNodesSuite('on a full cluster with a backlog', () => {
         'them to go',
         60_000,
         async () => !(await names()).includes('mezzo-rollback') || 'they exist',
+      );
+    },
+    STEP_MS,
+  );
+
+  test(
+    'Helm tries the image before it upgrades an only replica of 0.5.0',
+    async () => {
+      await installRelease(cluster, '11a7ca72d', '--set=operator.replicas=1,console.enabled=false');
+      const failing = cluster.helm('helm', ...UPGRADE, '-n', NAMESPACE, MISSING, '--timeout=20s');
+      await expect(failing).rejects.toThrow('pre-upgrade hooks failed');
+      expect(await kubectl('get', 'deployments', '-o=wide')).not.toContain(':missing');
+      await expectNoRestart(MEZZO_IMAGE.tag, () =>
+        cluster.helm('helm', ...UPGRADE, ...WAITING, CURRENT),
       );
     },
     STEP_MS,

@@ -1,8 +1,11 @@
-{{/* The chart version and the image of the operator that this upgrade replaces, as YAML. Empty if Helm sees no cluster. */}}
+{{/* Describes the operator that this upgrade replaces, as YAML. Empty if Helm sees no cluster. */}}
 {{- define "mezzo.former" -}}
 {{- if .Release.IsUpgrade -}}
 {{- with lookup "apps/v1" "Deployment" .Release.Namespace (printf "%s-operator" (include "mezzo.fullname" .)) -}}
 version: {{ dig "metadata" "labels" "helm.sh/chart" "" . | regexFind `\d+\.\d+\.\d+` | quote }}
+uid: {{ .metadata.uid | quote }}
+account: {{ .spec.template.spec.serviceAccountName | quote }}
+isAlone: {{ and (eq (int .spec.replicas) 1) (gt (int (dig "status" "readyReplicas" 0 .)) 0) }}
 {{- range .spec.template.spec.containers }}
 {{- if eq .name "operator" }}
 image: {{ .image | quote }}

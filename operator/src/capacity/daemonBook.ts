@@ -3,6 +3,7 @@ import { keyOf } from '../../../common/model/keys.ts';
 import { fits, isEmpty, subtract, sumOf } from '../../../common/model/resources.ts';
 import { tolerates } from '../../../common/model/taints.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../common/schema/quantity.ts';
@@ -10,6 +11,7 @@ import type { Cache, CacheEvent } from '../runtime/cache.ts';
 import { agentOfPod, hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
+import { componentOf, isChartPod } from './chartPods.ts';
 import { hasEnded } from './ledger.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';
 
@@ -24,10 +26,20 @@ interface Sources {
   readonly nodes: Cache<Node>;
   readonly pods: Cache<Pod>;
   readonly clock: Clock;
+  /** The namespace of Mezzo's release. */
+  readonly namespace?: string | undefined;
+}
+
+/** A Pod that has just ended, and whose room is kept for its replacement. */
+interface Vacancy {
+  readonly pod: Pod;
+  /** The uids of its peers that were bound to the node at its end. None of them is its replacement. */
+  readonly peers: ReadonlySet<string | undefined>;
 }
 
 /**
  * Gives the Pods of DaemonSets their room before any task, because each can run on one node only.
+ * It also keeps the room of a stopped Pod of Mezzo's chart, until `OwnPods` has seen its replacement.
  * It derives fields in the caches: `awaitedNode` of a Pod, and `status.daemons` of a Node.
  * Does not: stop a task for such a Pod. The Pod gets the next room that becomes free on its node.
  */
@@ -35,8 +47,8 @@ export class DaemonBook {
   readonly #sources: Sources;
   /** The names of the nodes that have just become usable. */
   readonly #opening = new Set<string>();
-  /** The Pods of DaemonSets that have just ended, by node. */
-  readonly #ended = new Map<string, readonly Pod[]>();
+  /** By node. */
+  readonly #vacancies = new Map<string, readonly Vacancy[]>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -49,7 +61,7 @@ export class DaemonBook {
       const name = agentOfPod(pod);
       if (name === undefined) return;
       if (hasNode(pod)) this.#reviseDaemons(name);
-      if (daemonSetOf(pod) === undefined) return;
+      if (this.#kindOf(pod) === undefined) return;
       if (hasNode(pod) && isEnd(event)) this.#awaitReplacement(pod, name);
       sources.nodes.revise({ name }, this.withDaemons);
     });
@@ -68,13 +80,16 @@ export class DaemonBook {
   /** Returns the node with a current `status.daemons`; the same object if nothing changed. */
   readonly withDaemons = (node: Node): Node => {
     const { name } = node.metadata;
-    const isReplaced = (old: Pod): boolean =>
-      this.#sources.pods
-        .byIndex('node', name)
-        .some((pod) => daemonSetOf(pod) === daemonSetOf(old) && !hasEnded(pod));
-    const unreplaced = this.#ended.get(name)?.filter((pod) => !isReplaced(pod)) ?? [];
-    const [isOpening, held] = [this.#opening.has(name), sumOf(unreplaced.map(podRequests))];
-    const daemons = isOpening || !isEmpty(held) ? { isOpening, held } : undefined;
+    const vacancies = this.#vacancies.get(name) ?? [];
+    const isReplaced = ({ pod, peers }: Vacancy): boolean =>
+      this.#peersOf(pod, name).some(({ metadata }) => !peers.has(metadata.uid));
+    const held = sumOf(
+      vacancies.filter((old) => !isReplaced(old)).map(({ pod }) => podRequests(pod)),
+    );
+    const vacatedBy = vacancies.flatMap(({ pod }) => (daemonSetOf(pod) ? [] : componentOf(pod)));
+    const isOpening = this.#opening.has(name);
+    const isSet = isOpening || !isEmpty(held) || vacatedBy.length > 0;
+    const daemons = isSet ? { isOpening, held, vacatedBy } : undefined;
     if (equalJson(daemons, node.status?.daemons)) return node;
     const { daemons: _former, ...status } = node.status ?? {};
     return { ...node, status: daemons === undefined ? status : { ...status, daemons } };
@@ -102,16 +117,33 @@ export class DaemonBook {
       pods.revise(keyOf(pod), this.withAwaitedNode);
   }
 
+  /** A Pod and its replacement have the same kind. Returns undefined if no room is kept for the Pod. */
+  #kindOf(pod: Pod): string | undefined {
+    const { namespace } = this.#sources;
+    const isOwn = namespace !== undefined && isChartPod(pod, namespace) && controllerOf(pod);
+    return daemonSetOf(pod) ?? (isOwn ? componentOf(pod) : undefined);
+  }
+
+  /** Returns the Pods of the same kind that are charged to the node. */
+  #peersOf(pod: Pod, node: string): readonly Pod[] {
+    return this.#sources.pods
+      .byIndex('node', node)
+      .filter((other) => this.#kindOf(other) === this.#kindOf(pod) && !hasEnded(other));
+  }
+
   #awaitReplacement(pod: Pod, name: string): void {
     const { nodes, clock } = this.#sources;
-    const others = this.#ended
+    // A DaemonSet has one Pod on a node, so any other is the replacement.
+    const peers = daemonSetOf(pod) ? [] : this.#peersOf(pod, name).filter(hasNode);
+    const vacancy = { pod, peers: new Set(peers.map(({ metadata }) => metadata.uid)) };
+    const others = this.#vacancies
       .get(name)
-      ?.filter((other) => daemonSetOf(other) !== daemonSetOf(pod));
-    this.#ended.set(name, [...(others ?? []), pod]);
+      ?.filter((other) => this.#kindOf(other.pod) !== this.#kindOf(pod));
+    this.#vacancies.set(name, [...(others ?? []), vacancy]);
     clock.setTimer(REPLACEMENT_MS, () => {
-      const rest = this.#ended.get(name)?.filter((other) => other !== pod) ?? [];
-      if (rest.length === 0) this.#ended.delete(name);
-      else this.#ended.set(name, rest);
+      const rest = this.#vacancies.get(name)?.filter((other) => other !== vacancy) ?? [];
+      if (rest.length === 0) this.#vacancies.delete(name);
+      else this.#vacancies.set(name, rest);
       nodes.revise({ name }, this.withDaemons);
     });
   }

@@ -466,5 +466,6 @@ const worldSettingsOf = (config: OperatorOptions['config']) => ({
   canGrow: config.placeholders !== undefined,
   deviceResources: config.deviceResources,
   gangsOf: config.gangsOf,
+  namespace: config.namespace,
   topologyLevels: config.topologyLevels,
 });

@@ -61,6 +61,8 @@ export interface WatchesOptions extends Pick<World, 'canGrow' | 'gangsOf' | 'top
   readonly silentLimitMs: number;
   /** The resource of each DeviceClass. Devices are watched only if it has an entry. */
   readonly deviceResources?: Readonly<Record<string, string>>;
+  /** The namespace of Mezzo's release. */
+  readonly namespace?: string;
   readonly api: KubeApi;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -226,7 +228,7 @@ export class Watches {
     readonly pods: Cache<Pod>;
   } {
     const podCache = podCacheIn(() => this.world);
-    const { deviceResources: byClass = {}, log, clock } = this.#options;
+    const { deviceResources: byClass = {}, log, clock, namespace } = this.#options;
     let devices: DeviceBook | undefined;
     const nodes = this.#cache<Node>(NODES, {
       decode: (raw) =>
@@ -249,7 +251,7 @@ export class Watches {
         return devices?.withCharge(pod) ?? pod;
       },
     });
-    const daemons: DaemonBook = new DaemonBook({ nodes, pods, clock });
+    const daemons: DaemonBook = new DaemonBook({ nodes, pods, clock, namespace });
     if (Object.keys(byClass).length === 0) return { nodes, pools, pods, keptPods };
     devices = new DeviceBook({
       byClass,

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
@@ -90,19 +89,10 @@ describe.each(['helm', 'helm3'] as const)('%s', (program) => {
     }
   }, 120_000);
 
-  test("the guide's upgrade from 0.4.0 fails while no new operator is ready", async () => {
-    const guide = readFileSync(join(REPOSITORY, 'docs/guide/upgrade.md'), 'utf8');
-    const [, commands = ''] = /```sh\n(helm upgrade [^`]+)```/.exec(guide) ?? [];
-    const checks = commands.trim().split('\n').slice(1);
+  test('an upgrade from 0.4.0 with --wait fails while no new operator is ready', async () => {
     const values = '--set=guests.gate=none,guests.releaseAfterSeconds=never';
     await upgrade(program, releasedChart('12068233'), values);
-    const follow = async (): Promise<void> => {
-      await upgrade(program, CHART, values, '--wait', '--timeout=8s');
-      for (const line of checks) {
-        const args = line.replace('mezzo-system', program).split(' ').slice(1);
-        await run('kubectl', ...args, '--timeout=2s');
-      }
-    };
-    await expect(follow()).rejects.toThrow(/timed out waiting|deadline exceeded/);
+    const waiting = upgrade(program, CHART, values, '--wait', '--timeout=8s');
+    await expect(waiting).rejects.toThrow(/timed out waiting|deadline exceeded/);
   }, 120_000);
 });

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { FAILS_TO_START } from '../kubelet.ts';
-import { DaemonSet, type Deployment } from './controllers.ts';
+import { isMezzo } from '../podFacts.ts';
+import { DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { type GuestPlan, guestTemplate, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -125,4 +126,40 @@ test('a single operator stays if the new image ends soon after each start', asyn
     for (const pod of agent.running) agent.deletePod(pod);
   }
   expect(cluster.fewestOperators()).toBe(1);
+});
+
+test.each([
+  { component: 'operator', Owner: Deployment },
+  { component: 'journal', Owner: StatefulSet },
+])(
+  'no task gets the room of a stopped $component whose replacement comes late',
+  async ({ component, Owner }) => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    const plan = own(component, 'mezzo:1');
+    const part = await world.launch<Deployment | StatefulSet>(Owner, 'mezzo-system/own', 1, plan);
+    world.service('backlog', 'batch', 10, { cpus: 0.5, tier: 'preemptible' });
+    await world.until(() => world.runningTasks('backlog').length === 2);
+    const tasks = () => world.live.filter(isMezzo).map(({ metadata }) => metadata.uid);
+    const before = tasks();
+    part.scale(0);
+    await world.until(() => part.pods.length === 0, 40);
+    await world.pass(5);
+    expect(tasks()).toEqual(before);
+    part.scale(1);
+    await world.until(() => part.running.length === 1);
+    expect(tasks()).toEqual(before);
+    part.scale(0);
+    await world.until(() => world.runningTasks('backlog').length === 4, 50);
+  },
+);
+
+test('no task is evicted for a console while the rollout of the operator is unfinished', async () => {
+  const cluster = await fullCluster(1, SURGE);
+  const { world, operator } = cluster;
+  cluster.rollOut('mezzo:missing', MISSING);
+  await world.pass(5);
+  const web = world.run(Deployment, 'mezzo-system/web', 1, own('console', 'mezzo:missing'));
+  await world.pass(60);
+  expect([operator.running.length, web.running.length]).toEqual([1, 0]);
+  cluster.expectSameTasks();
 });

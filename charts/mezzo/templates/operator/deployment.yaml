@@ -18,7 +18,8 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      {{- if gt (int .Values.operator.replicas) 1 }}
+      {{- /* A leader of 0.1.0 to 0.4.0 would give the room of a stopped replica to waiting tasks. */}}
+      {{- if and (gt (int .Values.operator.replicas) 1) (not (include "mezzo.former.isEarly" .)) }}
       # A new replica takes the room of an old one while another leads, so an upgrade needs no free room.
       maxSurge: 0
       maxUnavailable: 1

@@ -2,7 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { componentOf, isChartPod } from '../../capacity/chartPods.ts';
 import { daemonSetOf, hasOtherObstacle } from '../../capacity/daemonBook.ts';
@@ -18,7 +18,7 @@ import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { Evictions } from '../evictions/evictVictims.ts';
 import { gatherPreemption } from '../passes/gatherPreemption.ts';
 import type { PlanTools } from '../passes/planTools.ts';
-import { isOfEarlyChart, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
+import { awaitsOldOperator, isOfEarlyChart, isReplacing, stepOwnRollouts } from './ownRollouts.ts';
 import { ProvenImages } from './provenImages.ts';
 
 export interface OwnPodOptions {
@@ -67,10 +67,21 @@ export class OwnPods {
     }
     const from = this.#next < waiting.length ? this.#next : 0;
     this.#next = from + MAX_PODS_PER_PASS;
-    // The releases up to 0.4.0 evicted nothing for their Pods. Nor does a rollback to them.
     await tryEach(waiting.slice(from, this.#next), (pod) =>
-      this.#makeRoom(pod, !rollouts.has(pod.metadata.name) && !isOfEarlyChart(pod)),
+      this.#makeRoom(pod, !rollouts.has(pod.metadata.name) && this.#mayEvictFor(pod)),
     );
+  }
+
+  #mayEvictFor(pod: Pod): boolean {
+    // The releases up to 0.4.0 evicted nothing for their Pods. Nor does a rollback to them.
+    if (isOfEarlyChart(pod) || awaitsOldOperator(this.#tools, pod)) return false;
+    // The room that is kept for a replacement looks used, but kube-scheduler may give it to this Pod.
+    return this.#vacatedNodes().length === 0;
+  }
+
+  /** Returns the nodes on which one of the chart's Pods has just ended. */
+  #vacatedNodes(): readonly Node[] {
+    return this.#tools.world.nodes.list().filter(({ status }) => status?.daemons?.vacatedBy.length);
   }
 
   #ownAmong(index: typeof UNSCHEDULABLE | typeof TERMINATING): readonly Pod[] {
@@ -107,15 +118,20 @@ export class OwnPods {
     await new Evictions(tools, { key: group.jobKey, object: pod }).run([order]);
   }
 
-  /** Returns an open node on which a Pod of the same component is ending, as in an upgrade. */
+  /** Returns an open node on which a Pod of the same component is ending or has just ended. */
   #nodeOfPredecessor(pod: Pod): string | undefined {
     if (daemonSetOf(pod) !== undefined) return undefined;
     const { world, clock } = this.#tools;
-    return this.#ownAmong(TERMINATING)
+    const ending = this.#ownAmong(TERMINATING)
       .filter((old) => componentOf(old) === componentOf(pod))
       .filter((old) => !isStuckTerminating(old, clock.nowMs()))
-      .flatMap(({ spec }) => world.nodes.get({ name: spec.nodeName ?? '' }) ?? [])
-      .find((node) => tolerates(pod.spec.tolerations ?? [], taintsOf(node)))?.metadata.name;
+      .flatMap(({ spec }) => world.nodes.get({ name: spec.nodeName ?? '' }) ?? []);
+    const vacated = this.#vacatedNodes().filter(({ status }) =>
+      status?.daemons?.vacatedBy.includes(componentOf(pod)),
+    );
+    return [...ending, ...vacated].find((node) =>
+      tolerates(pod.spec.tolerations ?? [], taintsOf(node)),
+    )?.metadata.name;
   }
 
   #charge(pod: Pod, awaitedNode: string | undefined): void {

@@ -70,6 +70,23 @@ export async function stepOwnRollouts(
   return rollouts;
 }
 
+/**
+ * True for a watchdog or console while operators of two ReplicaSets exist. The new
+ * operator may have taken its room, and the old operator's room then comes free for it.
+ */
+export function awaitsOldOperator(
+  { world, clock }: Pick<Tools, 'world' | 'clock'>,
+  pod: Pod,
+): boolean {
+  if (componentOf(pod) === 'operator' || !DEPLOYMENTS.includes(componentOf(pod))) return false;
+  const operators = world.pods
+    .list()
+    .filter(({ metadata }) => metadata.namespace === pod.metadata.namespace)
+    .filter((other) => componentOf(other) === 'operator' && !hasEnded(other))
+    .filter((other) => !isStuckTerminating(other, clock.nowMs()));
+  return new Set(operators.map(setOf)).size > 1;
+}
+
 export const isReplacing = (rollouts: ReadonlyMap<string, OwnRollout>): boolean =>
   [...rollouts.values()].some(({ kind }) => kind === 'inherit');
 
