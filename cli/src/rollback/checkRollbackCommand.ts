@@ -1,34 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import { load } from 'js-yaml';
-import { LABEL } from '../../../common/model/labels.ts';
-import { GROUP } from '../../../common/schema/apiGroup.ts';
 import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
-import {
-  EARLIER_RELEASES,
-  type EarlierRelease,
-  findRelease,
-  SHARED_VERSION,
-  SHARING_RELEASES,
-} from '../earlierReleases.ts';
+import { EARLIER_RELEASES, type EarlierRelease, findRelease } from '../earlierReleases.ts';
+import type { Unread } from '../inventory/unread.ts';
 import { packageFile } from '../packageFile.ts';
-import { type Column, formatTable } from '../table.ts';
-import { wrap } from '../terminal.ts';
-import {
-  type ClusterObject,
-  decideHarms,
-  type Harm,
-  type InstalledCrd,
-  REASONS,
-  type Revision,
-} from './decideHarms.ts';
+import { cautionsFor } from './cautions.ts';
+import { type ClusterObject, decideHarms, type Harm } from './decideHarms.ts';
+import { decideStops } from './decideStops.ts';
+import { describeAnswer } from './describeAnswer.ts';
+import { gatherFacts } from './gatherFacts.ts';
 import type { ReleasedFields } from './releasedFields.ts';
-
-const COLUMNS: readonly Column<Harm>[] = [
-  ['KIND', ({ kind }) => kind],
-  ['NAME', ({ namespace, name }) => (namespace === undefined ? name : `${namespace}/${name}`)],
-  ['HARM', ({ reason }) => reason],
-  ['FIELDS', ({ fields }) => fields.join(', '), 'text'],
-];
 
 function releaseNamed(name: string): EarlierRelease {
   const found = findRelease(name);
@@ -43,46 +24,33 @@ export async function readRelease(name: string): Promise<ReleasedFields> {
   return load(await readFile(file, 'utf8')) as ReleasedFields;
 }
 
-/** What the user must check for an early release, because the cluster's objects do not show it. */
-const cautionsFor = ({ version, commit, sign }: EarlierRelease): readonly string[] =>
-  sign === undefined
-    ? []
-    : [
-        `The releases ${SHARING_RELEASES} all call themselves ${SHARED_VERSION}, also in helm history. This answer is for ${version} (${commit}), whose CRDs have ${sign}; compare that with helm get manifest --revision N.`,
-        'On a full cluster, delete the Deployment of the operator just before this rollback, or tasks are evicted to make room; see docs/reference/early-releases.md.',
-      ];
+const asHarm = ({ what, why, remedy }: Unread): Harm => ({
+  kind: 'List',
+  name: what,
+  reason: 'NotRead',
+  fields: [],
+  effect: 'the check lacks these objects, so a rollback may do harm that is not listed',
+  remedy,
+  isKnown: false,
+  why,
+});
 
-async function checkRollback({ cluster, args: [name = ''], style }: Call): Promise<Answer> {
-  const release = await readRelease(name);
-  const installed = await cluster.list<InstalledCrd>('customresourcedefinitions');
-  const crds = installed.filter(({ spec }) => spec.group === GROUP);
-  if (crds.length === 0)
-    throw new Error('Mezzo is not installed on this cluster; use --context to select another one');
-  const kinds = crds.map(({ metadata }) => metadata.name).join(',');
-  const [revisions, ...lists] = await Promise.all([
-    cluster.list<Revision>('controllerrevisions', '--all-namespaces', `--selector=${LABEL.jobUid}`),
-    cluster.list<ClusterObject>(`${kinds},namespaces`, '--all-namespaces'),
-    cluster.list<ClusterObject>('pods', '--all-namespaces', '--field-selector=spec.nodeName='),
-  ]);
-  const harms = decideHarms({ release, crds, revisions, objects: lists.flat() });
-  const named = releaseNamed(name);
-  const cautions = cautionsFor(named);
+async function checkRollback({ cluster, args: [name = ''], style, now }: Call): Promise<Answer> {
+  const [named, release] = [releaseNamed(name), await readRelease(name)];
+  const facts = await gatherFacts(cluster, now.getTime());
+  const objects = [...facts.objects, ...(facts.pods as readonly object[] as ClusterObject[])];
+  const harms = [
+    ...decideHarms({ ...facts, release, objects }),
+    ...decideStops(facts, named.version),
+    ...facts.unread.map(asHarm),
+  ];
+  const cautions = cautionsFor(named, facts);
   const data = { release: name, version: named.version, harms, cautions };
-  const paragraph = (...lines: readonly string[]): string =>
-    lines.flatMap((line) => wrap(line, style?.width ?? Infinity)).join('\n');
-  const failed = harms.length > 0;
-  const verdict = failed
-    ? formatTable(COLUMNS, harms, style)
-    : `${named.version} knows every kind and setting that this cluster uses`;
-  const advice = [...new Set(harms.map(({ reason }) => reason))].map((reason) =>
-    paragraph(`${reason}: ${REASONS[reason].effect}`, `Remedy: ${REASONS[reason].remedy}`),
-  );
-  const text = [verdict, ...advice, ...cautions.map((line) => paragraph(line))].join('\n\n');
-  return { text, data, failed };
+  return { text: describeAnswer(data, style), data, failed: harms.length > 0 };
 }
 
 export const CHECK_ROLLBACK_COMMAND: CommandEntry = {
   usage: 'check-rollback <release>',
-  does: 'lists what a rollback of Mezzo to an earlier release, such as 0.4.0, would harm, with remedies; exits with 1 if there is anything',
+  does: 'lists the objects and running tasks that a rollback of Mezzo to an earlier release, such as 0.5.0, would or might harm, with remedies; exits with 1 if there are any',
   run: checkRollback,
 };

@@ -6,12 +6,14 @@ import {
 import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../objects.ts';
 import { compareFields, type Mismatch } from './compareFields.ts';
+import { subjectOf } from './facts.ts';
 import type { ReleasedFields } from './releasedFields.ts';
 
 export interface InstalledCrd extends KubeObject {
   readonly spec: {
     readonly group: string;
-    readonly names: { readonly kind: string };
+    readonly names: { readonly kind: string; readonly plural: string };
+    readonly scope: string;
   };
 }
 
@@ -38,7 +40,7 @@ export interface RollbackFacts {
 }
 
 /** The ways in which a rollback harms an object, the worst first. */
-export const REASONS = {
+const REASONS = {
   ObjectDeleted: {
     effect:
       'the release lacks this kind, and Helm deletes its CRD, the object and all that it owns',
@@ -87,30 +89,35 @@ export const REASONS = {
   },
 } as const;
 
-export type Reason = keyof typeof REASONS;
+type Reason = keyof typeof REASONS;
 
 export interface Harm {
   readonly kind: string;
   readonly namespace?: string;
   readonly name: string;
-  readonly reason: Reason;
+  readonly reason: string;
   readonly fields: readonly string[];
   readonly effect: string;
   readonly remedy: string;
+  /** False if the command cannot know whether the harm will happen. */
+  readonly isKnown: boolean;
+  /** Why the object is listed, if no field is the cause. */
+  readonly why?: string;
+  /** The names of the running Pods that are affected, if no field is the cause. */
+  readonly tasks?: readonly string[];
 }
 
 type Finding = readonly [reason: Reason, field?: string];
 
-/** Lists what a rollback would harm: one entry for each object and reason, in the order of `REASONS`. */
+/** Lists the objects with kinds or settings that a release lacks: one entry for each object and reason. */
 export function decideHarms(facts: RollbackFacts): readonly Harm[] {
   const findings = facts.objects.map((object) => ({ object, found: findingsOf(object, facts) }));
   return (Object.keys(REASONS) as Reason[]).flatMap((reason) =>
-    findings.flatMap(({ object: { kind, metadata }, found }) => {
+    findings.flatMap(({ object, found }) => {
       const own = found.filter(([its]) => its === reason);
       if (own.length === 0) return [];
-      const { namespace, name } = metadata;
       const fields = [...new Set(own.flatMap(([, field]) => field ?? []))];
-      return { kind, ...(namespace && { namespace }), name, reason, fields, ...REASONS[reason] };
+      return { ...subjectOf(object), reason, fields, ...REASONS[reason], isKnown: true };
     }),
   );
 }
