@@ -15,8 +15,10 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { HalfLives } from '../allocator/sharingAt.ts';
 import type { RoleSpec } from '../allocator/types.ts';
+import { versionsIn } from '../runtime/cache.ts';
 import type { World } from '../runtime/world.ts';
 import { liveTaskOf } from './ledger.ts';
+import { isInOtherPool } from './poolBook.ts';
 import { DEFAULT_ROLE } from './roleTable.ts';
 import { taskChanges } from './taskChanges.ts';
 
@@ -108,7 +110,7 @@ export class Accounts {
  * Tracks the resources that the tasks of roles and jobs hold, and have held recently.
  * An account has the half-life of the level where it competes: a subtree its parent's, and a role's
  * own tasks that role's. Only the accounts of levels with a half-life survive a restart.
- * Does not: follow a task's node into another pool.
+ * A task counts in the present pool of its node, or in the last one if the node is gone.
  */
 export class PastUse {
   /** Accounts by pool and role path. `subtrees` includes the roles below; `roles` does not. */
@@ -131,6 +133,15 @@ export class PastUse {
     taskChanges(pods, 'charge').subscribe(({ before, after }) => {
       this.#charge(before, -1);
       this.#charge(after, 1);
+    });
+    // This also happens at the operator's start, which may read Pods before their nodes or the Pools.
+    nodes.subscribe((event) => {
+      const [before, now] = versionsIn(event);
+      if (now === undefined || !isInOtherPool(before, now)) return;
+      for (const pod of pods.byIndex('node', now.metadata.name)) {
+        this.#charge(pod, -1);
+        this.#charge(pod, 1);
+      }
     });
   }
 
