@@ -39,6 +39,8 @@ export async function installRelease(
   const kubectl = await kubectlFor(cluster.kubeconfigPath, assets);
   const flags = [
     `--set=operator.defaultTaskImage=${BUSYBOX_IMAGE}`,
+    // The CRDs and the gate are installed apart, so the release must not list their policies.
+    '--set=crds.enabled=false,guests.gate=none',
     ...TEMPLATES.map((path) => `--show-only=${path}`),
   ];
   const [rendered] = await Promise.all([

@@ -86,6 +86,13 @@ export const HEALTHY: Basics & Facts = {
   },
   crds: [{ name: 'roles.mezzo.dev', isInstalled: true, lacks: [] }],
   parts: [part('operator')],
+  listed: {
+    contents: {
+      crds: ['roles.mezzo.dev'],
+      gate: 'blue-gate',
+      policies: ['blue-pod-rules', 'blue-jobs'],
+    },
+  },
   gates: [{ name: 'blue-gate', isComplete: true }],
   policies: 'pod-rules bindings evictions jobs'
     .split(' ')

@@ -5,6 +5,7 @@ import { describeReport } from '../../cli/src/doctor/describeReport.ts';
 import type { Facts } from '../../cli/src/doctor/facts.ts';
 import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
+import { contentsOf } from '../../cli/src/doctor/releaseContents.ts';
 import { suggestPool } from '../../common/model/pools.ts';
 import { BATCH_JOBS } from '../../common/schema/kubeKinds.ts';
 import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
@@ -379,8 +380,27 @@ test("takes an older release's policies for pod-rules only if it has all of them
   const policies = 'admission bindings evictions exemptions guests jobs task-metadata task-pods'
     .split(' ')
     .map((name) => ({ name: `blue-${name}`, isComplete: true }));
-  expect(reportOn({ policies }).findings).toEqual([]);
-  expect(describeReport(reportOn({ policies: policies.slice(1) }))).toContain('pod-rules');
+  expect(reportOn({ listed: {}, policies }).findings).toEqual([]);
+  expect(reportOn({ listed: {} }).findings).toEqual([]);
+  expect(describeReport(reportOn({ listed: {}, policies: policies.slice(1) }))).toContain(
+    'pod-rules',
+  );
+});
+
+test('expects the policies that a later release lists, whatever their names', () => {
+  const contents = { crds: [], gate: 'blue-door', policies: ['blue-one', 'blue-two'] };
+  const annotations = { 'mezzo.dev/contents': JSON.stringify({ ...contents, later: 1 }) };
+  const listed = { contents: contentsOf([{ name: 'other' }, { name: 'blue', annotations }]) };
+  const policies = contents.policies.map((name) => ({ name, isComplete: true }));
+  expect(reportOn({ listed, policies }).findings).toEqual([]);
+  expect(reportOn({ listed, policies: policies.slice(1) }).findings).toMatchObject([
+    { check: 'PolicyMissing', cases: [{ where: 'blue-one' }] },
+  ]);
+});
+
+test.each(['', 'null', '{"policies":[]}'])('does not guess from the damaged list %j', (text) => {
+  const annotations = { 'mezzo.dev/contents': text };
+  expect(() => contentsOf([{ name: 'blue', annotations }])).toThrow('of blue is damaged');
 });
 
 test('says how to bring back an operator that is scaled to 0', () => {

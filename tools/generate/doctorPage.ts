@@ -24,6 +24,7 @@ serious UnknownRole: Namespaces name a role that they cannot use. If they are ad
 A finding shows three cases; \`-o wide\` and \`-o json\` have all. Run the printed \`helm\` commands in a checkout of the installed version.
 
 The command lists Pods, Deployments, StatefulSets, events, [signs of an autoscaler](other-programs.md#node-autoscalers), RBAC rules, admission policies and Mezzo's objects in the whole cluster, and [calls the operator](../concepts/access.md). It reads no Secret.
+It expects the CRDs, policies and gate that the installed release lists in the annotation \`mezzo.dev/contents\` of the operator's ClusterRoleBinding and FlowSchema. The releases up to 0.5.0 have no such list, so there it misses a deleted policy unless that is one of the main ones.
 If a permission is missing or the operator is down, it names the checks that could not run, and exits with 1 if one of them is serious.`;
 
 const ADMISSION = `## Before you admit a namespace

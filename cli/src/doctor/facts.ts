@@ -8,6 +8,7 @@ import type { PodRecord } from '../inventory/podRecord.ts';
 import type { Condition, KubeObject } from '../objects.ts';
 import type { ResourceUsage } from '../top/use.ts';
 import type { Grant } from './rbac.ts';
+import type { Contents } from './releaseContents.ts';
 
 export type Metadata = KubeObject['metadata'];
 
@@ -123,12 +124,14 @@ export interface Basics {
 /** The facts that may be unavailable. */
 export interface Facts {
   readonly releases: readonly Release[];
+  /** What the release says that it needs. The releases up to 0.5.0 say nothing. */
+  readonly listed: { readonly contents?: Contents | undefined };
   /** The namespaces in which a Lease `mezzo-operator` is being renewed. */
   readonly leaders: readonly string[];
   /** Available only while an operator leads, and so keeps the statuses current. */
   readonly statuses: 'current';
   readonly health: OperatorHealth;
-  /** The CRDs that this command knows. `lacks` has the paths of missing fields. */
+  /** The CRDs that the release needs. `lacks` has the paths of missing fields that this command knows. */
   readonly crds: readonly {
     readonly name: string;
     readonly isInstalled: boolean;

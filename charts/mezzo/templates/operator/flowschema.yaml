@@ -7,6 +7,8 @@ metadata:
   name: {{ include "mezzo.clusterName" . }}-leader-election
   labels:
     {{- include "mezzo.labels" (dict "root" . "component" "operator") | nindent 4 }}
+  annotations:
+    {{- include "mezzo.contents" . | nindent 4 }}
 spec:
   priorityLevelConfiguration:
     name: leader-election

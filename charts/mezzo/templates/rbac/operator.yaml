@@ -140,6 +140,8 @@ metadata:
   name: {{ $cluster }}-operator
   labels:
     {{- $labels | nindent 4 }}
+  annotations:
+    {{- include "mezzo.contents" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole

@@ -2,23 +2,11 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { type Case, type Check, check, inRelease, upgradeCommand } from '../check.ts';
 import type { Basics, Facts } from '../facts.ts';
 import { allows, type Grant, grantsOfUsers, type Request, subjectTitle } from '../rbac.ts';
+import { absentPolicies } from '../releaseContents.ts';
 import { createPodsIn, limitedTenants, operatorMay, tenantsOf } from '../tenants.ts';
 import { RESOURCE_QUOTA_CHECKS } from './resourceQuotas.ts';
 
 const WRITE = ['create', 'update', 'patch'];
-/** The policies on which the guarantees of SECURITY.md rest, without the release's prefix. */
-const ESSENTIAL_POLICIES = ['bindings', 'evictions', 'jobs'];
-/** The release 0.4.0 has these instead of `pod-rules`. */
-const SEPARATE_POD_POLICIES = ['admission', 'exemptions', 'guests', 'task-metadata', 'task-pods'];
-
-function missingPolicies(policies: Facts['policies']): readonly string[] {
-  const lacks = (suffix: string): boolean =>
-    !policies.some(
-      ({ name }) => name.endsWith(`-${suffix}`) && !name.endsWith('-system-evictions'),
-    );
-  const forPods = SEPARATE_POD_POLICIES.some(lacks) ? ['pod-rules'] : [];
-  return [...ESSENTIAL_POLICIES, ...forPods].filter(lacks);
-}
 
 type UserFacts = Basics & Pick<Facts, 'grants' | 'namespaces' | 'roles'>;
 
@@ -53,10 +41,10 @@ export const SECURITY_CHECKS: readonly Check[] = [
     problem:
       "Admission policies of the chart, or their bindings, are missing. They keep users from forging tasks and admissions, and confine the operator's account.",
     remedy: 'Upgrade the release, with `admissionPolicy.enabled=true`.',
-    needs: ['policies'],
-    find: ({ policies, release }) =>
+    needs: ['listed', 'policies'],
+    find: ({ listed, policies, release }) =>
       [
-        ...missingPolicies(policies),
+        ...absentPolicies(listed.contents, policies),
         ...policies.flatMap(({ name, isComplete }) => (isComplete ? [] : name)),
       ].map((where) => ({ where, command: upgradeCommand(release) })),
   }),

@@ -29,29 +29,36 @@ function missingFields(known: Schema, installed: Schema): readonly string[] {
   });
 }
 
-/** Compares the cluster's CRDs with those of this package. CRDs applied by hand have no version label. */
-export async function gatherCrds(cluster: Cluster): Promise<Facts['crds']> {
+/**
+ * Compares the CRDs that a release needs with those of this package, because CRDs applied by hand have
+ * no version label. Without `needed`, the release needs all that this package has.
+ */
+export async function gatherCrds(
+  cluster: Cluster,
+  needed?: readonly string[],
+): Promise<Facts['crds']> {
   const files = (await readdir(packageFile('crds'))).filter((file) => file.endsWith('.yaml'));
   const known = await Promise.all(
     files.map(async (file) => load(await readFile(packageFile(`crds/${file}`), 'utf8')) as Crd),
   );
+  const names = needed ?? known.map(({ metadata }) => metadata.name);
   const installed = await cluster
-    .find<Crd>(...known.map(({ metadata }) => `customresourcedefinitions/${metadata.name}`))
+    .find<Crd>(...names.map((name) => `customresourcedefinitions/${name}`))
     .catch((error: unknown) => {
       // kubectl repeats its error for each name.
       throw new Error(`could not read the CRDs: ${errorMessage(error).split('\n')[0]}`, {
         cause: error,
       });
     });
-  return known.map((crd) => {
-    const { name } = crd.metadata;
+  return names.map((name) => {
+    const crd = known.find(({ metadata }) => metadata.name === name);
     const found = installed.find(
       ({ metadata }) => metadata.name === name && !metadata.deletionTimestamp,
     );
     return {
       name,
       isInstalled: found !== undefined,
-      lacks: found ? missingFields(schemaOf(crd), schemaOf(found)) : [],
+      lacks: crd && found ? missingFields(schemaOf(crd), schemaOf(found)) : [],
     };
   });
 }

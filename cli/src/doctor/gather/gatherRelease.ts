@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { LEASES } from '../../../../common/schema/kubeKinds.ts';
 import type { KubeObject } from '../../objects.ts';
-import type { Facts, Part, Policy, Release } from '../facts.ts';
+import type { Facts, Metadata, Part, Policy, Release } from '../facts.ts';
 import type { Subject } from '../rbac.ts';
+import { type Contents, contentsOf, isGateOf } from '../releaseContents.ts';
 import { kindOf, type List } from './lister.ts';
 
 const COMPONENT = 'app.kubernetes.io/component';
@@ -33,30 +34,44 @@ interface WithAccount extends KubeObject {
   };
 }
 
-function releaseOf(object: WithAccount): Release | undefined {
+/** An object that shows that a release is installed. */
+export interface Sign {
+  readonly release: Release;
+  readonly metadata: Metadata;
+}
+
+function signOf(object: WithAccount): Sign | undefined {
   const { metadata, spec, subjects } = object;
   const { name: account, namespace } =
     subjects?.[0] ?? spec?.rules?.[0]?.subjects[0]?.serviceAccount ?? {};
   return isOfChart(object) && namespace
-    ? { namespace, name: metadata.labels?.[INSTANCE], account }
+    ? { release: { namespace, name: metadata.labels?.[INSTANCE], account }, metadata }
     : undefined;
 }
 
 /** Finds releases by objects that outlive their namespace, and that tenants cannot forge. */
-export async function gatherReleases(list: List): Promise<readonly Release[]> {
+export async function gatherSigns(list: List): Promise<readonly Sign[]> {
   const kinds = [
     kindOf('rbac.authorization.k8s.io', 'clusterrolebindings'),
     kindOf('flowcontrol.apiserver.k8s.io', 'flowschemas'),
   ];
   const found = await Promise.all(
-    kinds.map((kind) => list(kind, { labelSelector: `${COMPONENT}=operator` }, releaseOf)),
+    kinds.map((kind) => list(kind, { labelSelector: `${COMPONENT}=operator` }, signOf)),
   );
-  return [
-    ...new Map(
-      found.flat().map((release) => [`${release.namespace}/${release.name}`, release]),
-    ).values(),
-  ];
+  return found.flat();
 }
+
+const keyOf = ({ namespace, name }: Release): string => `${namespace}/${name}`;
+
+export const releasesOf = (signs: readonly Sign[]): readonly Release[] => [
+  ...new Map(signs.map(({ release }) => [keyOf(release), release])).values(),
+];
+
+export const listedBy = (release: Release, signs: readonly Sign[]): Facts['listed'] => ({
+  contents: contentsOf(
+    signs.flatMap((sign) => (keyOf(sign.release) === keyOf(release) ? sign.metadata : [])),
+  ),
+});
 
 interface Lease extends KubeObject {
   readonly spec?: {
@@ -133,7 +148,11 @@ interface Webhooks extends KubeObject {
   readonly webhooks?: readonly { readonly clientConfig: { readonly caBundle?: string } }[];
 }
 
-export async function gatherGates(list: List, release: Release): Promise<Facts['gates']> {
+export async function gatherGates(
+  list: List,
+  release: Release,
+  contents: Contents | undefined,
+): Promise<Facts['gates']> {
   const [configurations, ...policies] = await Promise.all([
     list<Webhooks>(kindOf(ADMISSION, 'mutatingwebhookconfigurations'), {}, ownedBy(release)),
     ...['v1', 'v1beta1'].map((version) =>
@@ -144,7 +163,7 @@ export async function gatherGates(list: List, release: Release): Promise<Facts['
     const expiresMs = expiryOf(webhook?.clientConfig.caBundle);
     return { name, isComplete: expiresMs !== undefined, expiresMs };
   });
-  return [...webhooks, ...policies.flat()].filter(({ name }) => name.endsWith('-gate'));
+  return [...webhooks, ...policies.flat()].filter(({ name }) => isGateOf(contents, name));
 }
 
 /** Returns when the last certificate of a bundle expires; undefined if it has no readable one. */

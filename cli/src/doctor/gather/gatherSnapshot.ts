@@ -36,7 +36,9 @@ import {
   gatherLeaders,
   gatherParts,
   gatherPolicies,
-  gatherReleases,
+  gatherSigns,
+  listedBy,
+  releasesOf,
 } from './gatherRelease.ts';
 import { kindOf, type List, listerOf } from './lister.ts';
 
@@ -65,7 +67,8 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
   // Fails once if there is no cluster, and logs in once before the concurrent reads.
   await inventory.list(NAMESPACES, () => undefined, { fieldSelector: 'metadata.name=default' });
   const [list, nowMs] = [listerOf(inventory), call.now.getTime()];
-  const [releases, leaders] = [gatherReleases(list), gatherLeaders(list, nowMs)];
+  const signs = gatherSigns(list);
+  const [releases, leaders] = [signs.then(releasesOf), gatherLeaders(list, nowMs)];
   const release = await chooseRelease(
     call,
     ...(await Promise.all([orNone(releases), orNone(leaders)])),
@@ -79,15 +82,17 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     if (namespaces.includes(release.namespace)) return 'current' as const;
     throw new Error(`no operator leads in namespace ${release.namespace}`);
   });
+  const listed = signs.then((all) => listedBy(release, all));
   const setUp = readSetUp(list, release, podsOf);
   const reads: Reads = {
     releases,
+    listed,
     leaders: located,
     statuses,
     health: statuses.then(() => askLeader<OperatorHealth>(call, release, HEALTH_PATH)),
-    crds: gatherCrds(call.cluster),
+    crds: listed.then(({ contents }) => gatherCrds(call.cluster, contents?.crds)),
     parts: releases.then(() => gatherParts(list, release)),
-    gates: gatherGates(list, release),
+    gates: listed.then(({ contents }) => gatherGates(list, release, contents)),
     policies: gatherPolicies(list, release),
     areCallersNamed: gatherCallersNamed(list, release),
     grants: releases.then(() => gatherGrants(list)),
