@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { glob, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -6,7 +6,9 @@ import { promisify } from 'node:util';
 import { brotliCompress, constants, gzip } from 'node:zlib';
 import { build } from 'esbuild';
 import { pack } from 'tar-stream';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { bundle } from '../../images/bundle.ts';
+import { writeBundles } from '../../images/bundler.mjs';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { answersOver } from './answers.ts';
 import { commandLines } from './commandLines.ts';
@@ -18,13 +20,14 @@ import { isRelease, RELEASES } from './release.ts';
 
 type Files = readonly (readonly [path: string, content: Buffer])[];
 
-/** The programs of the image, small enough for the repository. */
-async function programs(): Promise<Files> {
+/** Returns the bundles that `write` puts into a folder, small enough for the repository. */
+async function minified(write: (folder: string) => Promise<unknown>): Promise<Files> {
   const scratch = await mkdtemp(join(tmpdir(), 'mezzo-release-'));
   try {
-    const bundles = await bundle(scratch);
+    await write(scratch);
+    const names = (await readdir(scratch)).filter((file) => file.endsWith('.mjs'));
     await build({
-      entryPoints: bundles.map(({ path }) => path),
+      entryPoints: names.map((file) => join(scratch, file)),
       outdir: scratch,
       outExtension: { '.js': '.mjs' },
       allowOverwrite: true,
@@ -36,12 +39,30 @@ async function programs(): Promise<Files> {
       legalComments: 'none',
       logLevel: 'error',
     });
-    return await Promise.all(
-      bundles.map(async ({ program, path }) => [`${program}.mjs`, await readFile(path)] as const),
-    );
+    return await filesIn(scratch, names);
   } finally {
     await rm(scratch, { recursive: true });
   }
+}
+
+const filesIn = (folder: string, paths: readonly string[]): Promise<Files> =>
+  Promise.all(paths.map(async (path) => [path, await readFile(join(folder, path))] as const));
+
+/** What `cli/mezzo.mjs` does in an installed package. */
+const LAUNCHER =
+  "import { main } from './main.mjs';\nprocess.exitCode = await main(process.argv);\n";
+
+/** The command and the client, with the files that the command reads. */
+async function npmPackage(): Promise<Files> {
+  const sources = { main: 'cli/main.ts', client: 'client/index.ts' };
+  const data = await Array.fromAsync(glob('{crds,cli/releases}/*.yaml', { cwd: REPOSITORY }));
+  const manifest = { name: 'mezzo', version: programVersion(), type: 'module' };
+  return [
+    ...(await minified((folder) => writeBundles(folder, sources))),
+    ...(await filesIn(REPOSITORY, data)),
+    ['mezzo.mjs', Buffer.from(LAUNCHER)],
+    ['package.json', Buffer.from(JSON.stringify(manifest))],
+  ];
 }
 
 async function chart(): Promise<Files> {
@@ -76,7 +97,10 @@ const kept = {
   'answers.json': Buffer.from(`${JSON.stringify(answers, null, 2)}\n`),
   'commands.json': Buffer.from(`${JSON.stringify(commandLines(), null, 2)}\n`),
   'metrics.json': Buffer.from(`${JSON.stringify(metricLines(), null, 2)}\n`),
-  'programs.tar.br': await promisify(brotliCompress)(await tarOf(await programs()), { params }),
+  'programs.tar.br': await promisify(brotliCompress)(await tarOf(await minified(bundle)), {
+    params,
+  }),
+  'package.tar.br': await promisify(brotliCompress)(await tarOf(await npmPackage()), { params }),
   'chart.tgz': await promisify(gzip)(await tarOf(await chart()), { level: 9 }),
 };
 for (const [file, bytes] of Object.entries(kept)) {

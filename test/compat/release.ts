@@ -1,5 +1,5 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip } from 'node:zlib';
@@ -11,6 +11,9 @@ import type { AllAnswers } from './asking.ts';
 /** The releases, oldest first. README.md says how to add the next. */
 export const RELEASES = ['2b77a2c', 'd61e1363', '8c42a8d9', '12068233', '11a7ca72d'] as const;
 export type Release = (typeof RELEASES)[number];
+
+/** The release that today's code follows. */
+export const LAST_RELEASE: Release = RELEASES.at(-1) ?? RELEASES[0];
 
 export const isRelease = (name: unknown): name is Release =>
   RELEASES.some((release) => release === name);
@@ -61,6 +64,18 @@ export async function writeReleasedPrograms(
       return { program: name.replace(/\.mjs$/, '') as Program, path };
     }),
   );
+}
+
+/**
+ * Writes the release's npm package into a folder: `mezzo.mjs` is its command and `client.mjs` its
+ * `mezzo/client`, each in one file. Programs in the same folder read their version from it.
+ */
+export async function writeReleasedPackage(release: Release, folder: string): Promise<void> {
+  const packed = await readFile(releasedFile(release, 'package.tar.br'));
+  for (const [name, content] of await unpacked(await promisify(brotliDecompress)(packed))) {
+    await mkdir(dirname(join(folder, name)), { recursive: true });
+    await writeFile(join(folder, name), content);
+  }
 }
 
 /** The responses of the programs over the stored objects. */

@@ -1,4 +1,5 @@
 import { LABEL } from '../../common/model/labels.ts';
+import { sumOf } from '../../common/model/resources.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
@@ -20,7 +21,8 @@ import {
   STATEFUL_SETS,
 } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
-import type { AgentObject, PoolObject } from '../../common/schema/mezzoKinds.ts';
+import type { AgentObject, PoolObject, ReservationObject } from '../../common/schema/mezzoKinds.ts';
+import { formatResources, parseResources } from '../../common/schema/quantity.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import type { Lease } from '../../operator/src/runtime/lease.ts';
@@ -78,10 +80,8 @@ export async function openStoredCluster(
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   hostGuests(api);
   void new GarbageCollector(api, clock, () => 1_000);
-  const pods = objects.filter(({ kind }) => kind === 'Pod') as Pod[];
   const agents = objects.filter(({ kind }) => kind === 'Agent') as AgentObject[];
-  const pools = objects.filter(({ kind }) => kind === 'Pool') as PoolObject[];
-  for (const agent of agents) api.restore(NODES, nodeUnder(agent, pods, pools));
+  for (const agent of agents) api.restore(NODES, nodeUnder(agent, objects));
   for (const ref of [...STORED_KINDS, LEASES])
     for (const object of objects) if (object.kind === ref.kind) api.restore(ref, object);
   // Tasks of cron jobs end; all others run until they are stopped.
@@ -138,24 +138,36 @@ function poolLabels(pool: string, pools: readonly PoolObject[]): Record<string, 
 }
 
 /** The node an agent stands for; nodes are not Mezzo's and not among what it stored. Pods name theirs. */
-function nodeUnder(
-  { metadata, status }: AgentObject,
-  pods: readonly Pod[],
-  pools: readonly PoolObject[],
-): Node {
-  const { cpus = '', mem = '', disk = '' } = status?.capacity ?? {};
+function nodeUnder({ metadata, status }: AgentObject, objects: readonly KubeObject[]): Node {
+  const all = (wanted: string) => objects.filter(({ kind }) => kind === wanted);
+  const [pods, pools] = [all('Pod') as Pod[], all('Pool') as PoolObject[]];
+  const reservations = all('Reservation') as ReservationObject[];
+  const selected = reservations
+    .filter((reservation) => reservation.status?.agents?.includes(metadata.name))
+    .flatMap(({ spec }) => Object.entries(spec.selector ?? {}));
+  // An agent's capacity leaves out the room of its suspended Reservations.
+  const suspended = reservations
+    .filter((reservation) => reservation.status?.suspended?.includes(metadata.name))
+    .map(({ spec }) => spec.resources);
+  const capacity = sumOf([status?.capacity, ...suspended].map(parseResources));
+  const { cpus = '', mem = '', disk = '' } = formatResources(capacity);
   const amounts = { cpu: cpus, memory: mem, 'ephemeral-storage': disk, pods: '110' };
   const onIt = pods.find(({ spec }) => spec.nodeName === metadata.name);
   const place = Object.entries(onIt?.metadata.labels ?? {}).filter(([label]) =>
     label.startsWith('topology.kubernetes.io/'),
   );
   const labels = {
-    ...Object.fromEntries(place),
+    ...Object.fromEntries([...place, ...selected]),
     ...poolLabels(status?.pool ?? '', pools),
     'kubernetes.io/os': 'linux',
     'kubernetes.io/hostname': metadata.name,
   };
   const [owner] = metadata.ownerReferences ?? [];
   const node = nodeOf(metadata.name, amounts);
-  return { ...node, metadata: { ...node.metadata, labels, uid: owner?.uid ?? '' } };
+  const isCordoned = status?.conditions?.some(({ reason }) => reason === 'NodeCordoned');
+  return {
+    ...node,
+    metadata: { ...node.metadata, labels, uid: owner?.uid ?? '' },
+    ...(isCordoned && { spec: { ...node.spec, unschedulable: true } }),
+  };
 }

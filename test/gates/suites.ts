@@ -1,3 +1,5 @@
+import { LAST_RELEASE } from '../compat/release.ts';
+
 /**
  * On a new machine with two cores:
  * - `short` is `npm test`. It has 8 minutes, and 900 seconds of processor time.
@@ -37,6 +39,8 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [within('test/integration/operator', 'frameworkUpdates kueueFiles samePods sizing'), 'extra'],
   // These wait for minutes with two versions of Helm, or simulate hours for Prometheus.
   [within('test/integration/chart', 'keptImage release unusedRunbooks'), 'extra'],
+  // It starts the command `mezzo` about 200 times.
+  [within('test/compat/integration', 'skew'), 'extra'],
   [within('test', 'integration compat/integration'), 'long'],
 
   // Each stored story is the shortest form of a fault that the generator found.
@@ -48,7 +52,7 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [/^test\/simulation\//, 'long'],
 
   // Of the objects that users stored, the short suite opens those of the last release.
-  [within('test/compat/simulation', '12068233'), 'short'],
+  [within('test/compat/simulation', LAST_RELEASE), 'short'],
   [/^test\/compat\/simulation\//, 'long'],
 
   // Each file on Mesos's administration API starts an operator. One of them covers the main calls.

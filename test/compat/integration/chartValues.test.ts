@@ -71,10 +71,10 @@ const CORRECTED_IN_8C42A8D9 = [
 ];
 
 /**
- * Queries that were corrected after 12068233. They compared the use of a day with the allocation of
+ * Queries that were corrected after 11a7ca72d. They compared the use of a day with the allocation of
  * one moment, and left Reservations out.
  */
-const CORRECTED_AFTER_12068233 = [
+const CORRECTED_AFTER_11A7CA72D = [
   'record role:mezzo_cpu_used_per_allocated:ratio',
   'record role:mezzo_memory_used_per_allocated:ratio',
   'alert AllocatedCpuUnused',
@@ -85,7 +85,7 @@ describe.each(RELEASES)('values of %s', (release) => {
   const chart = releasedChart(release);
   const corrected = [
     ...(isSince(release, '8c42a8d9') ? [] : CORRECTED_IN_8C42A8D9),
-    ...CORRECTED_AFTER_12068233,
+    ...CORRECTED_AFTER_11A7CA72D,
   ];
   let plain: Lines;
   let defaults: unknown;

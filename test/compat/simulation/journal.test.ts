@@ -13,13 +13,14 @@ import { type Release, releasedFile, writeStoredJournal } from '../release.ts';
 import { runCommand } from '../runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
 
-// Promise 7 to users of d61e1363, and promise 11 to users of later releases; see README.md.
+// The last promise to the users of each release since d61e1363, but 7 for that one; see README.md.
 
 /** `histories` counts the commands in `journal.txt`, and `job` is a ServiceJob that runs. */
 const JOURNALS = [
   { release: 'd61e1363', count: 336, histories: 4, job: 'hello' },
   { release: '8c42a8d9', count: 446, histories: 5, job: 'urgent' },
   { release: '12068233', count: 224, histories: 5, job: 'embed' },
+  { release: '11a7ca72d', count: 326, histories: 5, job: 'release' },
 ] as const;
 
 const ALL = { limit: 1_000 };
@@ -84,6 +85,15 @@ describe.each(JOURNALS)(
     });
   },
 );
+
+test('mezzo usage prints what it printed from the journal of 11a7ca72d', async () => {
+  const text = await readFile(releasedFile('11a7ca72d', 'journal.txt'), 'utf8');
+  const [, line = '', printed] = /^\$ mezzo (usage .*)\n((?:.+\n)+\n.+\n)/m.exec(text) ?? [];
+  const cluster = await serveStoredCluster('11a7ca72d');
+  const answer = await runCommand(cluster, line.split(' '));
+  await cluster.stop();
+  expect(written(answer, undefined)).toBe(printed);
+});
 
 describe('journal copy and backup', () => {
   async function run(args: readonly string[], environment = {}, open = createSqlJournal) {

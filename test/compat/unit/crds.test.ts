@@ -245,7 +245,10 @@ const HARMLESS: Readonly<Record<Release, Findings>> = {
   },
   '8c42a8d9': POOL_RULES,
   '12068233': {},
-  '11a7ca72d': {},
+  '11a7ca72d': {
+    'frameworks.mezzo.dev: spec.templates: there is a new rule, self.filter(t, has(t.default) && t.default).size() <= 1':
+      'it concerns only a new field',
+  },
 };
 
 test.each(RELEASES)(

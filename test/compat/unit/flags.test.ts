@@ -165,6 +165,11 @@ describe('operator', () => {
     ['--gangs-of', [GANG_KINDS.join()], { gangsOf: GANG_KINDS }],
     ['--topology-levels', ['a.test/block,rack'], { topologyLevels: ['a.test/block', 'rack'] }],
     ['--move', [], { move: true }],
+    ['--half-life-seconds', ['60'], { halfLifeSeconds: 60 }],
+    ['--half-life-seconds', ['7776000'], { halfLifeSeconds: 7_776_000 }],
+    ['--kept-pods', ['0'], { keptPods: 0 }],
+    ['--kept-pods', ['10000'], { keptPods: 10_000 }],
+    ['--log-url', ['https://l.test/{pod}'], { logUrl: 'https://l.test/{pod}' }],
   ])('%s %j', (flag, values, meaning) => {
     expect(meaningOf(parseFlags([flag, ...values], {}))).toMatchObject(meaning);
   });
