@@ -132,6 +132,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['VersionsDiffer', { ...OLD_CRDS, ...health({ version: '0.9.0' }) }],
   ['VersionsDiffer', health({ version: '0.1.0', selfChecks: undefined })],
   ['PartNotReady', { parts: [part('operator', { wanted: 2 })] }],
+  ['PartNotReady', { parts: [part('operator', { existing: 2 })] }],
   ['GateMissing', { gates: [{ name: 'blue-gate', isComplete: false }] }],
   ['GateFails', health({ selfChecks: { gate: 'failed', certificates: {} } })],
   ['GateUntested', health({ selfChecks: { gate: 'inconclusive', certificates: {} } })],

@@ -28,6 +28,8 @@ export interface Part {
   readonly reference: string;
   readonly wanted: number;
   readonly ready: number;
+  /** How many Pods a Deployment or StatefulSet has. During a rollout, that may be more than `wanted`. */
+  readonly existing?: number | undefined;
   /** The names of the flags of its first container. */
   readonly flags: readonly string[];
 }

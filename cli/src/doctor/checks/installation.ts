@@ -155,10 +155,13 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     needs: ['parts'],
     find: ({ parts, release }) =>
       parts
-        .filter(({ ready, wanted }) => ready < Math.max(1, wanted))
-        .map(({ reference, ready, wanted }) => ({
+        .filter(({ ready, wanted, existing = 0 }) => ready < Math.max(1, wanted, existing))
+        .map(({ reference, ready, wanted, existing = 0 }) => ({
           where: reference,
-          detail: `${ready} of ${wanted} ready`,
+          detail:
+            existing > wanted
+              ? `${ready} of ${existing} ready, in an unfinished rollout`
+              : `${ready} of ${wanted} ready`,
           command:
             wanted === 0 && !reference.startsWith('daemonset')
               ? `kubectl scale -n ${release.namespace} ${reference} --replicas=1`

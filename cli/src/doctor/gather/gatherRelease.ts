@@ -99,6 +99,7 @@ interface Controller extends KubeObject {
     };
   };
   readonly status?: {
+    readonly replicas?: number;
     readonly readyReplicas?: number;
     readonly numberReady?: number;
     readonly desiredNumberScheduled?: number;
@@ -117,6 +118,7 @@ export async function gatherParts(list: List, release: Release): Promise<readonl
       reference: `${kind}/${metadata.name}`,
       wanted: spec.replicas ?? status.desiredNumberScheduled ?? 0,
       ready: status.readyReplicas ?? status.numberReady ?? 0,
+      existing: status.replicas,
       flags: (spec.template.spec.containers[0]?.args ?? []).flatMap(
         (arg) => /^--[\w-]+/.exec(arg)?.[0] ?? [],
       ),
