@@ -2,7 +2,7 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { joinHostPort, listenHost } from '../model/addresses.ts';
-import type { Clock } from '../ports/clock.ts';
+import { type Clock, sleep } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import { listenWithAcceptors } from './acceptors.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
@@ -27,6 +27,11 @@ export interface ServerOptions {
    * are reloaded.
    */
   readonly tlsDir?: string | undefined;
+  /**
+   * How long `close` first goes on answering, with `Connection: close`. For clients that do not
+   * repeat a request which meets the end of a kept connection.
+   */
+  readonly drainMs?: number;
 }
 
 export interface RunningServer {
@@ -59,6 +64,12 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     host: address,
     port,
     close: async (graceMs) => {
+      if (options.drainMs !== undefined) {
+        server.prependListener('request', (_request, response) =>
+          response.setHeader('connection', 'close'),
+        );
+        await sleep(options.clock, options.drainMs);
+      }
       stop();
       const cancel = options.clock.setTimer(graceMs, closeAll);
       const closings = acceptors.map((it) => new Promise((resolve) => it.close(resolve)));

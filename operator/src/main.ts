@@ -233,7 +233,10 @@ async function listen(
   }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
-    servers.push(await serve('--webhook-port', { app: createGateWebhook(log, kube), ...address }));
+    // The API server keeps its connections to a Pod that has left the Service. If one ends during a
+    // call, the new Pod gets no gate.
+    const webhook = { app: createGateWebhook(log, kube), drainMs: 2_000 };
+    servers.push(await serve('--webhook-port', { ...webhook, ...address }));
   }
   if (flags.metricsPort !== 0) {
     const probeApp = createProbeApp(optionsFor(undefined));
