@@ -22,7 +22,7 @@ export interface KubeletOptions {
 }
 
 /** The capacity of one node. It does not depend on the size of the machine. */
-const NODE_CPUS = 2;
+export const NODE_CPUS = 2;
 const NODE_MEMORY_BYTES = 6 * 1024 ** 3;
 
 /** Starts a node's kubelet; it registers itself. */

@@ -13,9 +13,9 @@ import {
   RELEASE,
   startChartCluster,
 } from './chart/cluster.ts';
+import { installRelease, WAITING } from './chart/installRelease.ts';
 import { LastingJobs } from './chart/lastingJobs.ts';
 import { listOf, roleOf, sleepers } from './chart/manifests.ts';
-import { installRelease, WAITING } from './chart/upgrade.ts';
 import { realNodesSuite } from './realNodes.ts';
 
 // No node has room for another operator or console, and smaller tasks wait for any room that an old one leaves.

@@ -1,19 +1,12 @@
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { findRelease, SHARED_VERSION } from '../../../cli/src/earlierReleases.ts';
-import { buildMezzoImage, MEZZO_IMAGE } from '../../../images/build.ts';
-import {
-  isRelease,
-  RELEASES,
-  type Release,
-  releasedChart,
-  writeReleasedPrograms,
-} from '../../compat/release.ts';
+import { findRelease } from '../../../cli/src/earlierReleases.ts';
+import { MEZZO_IMAGE } from '../../../images/build.ts';
+import { isRelease, RELEASES, type Release } from '../../compat/release.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { CHART, type ChartCluster, RELEASE as NAME, NAMESPACE } from './cluster.ts';
+import { installRelease, WAITING } from './installRelease.ts';
 import { LastingJobs } from './lastingJobs.ts';
 
-export const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=8m'];
 const STEP_MS = 400_000;
 
 /** Returns the release named in MEZZO_UPGRADE_FROM, or the oldest release by default. */
@@ -22,28 +15,6 @@ function chosenRelease(): Release {
   const commit = findRelease(name)?.commit;
   if (isRelease(commit)) return commit;
   throw new Error(`MEZZO_UPGRADE_FROM is "${name}"; use one of ${RELEASES.join(', ')}`);
-}
-
-/** Installs the chart and the image of an earlier release. The image's tag is the release's commit. */
-export async function installRelease(
-  cluster: ChartCluster,
-  release: Release,
-  ...flags: readonly string[]
-): Promise<void> {
-  const reference = `${MEZZO_IMAGE.repository}:${release}`;
-  const image = await buildMezzoImage(join(cluster.scratch, 'release.tar'), reference, {
-    version: SHARED_VERSION,
-    writePrograms: (folder) => writeReleasedPrograms(release, folder),
-  });
-  await cluster.realNodes?.importImage(image.path);
-  const install = ['install', NAME, releasedChart(release), '--create-namespace', ...WAITING];
-  await cluster.helm(
-    'helm',
-    ...install,
-    ...cluster.values,
-    ...flags,
-    `--set-string=image.tag=${release}`,
-  );
 }
 
 /**
