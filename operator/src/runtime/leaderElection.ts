@@ -1,3 +1,4 @@
+import type { FormerTerm } from '../../../common/model/formerTerm.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -6,7 +7,6 @@ import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import { errorFields } from '../../../common/system/errors.ts';
 import {
   acquiredLease,
-  type FormerTerm,
   HolderClock,
   LEADER_ADDRESS_ANNOTATION,
   type Lease,

@@ -71,14 +71,6 @@ export function releasedLease(held: Lease, nowMs: number): Lease {
   return { ...held, spec: { ...spec, leaseDurationSeconds: 1, renewTime: microTime(nowMs) } };
 }
 
-/** What a new leader knows about the end of the former term. */
-export interface FormerTerm {
-  /** The former leader cannot have led after this time, by its own clock. */
-  readonly latestEndMs: number;
-  /** How far its clock is behind ours, as far as that was observed. Negative if it is ahead. */
-  readonly clockBehindMs: number;
-}
-
 /**
  * Estimates how far the clock of the lease's holder is behind ours. A renewal that is new in one
  * read happened after the read before it. If its timestamp lies outside those two reads, the clocks

@@ -1,8 +1,8 @@
+import type { FormerTerm } from '../../../../common/model/formerTerm.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
-import type { FormerTerm } from '../../runtime/lease.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import type { Checkpoint } from '../checkpoint.ts';
 import { HOUR_MS, type Period, UseSums } from '../useEntries.ts';
