@@ -1,4 +1,5 @@
-import { glob, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -55,7 +56,7 @@ const LAUNCHER =
 /** The command and the client, with the files that the command reads. */
 async function npmPackage(): Promise<Files> {
   const sources = { main: 'cli/main.ts', client: 'client/index.ts' };
-  const data = await Array.fromAsync(glob('{crds,cli/releases}/*.yaml', { cwd: REPOSITORY }));
+  const data = globSync('{crds,cli/releases}/*.yaml', { cwd: REPOSITORY });
   const manifest = { name: 'mezzo', version: programVersion(), type: 'module' };
   return [
     ...(await minified((folder) => writeBundles(folder, sources))),
