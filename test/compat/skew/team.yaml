@@ -6,7 +6,7 @@ metadata: {name: TEAM, annotations: {mezzo.dev/role: TEAM}}
 apiVersion: mezzo.dev/v1alpha1
 kind: Role
 metadata: {name: TEAM}
-spec: {path: TEAM, namespaces: [TEAM, stage-TEAM]}
+spec: {path: TEAM, namespaces: [TEAM, stage-TEAM-try]}
 ---
 apiVersion: mezzo.dev/v1alpha1
 kind: Quota
