@@ -1,4 +1,4 @@
-import type { Facts, Metadata } from './facts.ts';
+import type { KubeObject } from '../objects.ts';
 
 /** The names of the objects that a release needs. The chart writes them in `_contents.tpl`. */
 export interface Contents {
@@ -25,7 +25,7 @@ function parsed(text: string): Partial<Record<keyof Contents, unknown>> {
  * Reads the contents from the first of a release's objects that lists them. Returns undefined for the
  * releases up to 0.5.0, which list nothing. Errors: the annotation has been damaged.
  */
-export function contentsOf(objects: readonly Metadata[]): Contents | undefined {
+export function contentsOf(objects: readonly KubeObject['metadata'][]): Contents | undefined {
   const listing = objects.find(({ annotations }) => annotations?.[ANNOTATION] !== undefined);
   if (listing === undefined) return undefined;
   const { crds, gate, policies } = parsed(listing.annotations?.[ANNOTATION] ?? '');
@@ -48,7 +48,7 @@ const SEPARATE_POD_POLICIES = ['admission', 'exemptions', 'guests', 'task-metada
 /** Returns the policies that a release needs, and of which neither policy nor binding exists. */
 export function absentPolicies(
   contents: Contents | undefined,
-  policies: Facts['policies'],
+  policies: readonly { readonly name: string }[],
 ): readonly string[] {
   const names = policies.map(({ name }) => name);
   if (contents !== undefined) return contents.policies.filter((name) => !names.includes(name));
