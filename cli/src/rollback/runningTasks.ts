@@ -1,4 +1,3 @@
-import { z } from 'zod';
 import {
   ADMITTED_AS,
   GUEST_SETTING,
@@ -10,18 +9,28 @@ import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import { settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { parseJson } from '../../../common/schema/parseJson.ts';
 import type { KubeObject } from '../objects.ts';
 import { type ClusterFacts, objectsOf, type Subject } from './facts.ts';
 
-const Terms = z.object({
-  uid: z.string(),
-  role: z.string(),
-  tier: z.string(),
-  priority: z.number(),
-  set: z.string(),
-  maxRunSeconds: z.number().optional(),
-});
+/** The part of `ADMITTED_AS` that the check reads. */
+interface Terms {
+  readonly uid: string;
+  readonly role: string;
+  readonly tier: string;
+  readonly priority: number;
+  readonly set: string;
+  readonly maxRunSeconds?: number;
+}
+
+/** The annotation may be copied from another Pod, or written by hand. */
+function termsOf({ metadata: { uid, annotations } }: Pod): Terms | undefined {
+  try {
+    const terms = JSON.parse(annotations?.[ADMITTED_AS] ?? '{}') as Partial<Terms>;
+    return terms.uid === uid && typeof terms.role === 'string' ? (terms as Terms) : undefined;
+  } catch {
+    return undefined;
+  }
+}
 
 /** A Pod on a node that an operator could stop. */
 export interface RunningTask {
@@ -35,7 +44,7 @@ export interface RunningTask {
   /** Mezzo's own priority, without that of a PriorityClass. */
   readonly priority: number;
   /** The terms on which Mezzo admitted a Pod of another controller. */
-  readonly terms?: z.infer<typeof Terms> | undefined;
+  readonly terms?: Terms | undefined;
 }
 
 export const hasEnded = ({ metadata, status }: Pod): boolean =>
@@ -75,8 +84,8 @@ function ownTaskOf(pod: Pod): RunningTask {
 
 function guestOf(pod: Pod, namespace: KubeObject | undefined): RunningTask | undefined {
   const guest = { pod, owner: ownerOf(pod), isGuest: true };
-  const terms = parseJson(Terms, pod.metadata.annotations?.[ADMITTED_AS]);
-  if (terms && terms.uid === pod.metadata.uid) return { ...guest, ...terms, terms };
+  const terms = termsOf(pod);
+  if (terms) return { ...guest, ...terms, terms };
   if (namespace?.metadata.labels?.[NAMESPACE_ADMIT] !== 'true' || isSystemPod(pod))
     return undefined;
   // The Pod is older than the label of its namespace, or has avoided the gate.
