@@ -2,8 +2,7 @@ import { DEADLINE_CREDIT } from '../../../common/model/guest.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import { KUEUE_LABEL } from '../../../common/model/queues.ts';
 import { RECLAIM_POLICIES, type ReclaimPolicy } from '../../../common/model/sharing.ts';
-import { GROUP } from '../../../common/schema/apiGroup.ts';
-import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
+import { GROUP, VERSION } from '../../../common/schema/apiGroup.ts';
 import {
   CONTROLLER_REVISIONS,
   DEPLOYMENTS,
@@ -84,11 +83,10 @@ export async function gatherFacts(cluster: Cluster, nowMs: number): Promise<Gath
     if (listed.unread && listed.unread.reason !== 'NoSuchApi') unread.push(listed.unread);
     return listed.items;
   }
-  const version = KIND_TABLE[0]?.ref.version ?? '';
   const refs = crds.map(({ spec: { group, names, scope } }) => ({
     ...names,
     group,
-    version,
+    version: VERSION,
     namespaced: scope === 'Namespaced',
   }));
   const [pods, revisions, operators, ...lists] = await Promise.all([
