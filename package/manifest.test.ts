@@ -1,5 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { describe, expect, test } from '@jest/globals';
+import { build } from 'esbuild';
 import { CLUSTER_FILES, publishedManifest } from './manifest.mjs';
 
 const checkout = {
@@ -49,6 +51,27 @@ test("the root package depends only on the CLI's dependencies, because an instal
   const root = manifestIn('.');
   expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml']);
   expect(root).not.toHaveProperty('optionalDependencies');
+});
+
+// The layer rules see only direct imports, and the command also loads parts of common/.
+test('the command and the client load no package that an installation lacks', async () => {
+  const { metafile } = await build({
+    entryPoints: ['cli/main.ts', 'client/index.ts'],
+    outdir: 'unused',
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    metafile: true,
+    write: false,
+  });
+  const installed = Object.keys(manifestIn('.').dependencies ?? {});
+  const missing = Object.entries(metafile.inputs).flatMap(([file, { imports }]) =>
+    imports
+      .filter(({ external, path }) => external && !isBuiltin(path) && !installed.includes(path))
+      .map(({ path }) => `${file} imports ${path}`),
+  );
+  expect(missing).toEqual([]);
 });
 
 test('all workspaces use the same version of each dependency', () => {

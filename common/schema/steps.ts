@@ -1,10 +1,6 @@
-import { z } from 'zod';
-import { ADMITTED_AS } from '../model/guest.ts';
 import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
-import { parseJson } from './parseJson.ts';
-
-const Release = z.object({ uid: z.string(), isStep: z.literal(true).optional() });
+import { recordedTermsOf } from './recordedTerms.ts';
 
 /** True for a Pod that ends by itself and has a controller other than a Job, as a step of a workflow does. */
 export function isStep(pod: Pod): boolean {
@@ -19,7 +15,6 @@ export function isStep(pod: Pod): boolean {
  */
 export function startsAsStep(pod: Pod): boolean {
   if (!isStep(pod)) return false;
-  const { uid, annotations } = pod.metadata;
-  const release = parseJson(Release, annotations?.[ADMITTED_AS]);
-  return release && release.uid === uid ? release.isStep === true : !pod.spec.nodeName;
+  const terms = recordedTermsOf(pod);
+  return terms ? terms.isStep === true : !pod.spec.nodeName;
 }

@@ -1,6 +1,5 @@
 import {
   ADMISSION_GATE,
-  ADMITTED_AS,
   GUEST_SETTING,
   type GuestOwner,
   NAMESPACE_PROTECT_STATEFUL,
@@ -19,6 +18,7 @@ import {
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
+import { recordedTermsOf } from '../../../common/schema/recordedTerms.ts';
 import { podRecordOf } from '../inventory/podRecord.ts';
 import type { Case } from './check.ts';
 import type { PodFact, Replica } from './facts.ts';
@@ -52,7 +52,7 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     title: titleOf(namespace, owner),
     hasController: controllerOf(pod) !== undefined,
     isGated: pod.spec.schedulingGates?.some((gate) => gate.name === ADMISSION_GATE) === true,
-    isUnplaced: node === undefined && releaseOf(pod)?.unplaced === true,
+    isUnplaced: node === undefined && recordedTermsOf(pod)?.unplaced === true,
     namesRole: !['*', 'default', undefined].includes(settingOf(pod, GUEST_SETTING.role)),
     otherScheduler: hasOtherScheduler(pod) ? pod.spec.schedulerName : undefined,
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
@@ -98,7 +98,7 @@ function replicaOf({ metadata, spec, status }: Pod, service: string): Replica {
 }
 
 function isPreemptible(pod: Pod, home: Home): boolean {
-  const written = releaseOf(pod)?.tier ?? unreleasedTier(pod, home);
+  const written = recordedTermsOf(pod)?.tier ?? unreleasedTier(pod, home);
   const tier = TIERS.find((known) => known === written) ?? 'production';
   return tier !== 'production' && evictability(pod, tier, home).isEvictable;
 }
@@ -110,20 +110,6 @@ function unreleasedTier(pod: Pod, home: Home): string | undefined {
   return home.isAdmitted
     ? (role?.spec.tiers ?? TIERS).find((allowed) => allowed === tier)
     : undefined;
-}
-
-export function releaseOf({ metadata }: Pod) {
-  try {
-    const record = JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '{}') as {
-      uid?: unknown;
-      tier?: unknown;
-      unplaced?: unknown;
-      gangSize?: unknown;
-    };
-    return record.uid === metadata.uid ? record : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 export const PROTECT_DATABASES = `Label the namespace \`${NAMESPACE_PROTECT_STATEFUL}=true\`, which restarts nothing. Label Pods that may be evicted \`mezzo.dev/tier=preemptible\`.`;

@@ -1,5 +1,4 @@
 import {
-  ADMITTED_AS,
   GUEST_SETTING,
   isSystemPod,
   NAMESPACE_ADMIT,
@@ -10,6 +9,7 @@ import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { defaultTier, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { recordedTermsOf } from '../../../common/schema/recordedTerms.ts';
 import { resumingPatchOf } from '../../../common/schema/workloadKinds.ts';
 import type { JobCells } from '../job/show.ts';
 import type { KubeObject } from '../objects.ts';
@@ -60,15 +60,9 @@ export function obstacleOf(object: OwnerObject): string | undefined {
 
 type Terms = Pick<JobCells, 'role' | 'tier'>;
 
-function releasedTerms({ metadata }: Pod): Terms | undefined {
-  try {
-    const { uid, role, tier } = JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '') as Terms & {
-      readonly uid: string;
-    };
-    return uid === metadata.uid ? { role, tier } : undefined;
-  } catch {
-    return undefined;
-  }
+function releasedTerms(pod: Pod): Terms | undefined {
+  const terms = recordedTermsOf(pod);
+  return terms && { role: terms.role, tier: terms.tier };
 }
 
 /** Returns the terms that the operator has recorded, or else those that the objects name. */

@@ -1,36 +1,12 @@
-import {
-  ADMITTED_AS,
-  GUEST_SETTING,
-  isSystemPod,
-  NAMESPACE_ADMIT,
-} from '../../../common/model/guest.ts';
+import { GUEST_SETTING, isSystemPod, NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import { settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { type RecordedTerms, recordedTermsOf } from '../../../common/schema/recordedTerms.ts';
 import type { KubeObject } from '../objects.ts';
 import { type ClusterFacts, objectsOf, type Subject } from './facts.ts';
-
-/** The part of `ADMITTED_AS` that the check reads. */
-interface Terms {
-  readonly uid: string;
-  readonly role: string;
-  readonly tier: string;
-  readonly priority: number;
-  readonly set: string;
-  readonly maxRunSeconds?: number;
-}
-
-/** The annotation may be copied from another Pod, or written by hand. */
-function termsOf({ metadata: { uid, annotations } }: Pod): Terms | undefined {
-  try {
-    const terms = JSON.parse(annotations?.[ADMITTED_AS] ?? '{}') as Partial<Terms>;
-    return terms.uid === uid && typeof terms.role === 'string' ? (terms as Terms) : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 /** A Pod on a node that an operator could stop. */
 export interface RunningTask {
@@ -44,7 +20,7 @@ export interface RunningTask {
   /** Mezzo's own priority, without that of a PriorityClass. */
   readonly priority: number;
   /** The terms on which Mezzo admitted a Pod of another controller. */
-  readonly terms?: Terms | undefined;
+  readonly terms?: RecordedTerms | undefined;
 }
 
 export const hasEnded = ({ metadata, status }: Pod): boolean =>
@@ -84,8 +60,8 @@ function ownTaskOf(pod: Pod): RunningTask {
 
 function guestOf(pod: Pod, namespace: KubeObject | undefined): RunningTask | undefined {
   const guest = { pod, owner: ownerOf(pod), isGuest: true };
-  const terms = termsOf(pod);
-  if (terms) return { ...guest, ...terms, terms };
+  const terms = recordedTermsOf(pod);
+  if (typeof terms?.role === 'string') return { ...guest, ...terms, terms };
   if (namespace?.metadata.labels?.[NAMESPACE_ADMIT] !== 'true' || isSystemPod(pod))
     return undefined;
   // The Pod is older than the label of its namespace, or has avoided the gate.

@@ -12,7 +12,6 @@ import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
-import { wrongTypeIn } from '../../../common/schema/podShape.ts';
 import { groupBy } from '../inventory/groupBy.ts';
 import {
   type ClusterFacts,
@@ -63,10 +62,18 @@ function rolloutsOf({ pods }: ClusterFacts): ReadonlySet<string> {
 const requestedBy = (spec: Pod['spec']): readonly string[] =>
   Object.entries(requestsAsked(spec)).flatMap(([name, amount]) => (amount ? name : []));
 
+/** The CRD has no types for a podTemplate, so its fields may hold anything. */
+function requestedByTemplate(spec: Pod['spec']): readonly string[] {
+  try {
+    return requestedBy(spec);
+  } catch {
+    return [];
+  }
+}
+
 function needsOf({ spec }: Workload, waitingPods: readonly Pod[] = []): readonly string[] {
   if (spec?.template) return Object.keys(spec.template.resources ?? {});
-  if (spec?.podTemplate?.spec && !wrongTypeIn(spec.podTemplate.spec))
-    return requestedBy(spec.podTemplate.spec);
+  if (spec?.podTemplate?.spec) return requestedByTemplate(spec.podTemplate.spec);
   const [first = [], ...others] = waitingPods.map((pod) => requestedBy(pod.spec));
   return first.filter((name) => others.every((names) => names.includes(name)));
 }

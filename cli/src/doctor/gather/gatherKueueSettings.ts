@@ -11,8 +11,9 @@ import {
   type QueuedKind,
   UNREAD_KINDS,
 } from '../../../../common/schema/queuedKinds.ts';
+import { recordedTermsOf } from '../../../../common/schema/recordedTerms.ts';
 import type { Facts } from '../facts.ts';
-import { releaseOf, titleOf } from '../podFact.ts';
+import { titleOf } from '../podFact.ts';
 import type { List } from './lister.ts';
 
 const KINDS = [
@@ -44,7 +45,7 @@ const OF_JOBS = { labelSelector: 'batch.kubernetes.io/job-name' };
 
 /** Returns the uid of the Job of a Pod that has started, but not in a gang that the Job asked for. */
 function scatteredJobOf(pod: Pod): string | undefined {
-  const isAlone = releaseOf(pod)?.gangSize === undefined;
+  const isAlone = recordedTermsOf(pod)?.gangSize === undefined;
   return pod.spec.nodeName && isAlone ? controllerOf(pod)?.uid : undefined;
 }
 
