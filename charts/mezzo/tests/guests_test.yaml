@@ -41,16 +41,16 @@ tests:
     template: templates/guests/gate-webhook.yaml
     set: {agent.actuator.enabled: true}
     asserts:
-      - {documentIndex: 2, equal: {path: 'webhooks[2].name', value: borrow.mezzo.dev}}
+      - {documentIndex: 2, equal: {path: 'webhooks[3].name', value: borrow.mezzo.dev}}
   - it: moves no request without the actuator
     template: templates/guests/gate-webhook.yaml
     asserts:
-      - {documentIndex: 2, lengthEqual: {path: webhooks, count: 2}}
+      - {documentIndex: 2, lengthEqual: {path: webhooks, count: 3}}
   - it: moves no request without the node agent
     template: templates/guests/gate-webhook.yaml
     set: {agent: {enabled: false, actuator: {enabled: true}}}
     asserts:
-      - {documentIndex: 2, lengthEqual: {path: webhooks, count: 2}}
+      - {documentIndex: 2, lengthEqual: {path: webhooks, count: 3}}
   - it: installs nothing without a gate and a deadline
     set: {guests: {gate: none, releaseAfterSeconds: never}}
     asserts:

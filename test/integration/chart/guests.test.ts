@@ -1,3 +1,4 @@
+import type { RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
@@ -573,15 +574,28 @@ describe('the webhook', () => {
 
   describe('while it is served', () => {
     let server: RunningServer;
+    let callsToReset = 0;
+    const gate = createGateWebhook(log);
+    const app: RequestListener = (request, response) => {
+      if (callsToReset === 0) return gate(request, response);
+      callsToReset -= 1;
+      request.socket.destroy();
+    };
     beforeAll(async () => {
       await install();
       const [, tlsDir = '', , port] = webhookArgs(cluster.dir);
       const address = { host: '127.0.0.1', port: Number(port), tlsDir };
-      server = await startServer({ app: createGateWebhook(log), ...address, clock, log });
+      server = await startServer({ app, ...address, clock, log });
       pinning = await startPinning(cluster, tlsDir);
       await admitNamespace(cluster, 'team');
     });
     afterAll(() => server?.close(0));
+
+    test('a Pod gets the gate although its first call meets an operator that stops', async () => {
+      callsToReset = 1;
+      expect([isGated(await tryCreate({})), callsToReset]).toEqual([true, 0]);
+    });
+
     gateSuite();
   });
 });

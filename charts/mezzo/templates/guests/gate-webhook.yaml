@@ -84,15 +84,21 @@ metadata:
     {{- $labels | nindent 4 }}
   annotations:
     {{- toYaml $annotations | nindent 4 }}
+{{- /* The API server repeats no call, and one fails if its connection ends with an operator. The conditions skip a Pod that has its gate. */}}
+{{- $attempts := dict "gate.mezzo.dev" 10 }}
+{{- if eq $match.failurePolicy "Ignore" }}
+{{- $_ := set $attempts "retry.gate.mezzo.dev" 5 }}
+{{- end }}
 webhooks:
-  - name: gate.mezzo.dev
+  {{- range $webhook, $seconds := $attempts }}
+  - name: {{ $webhook }}
     admissionReviewVersions: [v1]
     sideEffects: None
-    timeoutSeconds: 10
+    timeoutSeconds: {{ $seconds }}
     failurePolicy: {{ $match.failurePolicy }}
     reinvocationPolicy: IfNeeded
     clientConfig:
-      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /gate}
+      service: {namespace: {{ $.Release.Namespace | quote }}, name: {{ $name }}, path: /gate}
       {{- with $caBundle }}
       caBundle: {{ . }}
       {{- end }}
@@ -100,6 +106,7 @@ webhooks:
     {{- toYaml $match.selectors | nindent 4 }}
     matchConditions:
       {{- toYaml $match.conditions | nindent 6 }}
+  {{- end }}
   {{- $deadline := include "mezzo.guests.deadlineMatch" . | fromYaml }}
   # A Job keeps its extended deadline when its manifest is applied again. While no operator answers, that
   # update is refused: it can be repeated, and a Job that has failed cannot.
