@@ -259,6 +259,23 @@ describe('LeaderElection', () => {
     expect(a.calls).toEqual(['leading 1']);
   });
 
+  test.each([
+    { how: 'released its lease', keepsLease: false, afterMs: 0 },
+    { how: 'kept its lease', keepsLease: true, afterMs: 10_000 },
+  ])(
+    'a leader that $how cannot have led $afterMs ms after its last write',
+    async ({ keepsLease, afterMs }) => {
+      const { world, server, lease } = setUp();
+      const a = new Contender(world, server, 'a');
+      await world.advance(5_000);
+      const b = new Contender(world, server, 'b');
+      await a.election.stop({ keepsLease });
+      const writtenMs = Date.parse((await lease()).spec?.renewTime ?? '');
+      await world.advance(30_000);
+      expect(b.election.formerTerm()?.latestEndMs).toBe(writtenMs + afterMs);
+    },
+  );
+
   test('a note added just before stopping is written when the lease is released', async () => {
     const { world, server, lease } = setUp();
     const a = new Contender(world, server, 'a');

@@ -8,6 +8,7 @@ import { errorFields } from '../../../common/system/errors.ts';
 import {
   acquiredLease,
   HolderClock,
+  isReleased,
   LEADER_ADDRESS_ANNOTATION,
   type Lease,
   type LeaseClaim,
@@ -112,7 +113,7 @@ export class LeaderElection implements Leadership {
   #leaderAddress: string | undefined;
   #refusedRenewal = false;
   #leadsUntilMonotonicMs = 0;
-  #formerRenewal: string | undefined;
+  #formerLease: Lease | undefined;
   #olderMezzo: string | undefined;
   #olderMezzoCheckMs = 0;
   #running: Promise<void> | undefined;
@@ -201,14 +202,14 @@ export class LeaderElection implements Leadership {
 
   /** The last time at which another process renewed or released the lease, by its own clock. */
   formerRenewal(): string | undefined {
-    return this.#formerRenewal;
+    return this.#formerLease?.spec?.renewTime;
   }
 
   /** Returns undefined if nobody held the lease before this process. */
   formerTerm(): FormerTerm | undefined {
-    const renewedMs = Date.parse(this.#formerRenewal ?? '');
+    const renewedMs = Date.parse(this.formerRenewal() ?? '');
     if (Number.isNaN(renewedMs)) return undefined;
-    const latestEndMs = renewedMs + this.#renewDeadlineMs;
+    const latestEndMs = renewedMs + (isReleased(this.#formerLease) ? 0 : this.#renewDeadlineMs);
     return { latestEndMs, clockBehindMs: this.#holderClock.behindMs() };
   }
 
@@ -289,7 +290,7 @@ export class LeaderElection implements Leadership {
     this.#olderMezzo = namespace;
     if (namespace !== undefined) return;
     const startMs = clock.monotonicMs();
-    this.#formerRenewal = held?.spec?.renewTime;
+    this.#formerLease = held;
     const claimed = notedLease(acquiredLease(held, this.#claim, clock.nowMs()), this.#notes);
     if (held === undefined) this.#hold(await api.create(LEASES, claimed, { signal }), startMs);
     else if (this.#mayTake(held, startMs))

@@ -94,6 +94,10 @@ export class HolderClock {
   }
 }
 
+/** True if its holder has ended its term. A lease from which a person took the holder is not released. */
+export const isReleased = (lease: Lease | undefined): boolean =>
+  !lease?.spec?.holderIdentity && lease?.spec?.leaseDurationSeconds === 1;
+
 /**
  * Decides when another process's lease may be taken. That is allowed once the lease has not changed
  * for its full duration, measured by our monotonic clock. The timestamps in the lease come from the
