@@ -5,7 +5,7 @@ import { NAMESPACE, startChartCluster } from '../../e2e/chart/cluster.ts';
 import { installRelease } from '../../e2e/chart/installRelease.ts';
 import { listOf } from '../../e2e/chart/manifests.ts';
 import { runMezzo } from '../../support/mezzoCommand.ts';
-import { type Drill, type Finding, JOURNAL_AWAY, none } from '../drill.ts';
+import { type Drill, type Finding, JOURNAL_AWAY, journalFailure, none } from '../drill.ts';
 import { watchRun } from '../guests/exampleDrill.ts';
 import { everSeen, inNamespace, isHolding, isRunning } from '../guests/podHistory.ts';
 import { type Period, type Term, termsOf } from './judgeLeaders.ts';
@@ -64,8 +64,8 @@ export const upgrade: Drill = {
     }
     return findings;
   },
-  // Each change of the image replaces the journal's Pod too.
-  allowedErrors: [JOURNAL_AWAY],
+  // Each change of the image replaces the journal's Pod too. A call to the old one may get no answer.
+  allowedErrors: [JOURNAL_AWAY, journalFailure(/^Error: no answer within /)],
 };
 
 async function runWith(gate: Gate, say: Run['say']): Promise<readonly Finding[]> {
