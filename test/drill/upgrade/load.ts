@@ -16,6 +16,8 @@ const JOBS = 'jobs';
 /** These two are roles, and their admitted namespaces. */
 export const SHOP = 'shop';
 export const LIMITED = 'limited';
+/** The roles in which work always waits. */
+export const WAITING_ROLES = [JOBS, LIMITED];
 /** The role of the work that must start after each step. */
 const DUE = 'due';
 

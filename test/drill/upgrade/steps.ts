@@ -10,6 +10,7 @@ import { CHART, type ChartCluster, NAMESPACE, RELEASE } from '../../e2e/chart/cl
 import { runMezzo } from '../../support/mezzoCommand.ts';
 import { hasImage, type Note, whyItWaits } from './judgePods.ts';
 import { LEASE_SECONDS } from './judgeUpgrade.ts';
+import { WAITING_ROLES } from './load.ts';
 import { isOperator, OPERATOR, type Stage } from './stage.ts';
 
 // What an administrator does, with the commands of docs/guide/upgrade.md.
@@ -75,6 +76,22 @@ async function rollBack(run: Run): Promise<void> {
   await rollout(run, 'status', TIMEOUT);
 }
 
+/** Work always waits here, so the check cannot know what the former release would evict for it. */
+async function rollBackToFormer(run: Run): Promise<void> {
+  const setPreemption = (preemption: object | null) => {
+    const patch = `--patch=${JSON.stringify({ spec: { preemption } })}`;
+    return run.stage.cluster.kubectl(['patch', 'mrole', ...WAITING_ROLES, '--type=merge', patch]);
+  };
+  // This is the check's remedy.
+  await setPreemption({ enabled: false });
+  try {
+    await mezzo(run, 'check-rollback', FORMER);
+  } finally {
+    await rollBack(run);
+    await setPreemption(null);
+  }
+}
+
 /** Leaves out `--wait`, which could only run into its timeout. */
 async function upgradeToMissingImage(run: Run, replicas: number): Promise<void> {
   const { stage, say } = run;
@@ -113,13 +130,7 @@ export const STEPS: readonly Step[] = [
   {
     name: `back to ${FORMER}`,
     leader: FORMER_RELEASE,
-    play: async (run) => {
-      try {
-        run.say((await mezzo(run, 'check-rollback', FORMER)).trim());
-      } finally {
-        await rollBack(run);
-      }
-    },
+    play: rollBackToFormer,
   },
   {
     name: `${FORMER} to a missing image`,
