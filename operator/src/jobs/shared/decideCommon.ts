@@ -204,10 +204,13 @@ function withinClaims<Spec, Status>(
  * time, the kill was interrupted.
  */
 const INTERRUPTED_KILL_MS = 5_000;
+/** The members of a gang stop together, and an eviction that is repeated too early does no harm. */
+const INTERRUPTED_GANG_EVICTION_MS = 2_000;
 
 /**
  * Returns tasks that have a kill reason but were not deleted, because the operator stopped between
- * the two writes. A preemption is never completed here, because it may no longer be needed.
+ * the two writes. A preemption may no longer be needed, so it is completed here only for a gang that
+ * is being stopped. Its last member would otherwise run alone, and keep the gang from starting again.
  */
 function begunKills<Spec, Status>(
   facts: JobFacts<Spec, Status>,
@@ -216,13 +219,15 @@ function begunKills<Spec, Status>(
     const annotations = task.pod.metadata.annotations ?? {};
     const intent = annotations[ANNOTATION.intent];
     const isBegun = intent !== undefined && !task.terminal && !task.deleting;
-    if (!isBegun || intent === 'preempt' || !Object.hasOwn(INTENT_STATES, intent)) return [];
+    if (!isBegun || !Object.hasOwn(INTENT_STATES, intent)) return [];
+    if (intent === 'preempt' && facts.gang?.stop === undefined) return [];
     const sinceMs = parseTime(annotations[ANNOTATION.killedAt] ?? '') || 0;
     const why = annotations[ANNOTATION.killReason] ?? 'an earlier stop request was not completed';
     const graceSeconds = isStoppedByDeadline(task.pod)
       ? (task.pod.spec.terminationGracePeriodSeconds ?? 30)
       : 0;
-    const dueMs = sinceMs + graceSeconds * 1000 + INTERRUPTED_KILL_MS;
+    const waitMs = intent === 'preempt' ? INTERRUPTED_GANG_EVICTION_MS : INTERRUPTED_KILL_MS;
+    const dueMs = sinceMs + graceSeconds * 1000 + waitMs;
     return [{ task, intent: intent as Intent, why, dueMs }];
   });
 }
