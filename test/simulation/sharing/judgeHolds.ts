@@ -177,6 +177,14 @@ const heldCpus = (job: SharedJob): number =>
     ? Math.min(cpus(job), readAmounts(job.status.gathering?.resources).cpus ?? 0)
     : cpus(job);
 
+/** The victims of a gang are a part of its places, also while they run on during a framework's warning. */
+function cpusOfVictims({ pods }: Scene, gatherer: SharedJob, node: string): number {
+  const victims = openRecords(gatherer).flatMap((record) => record.victims);
+  return pods
+    .filter((pod) => pod.node === node && victims.some(({ uid }) => uid === pod.uid))
+    .reduce((sum, pod) => sum + cpus(pod), 0);
+}
+
 export const holds: SharingOracle = {
   *onLaunch({ scene, job, pod }) {
     const agent = scene.agents.find(({ name }) => name === pod.node);
@@ -191,7 +199,8 @@ export const holds: SharingOracle = {
       const places = gatherer.places.filter((name) => name === pod.node).length - started;
       const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
       if (
-        left >= Math.min(places, lacking) * heldCpus(gatherer) ||
+        left + cpusOfVictims(soon, gatherer, pod.node) >=
+          Math.min(places, lacking) * heldCpus(gatherer) ||
         scene.nowMs - sinceMs < NOTICE_MS
       )
         continue;

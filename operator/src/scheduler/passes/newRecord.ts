@@ -43,6 +43,7 @@ export function newRecord(
   const awaited = plan.awaitsQuota
     ? forecast.leaving()
     : [...victims, ...forecast.leavingFrom(agent.id)];
+  const evictedAtMs = nowMs + Math.max(0, ...victims.map((victim) => warningMsOf(rule, victim)));
   const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
   const what = victims.length === 0 ? 'holds room' : `evicts ${victims.length} task(s)`;
   return {
@@ -63,10 +64,7 @@ export function newRecord(
     resources: formatResources(task.group.resources),
     ...(plan.quotaRole && { quotaRole: plan.quotaRole }),
     graceDeadline: isoTime(
-      awaited.reduce(
-        (latest, other) => Math.max(latest, endOf(other, nowMs + warningMsOf(rule, other))),
-        nowMs,
-      ),
+      awaited.reduce((latest, other) => Math.max(latest, endOf(other, evictedAtMs)), nowMs),
     ),
     startedAt: isoTime(nowMs),
     message: withGround(

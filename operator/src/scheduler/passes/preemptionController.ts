@@ -224,6 +224,7 @@ async function drive(
   );
   const firstKeys = new Set([...first].map((task) => task.key));
   const round = new StepRound(tools, workload);
+  const warning = open.filter((record) => tools.frameworks?.warnings.delays(record));
   const decide = async (record: Preemption): Promise<void> => {
     // Read the record again. A pass may have abandoned this preemption while the loop was
     // moving the tasks of earlier records.
@@ -241,7 +242,7 @@ async function drive(
       // is evicted without this wait: once it runs, its disruption budget could forbid the
       // eviction.
       isDue: (task) =>
-        !tools.frameworks?.warnings.protects(record, task) &&
+        !round.dependsOn(record, warning) &&
         (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
       isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
       victims: liveVictims(world, record),

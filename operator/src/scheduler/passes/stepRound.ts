@@ -43,6 +43,11 @@ export class StepRound {
     return this.#isGang || record.phase !== 'Held' ? lastDeadline(this.#planOf(record)) : 0;
   }
 
+  /** True if the preemption is one of `others`, or is useless without them, as in a gang. */
+  dependsOn(record: Preemption, others: readonly Preemption[]): boolean {
+    return others.some(({ id }) => this.#isGang || id === record.id);
+  }
+
   note(...records: readonly Preemption[]): void {
     for (const record of records) this.#steps.set(record.id, record);
   }

@@ -137,17 +137,6 @@ function hasWithdrawn({ frameworks }: Run, job: KubeObject, sinceMs: number): bo
   );
 }
 
-/**
- * The places of a gang are searched again as a whole after a framework's warning, also those whose
- * victims needed no warning and are gone. Source: docs/reference/scheduling-rules.md.
- */
-const sparesWarnedTask = (facts: Facts, owner: KubeObject, startedAt: string): boolean =>
-  recordsOf((owner as ServiceJobObject).status?.gathering?.phase === 'Starting' ? owner : undefined)
-    .filter((record) => record.startedAt === startedAt && record.phase === 'Abandoned')
-    .flatMap(({ victims }) => victims)
-    .flatMap(({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? [])
-    .some((victim) => !stopIntent(victim) && habitsOf(facts.jobs.get(victim.owner ?? '')?.latest));
-
 /** When each owner last went from no serving Pod to one. */
 type Recoveries = ReadonlyMap<string | undefined, number>;
 
@@ -162,12 +151,22 @@ const hasRecovered = (facts: Facts, set: KubeObject, recoveries: Recoveries, sin
     return upMs >= sinceMs && isWithdrawn && (deploymentOf(record) ?? '') === recordedJobOf(set);
   });
 
+/** The nodes on which each gang last had room for all members, by the uid of its workload. */
+type GangNodes = ReadonlyMap<string | undefined, readonly string[]>;
+
+/** Whether a production Pod that the operator may not have seen yet has started on one of these nodes. */
+const hasLostToNewcomer = (facts: Facts, nodes: readonly string[], sinceMs: number): boolean =>
+  facts.pods.some(
+    ({ tier, node, createdMs }) =>
+      tier === 'production' && createdMs >= sinceMs && nodes.includes(node),
+  );
+
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
   { preemptor, agent, phase, rule, victims, moves = [], message, startedAt }: PreemptionRecord,
   owner: KubeObject,
-  recoveries: Recoveries,
+  { recoveries, gangNodes }: { readonly recoveries: Recoveries; readonly gangNodes: GangNodes },
 ): void {
   const { facts } = run.stage;
   const named = [...victims, ...moves].flatMap(
@@ -186,8 +185,6 @@ function judgeOutcome(
       message?.includes('no longer needed') && hasWithdrawn(run, owner, sinceMs),
     'a Deployment that was down serves again, and withdraws its waiting Pod':
       message?.includes('no longer needed') && hasRecovered(facts, owner, recoveries, sinceMs),
-    'a gang spares a warned task, because room has come free':
-      message?.includes('room has come free') && sparesWarnedTask(facts, owner, startedAt),
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
       (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
@@ -216,6 +213,10 @@ function judgeOutcome(
               other.agent === agent &&
               other.rule === 'TierAboveVictims',
           )),
+    'a new production Pod takes the free room of another member':
+      message?.includes('have lost their room') &&
+      tierOf(owner) !== 'production' &&
+      hasLostToNewcomer(facts, gangNodes.get(owner.metadata.uid) ?? [], sinceMs),
     'a budget protects another victim': message?.includes('cannot be evicted'),
     // Only a Pod that kube-scheduler has refused brings a stand-in.
     'a new Pod without a gate takes the room at once': facts.live.some(
@@ -259,11 +260,18 @@ export function judgeStops(run: Run): Judge {
   const latest = new Map<string | undefined, PodRecord>();
   const losses = new Map<string | undefined, readonly number[]>();
   const recoveries = new Map<string | undefined, number>();
+  const gangNodes = new Map<string | undefined, readonly string[]>();
   api.onCommit((commit) => {
     const { object, previous } = asJobCommit(commit).change;
     for (const record of recordsOf(object))
       if (!isOpen(record) && recordsOf(previous).some((old) => old.id === record.id && isOpen(old)))
-        judgeOutcome(run, record, object, recoveries);
+        judgeOutcome(run, record, object, { recoveries, gangNodes });
+    const { phase, places = [] } = (object as ServiceJobObject).status?.gathering ?? {};
+    if (phase === 'Starting')
+      gangNodes.set(
+        object.metadata.uid,
+        places.map(({ agent }) => agent),
+      );
     const [before, after] = [latest.get(object.metadata.uid), facts.recordOf(object)];
     if (after === undefined) return;
     latest.set(object.metadata.uid, after);

@@ -35,9 +35,15 @@ export class EvictionWarnings {
     this.#sources = sources;
   }
 
-  /** True while the victim must not be evicted, because its warning period has not ended. */
-  protects(record: Preemption, task: TaskView): boolean {
-    return warningMsOf(record.rule, task) > 0 && this.#sources.clock.nowMs() < this.#endOf(record);
+  /**
+   * True while a victim of the preemption runs whose warning period has not ended. Its other victims
+   * wait too: room may come free in that time, and they would then have been stopped needlessly.
+   */
+  delays(record: Preemption): boolean {
+    return (
+      this.#sources.clock.nowMs() < this.#endOf(record) &&
+      this.#warnedBy(record).some(({ deleting }) => !deleting)
+    );
   }
 
   /**
@@ -49,14 +55,12 @@ export class EvictionWarnings {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();
     const warnings = openRecordsOf(this.#sources.workloads.preempting())
       .flatMap((record) =>
-        liveVictims(this.#sources.world, { victims: record.victims.filter(isOfFramework) })
-          .filter((task) => warningMsOf(record.rule, task) > 0)
-          .map(({ framework, agent, resources }) => ({
-            resources,
-            framework,
-            agent,
-            unavailability: { startMs: this.#endOf(record), durationMs: Number.POSITIVE_INFINITY },
-          })),
+        this.#warnedBy(record).map(({ framework, agent, resources }) => ({
+          resources,
+          framework,
+          agent,
+          unavailability: { startMs: this.#endOf(record), durationMs: Number.POSITIVE_INFINITY },
+        })),
       )
       .sort((left, right) => left.unavailability.startMs - right.unavailability.startMs);
     const byAgent = Map.groupBy(warnings, ({ framework, agent }) => `${framework} ${agent}`);
@@ -69,6 +73,12 @@ export class EvictionWarnings {
         })),
       ),
     ];
+  }
+
+  #warnedBy({ rule, victims }: Preemption): readonly TaskView[] {
+    return liveVictims(this.#sources.world, { victims: victims.filter(isOfFramework) }).filter(
+      (task) => warningMsOf(rule, task) > 0,
+    );
   }
 
   /**
