@@ -195,15 +195,25 @@ function placesOn(moment: Moment, cluster: Cluster, agents: readonly Agent[], sh
   return state.pods.length - cluster.pods.length;
 }
 
+/**
+ * Whether work keeps its free room from a higher tier: while an update replaces it, or while members
+ * of its gang run and would have to stop without the missing ones.
+ */
+export const keepsFreeRoom = ({ occupants }: Moment, { isUpdating, gang, owner }: Need): boolean =>
+  isUpdating ||
+  ((gang?.missing ?? 0) > 0 && occupants.some((pod) => pod.owner === owner && isActive(pod)));
+
 /** Counts the taker's instances, and the places that it loses if all rivals and guarantees are served first. */
-function placesNeeded({ quotas, sinceMs, rivals }: Moment, taker: Need, pool: string): number {
+function placesNeeded(moment: Moment, taker: Need, pool: string): number {
+  const { quotas, sinceMs, rivals } = moment;
   const size = largest(taker);
   const isProduction = taker.ranks.every(({ tier }) => tier === 'production');
-  // Work of a lower tier has a hold on free room only while an update replaces it.
   const first = rivals.filter(
     (rival) =>
       rival !== taker &&
-      (!isProduction || rival.isUpdating || rival.ranks.some(({ tier }) => tier === 'production')),
+      (!isProduction ||
+        keepsFreeRoom(moment, rival) ||
+        rival.ranks.some(({ tier }) => tier === 'production')),
   );
   const displaced = (amounts: Amounts): number =>
     Math.max(

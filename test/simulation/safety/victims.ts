@@ -38,7 +38,7 @@ import {
 import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
 import { stuckGangLeftMs } from './facts/stuckGang.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
-import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.ts';
+import { conflicts, countPlaced, keepsFreeRoom, type Moment, mayUse, surelyFits } from './room.ts';
 
 /** A preemption whose victims all still run after this time is decided again. */
 const DECISION_MS = 3000;
@@ -108,7 +108,7 @@ function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: s
     isOccupant(facts, record, { victim, sinceMs: facts.nowMs + 1 }),
   );
   const now = { ...past, sinceMs: Infinity, occupants: staying };
-  const holders = rivals.filter((need) => need.isUpdating || takers.includes(need));
+  const holders = rivals.filter((need) => keepsFreeRoom(now, need) || takers.includes(need));
   const gains = (taker: Need): boolean => {
     const rest = staying.filter((record) => !mayTake(past, taker, record));
     const most = countPlaced({ ...now, occupants: rest }, taker);

@@ -8,6 +8,7 @@ import type { JobPlan } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { Observer } from '../untidy/observer.ts';
 import { WebhookServer } from '../untidy/webhookServer.ts';
+import { brokenRolloutsMs } from './breakNextTemplate.ts';
 import type { Judge } from './judges/judge.ts';
 import { isMoment, type Moment } from './moments.ts';
 import { NodeAgents } from './nodeAgents.ts';
@@ -114,7 +115,8 @@ export class Run {
     const maxMs = MAX_REST_MS + (mayBackOff ? BACK_OFFS_MS : 0);
     for (const startMs = stage.facts.nowMs; !this.hasFailed; ) {
       await this.wait(1);
-      if (stage.facts.nowMs - startMs > maxMs) this.findings.push(RESTLESS);
+      const overMs = stage.facts.nowMs - startMs - maxMs;
+      if (overMs > 0 && overMs > brokenRolloutsMs(stage.facts)) this.findings.push(RESTLESS);
       const quietMs = stage.facts.nowMs - stage.changedMs;
       if (quietMs < minQuietMs || stage.isWaiting()) continue;
       if (!judges.map(({ isAtRest }) => isAtRest?.(quietMs)).includes(false)) break;

@@ -87,7 +87,12 @@ export class UnclaimedRoom {
   #withOffers(): Simulation {
     const state = this.#now();
     for (const offer of this.#claims.offers) {
-      const resources = subtract(offer.resources, offer.fromHold);
+      // An offer may outlive its hold. The snapshot then no longer charges that part.
+      const holds = this.#claims.requests.filter(
+        ({ agent, framework }) => agent === offer.agent && framework === offer.framework,
+      );
+      const held = min(offer.fromHold, sumOf(holds.map((hold) => hold.resources)));
+      const resources = subtract(offer.resources, held);
       state.putBack({ ...offer, ...CLAIM, resources, tier: this.#group.tier });
     }
     return state;

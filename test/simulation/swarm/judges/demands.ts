@@ -44,6 +44,8 @@ export interface Demand {
   readonly gang?: { readonly label: string; readonly nodes: readonly string[] };
   /** The nodes that a retry may not use yet. */
   readonly avoided?: readonly string[];
+  /** Set for a retry that has passed over free room. Its rank gives it no gathered room. */
+  readonly takesOnlyFreeRoom?: boolean;
 }
 
 export function demandOf(scene: Scene, job: SharedJob): Demand {
@@ -87,7 +89,7 @@ function withRetryWait(rest: Rest, demand: Demand): Demand {
   const wait = demand.gang ? undefined : retryWaitOf(rest, demand.job);
   if (wait === undefined) return demand;
   const job = wait.hasPassedRoom ? { ...demand.job, mayPreempt: false } : demand.job;
-  return { ...demand, job, avoided: wait.avoided };
+  return { ...demand, job, avoided: wait.avoided, takesOnlyFreeRoom: wait.hasPassedRoom };
 }
 
 /** Returns all work that waits. A gang that needs the instance of a stuck Pod asks for nothing. */
@@ -107,7 +109,7 @@ export const isFor = (workload: KubeObject, { name }: Demand): boolean =>
   recordedJobOf(workload)?.startsWith(name) === true;
 
 /** Adds the room and quota that are gathered for other work. A gang holds at most the size of its largest part. */
-function withHolds(rest: Rest, scene: Scene, { name, job }: Demand): Scene {
+function withHolds(rest: Rest, scene: Scene, { name, job, takesOnlyFreeRoom }: Demand): Scene {
   const gatherers = workloads(rest.facts).flatMap((workload) => {
     const { gathering } = workload.status ?? {};
     if (gathering === undefined) return [];
@@ -115,7 +117,8 @@ function withHolds(rest: Rest, scene: Scene, { name, job }: Demand): Scene {
     const owner = [...demandsOf(rest), ...scene.jobs.map((other) => demandOf(scene, other))].find(
       (other) => isFor(workload, other),
     );
-    if (!owner || owner.name === name || outranks(job, owner.job)) return [];
+    if (!owner || owner.name === name) return [];
+    if (outranks(job, owner.job) && !takesOnlyFreeRoom) return [];
     const amounts = perResource((unit) =>
       Math.max(...owner.tasks.map((task) => task.amounts[unit] ?? 0)),
     );

@@ -1,5 +1,6 @@
 import { copiesIn, namesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
 import { waitersSince } from '../../safety/facts/demand.ts';
+import { REACTION_MS } from '../../safety/facts/facts.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
 import { type PodRecord } from '../../safety/facts/podRecord.ts';
 import { entitlements, used } from '../../sharing/entitlements.ts';
@@ -128,6 +129,11 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
     ({ atMs, plural }) =>
       atMs >= startMs - facts.lagMs && atMs <= run.editedMs && !plural.endsWith('jobs'),
   );
+  // The places of the other members were last checked in the pass before the start.
+  const checkedMs = startMs - facts.lagMs - REACTION_MS;
+  const hasLostNode = facts.nodeNames.some(
+    (node) => !facts.isOpen(node) && facts.hasChanged(node, checkedMs, 'for the worse'),
+  );
   return {
     subject: `${gang.name} started at ${startMs / 1000} s, and lacks ${gang.missing.map(({ name }) => name).join(', ')}`,
     fault: gang.missing.length > 0 && !hasLostAMember && 'a part of a gang does not follow',
@@ -143,7 +149,7 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
       (first.tier === 'preemptible' &&
         yieldsTo((taker) => couldReclaim(run, gang, taker)) &&
         'work that could reclaim the part has started') ||
-      (hasLostRoom && 'a node or a setting has changed'),
+      ((hasLostRoom || hasLostNode) && 'a node or a setting has changed'),
   };
 }
 

@@ -7,6 +7,7 @@ import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../../shar
 import { type Amounts, type Job, type LivePod, waitingCount } from '../../untidy/cluster.ts';
 import { templateOf } from '../../untidy/observer.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
+import { PROGRESS_DEADLINE_MS } from '../breakNextTemplate.ts';
 import { canStart, demandOf, roomFor } from './demands.ts';
 import { isPausedForDeadNodes } from './isPausedForDeadNodes.ts';
 import type { Verdict } from './judge.ts';
@@ -15,8 +16,6 @@ import { historyOf, neverStarts, objectOf, openWindows, type Rest, recordOf } fr
 // Judges updates, rollouts and drains at rest.
 // Source: docs/reference/{update,guest}-rules.md and docs/concepts/maintenance.md.
 
-/** The default of `update.progressDeadlineSeconds`. */
-const PROGRESS_DEADLINE_MS = 600_000;
 /** Pods store whole seconds, and the operator's clock may be ahead. */
 const SLACK_MS = 5000;
 
@@ -128,9 +127,12 @@ function roomOfUpdate(rest: Rest, job: SharedJob, old: readonly LivePod[]): stri
   return rooms.includes(undefined) ? undefined : rooms[0];
 }
 
-/** While a new template has found no room and the former one would, missing instances get the former one. */
+/**
+ * While a new template has found no room and the former one would, missing instances get the former one.
+ * A gang does not return to a template of which no member was ever ready.
+ */
 function fitsAsBefore(rest: Rest, job: SharedJob): boolean {
-  const last = historyOf(rest.facts, job).at(-1);
+  const last = historyOf(rest.facts, job).findLast(({ wasReady }) => wasReady || !job.gang);
   if (last === undefined || job.tier === 'revocable') return false;
   const canStartAs = (amounts: Amounts) =>
     canStart(rest, demandOf(rest.scene, { ...job, amounts }));

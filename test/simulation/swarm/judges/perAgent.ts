@@ -55,14 +55,15 @@ export function withPerAgentJob(
   };
 }
 
-/** Whether a task with `perAgent` runs on a node that its template has just ceased to select. */
+/** Whether a task with `perAgent` runs on a node that was deleted, or that its template has just ceased to select. */
 export function isDeselected(facts: Facts, { owner = '', node }: PodRecord): boolean {
   const { spec } = facts.jobs.get(owner)?.latest ?? {};
   const selector = { ...(spec?.podTemplate?.spec as Pod['spec'] | undefined)?.nodeSelector };
   return (
     spec?.perAgent === true &&
-    facts
-      .nodeVersions(node, facts.nowMs - facts.lagMs - REACTION_MS)
-      .some(({ metadata }) => !matches(selector, metadata.labels ?? {}))
+    (facts.node(node) === undefined ||
+      facts
+        .nodeVersions(node, facts.nowMs - facts.lagMs - REACTION_MS)
+        .some(({ metadata }) => !matches(selector, metadata.labels ?? {})))
   );
 }

@@ -1,3 +1,6 @@
+import { DEPLOYMENTS } from '../../../../common/schema/kubeKinds.ts';
+import type { DeploymentObject } from '../../guests/guestFacts.ts';
+import { NAMESPACE } from '../../jobs.ts';
 import { burstOf, passesBursts } from '../../sharing/bursts.ts';
 import { hasRoom } from '../../sharing/room.ts';
 import {
@@ -17,7 +20,7 @@ import { ESSENTIAL, gradeOf, hasExempt } from '../../untidy/essential.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
 import { isPinned, missedNodes } from './judgeDue.ts';
-import { outdatedTasks } from './judgeServices.ts';
+import { outdatedTasks, replaceable } from './judgeServices.ts';
 import { type Rest, recordOf } from './restScene.ts';
 
 // All that may keep a role below its fair share. Each protection is as narrow as its rule.
@@ -37,6 +40,17 @@ export interface Protection {
   readonly withholds?: (after: Scene) => boolean;
 }
 
+/** Whether a Deployment that may shrink has all its replicas, and its extra Pod fits in the room of an old one. */
+function awaitsOldPod(rest: Rest, job: SharedJob): boolean {
+  const deployment = rest.facts.api.peek(DEPLOYMENTS, { namespace: NAMESPACE, name: job.name });
+  const { replicas = Infinity } = (deployment as DeploymentObject | undefined)?.spec ?? {};
+  return (
+    activeTasks(rest.scene, job).length >= replicas &&
+    !rest.run.plans.get(job.name)?.staysWhole &&
+    replaceable(rest, job).length > 0
+  );
+}
+
 /** Says why the demand reclaims nothing, whoever has its room. */
 export function reasonNotToReclaim(rest: Rest, demand: Demand): string | undefined {
   const { job, tasks } = demand;
@@ -44,6 +58,7 @@ export function reasonNotToReclaim(rest: Rest, demand: Demand): string | undefin
     'its role may not preempt': !job.mayPreempt,
     'its job pauses after abandoned attempts': job.isPaused,
     'a released Pod is pinned': isPinned(rest, demand),
+    'the extra Pod of a rollout gets the room of an old one': awaitsOldPod(rest, job),
     'another gang gathers':
       tasks.length > 1 &&
       rest.scene.jobs.some(
