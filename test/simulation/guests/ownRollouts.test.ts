@@ -163,3 +163,17 @@ test('no task is evicted for a console while the rollout of the operator is unfi
   expect([operator.running.length, web.running.length]).toEqual([1, 0]);
   cluster.expectSameTasks();
 });
+
+test('the tasks that are evicted for a node agent make no room for an operator whose rollout waits', async () => {
+  const cluster = await fullCluster(1, SURGE);
+  const { world, operator } = cluster;
+  cluster.rollOut('mezzo:missing', MISSING);
+  await world.pass(5);
+  const resources = { requests: { cpu: '500m' } };
+  const containers = [{ name: 'agent', image: 'mezzo:1', resources }];
+  const agent = cluster.startAgent(own('agent', 'mezzo:1', { podSpec: { containers } }));
+  await world.until(() => agent.running.length === 1, 90);
+  await world.pass(30);
+  expect(world.runningTasks('backlog')).toHaveLength(3);
+  expect(operator.pods.filter(({ spec }) => spec.nodeName)).toHaveLength(1);
+});

@@ -65,10 +65,14 @@ export class OwnPods {
       }
       return;
     }
-    const from = this.#next < waiting.length ? this.#next : 0;
+    // A Pod whose rollout waits is not charged, or the plan for another Pod would evict tasks for both.
+    const isBlocked = ({ metadata }: Pod) => rollouts.has(metadata.name);
+    for (const pod of waiting.filter(isBlocked)) this.#charge(pod, undefined);
+    const others = waiting.filter((pod) => !isBlocked(pod));
+    const from = this.#next < others.length ? this.#next : 0;
     this.#next = from + MAX_PODS_PER_PASS;
-    await tryEach(waiting.slice(from, this.#next), (pod) =>
-      this.#makeRoom(pod, !rollouts.has(pod.metadata.name) && this.#mayEvictFor(pod)),
+    await tryEach(others.slice(from, this.#next), (pod) =>
+      this.#makeRoom(pod, this.#mayEvictFor(pod)),
     );
   }
 
