@@ -65,7 +65,9 @@ export class SkewCluster {
     const isToday = version === 'today';
     const chart = isToday ? join(REPOSITORY, 'charts', 'mezzo') : releasedChart(LAST_RELEASE);
     const values = `--set=guests.gate=${gate},agent.enabled=false,operator.replicas=1`;
-    await exec('helm', ['upgrade', '--install', 'mezzo', chart, HOME, values], this.#options);
+    // On simulated nodes, the hook that tries the new image never ends.
+    const args = ['upgrade', '--install', 'mezzo', chart, HOME, values, '--no-hooks'];
+    await exec('helm', args, this.#options);
     if (gate === 'webhook') {
       // The same webhooks, with the address of the operator on this machine.
       await this.kubectl('delete', 'mutatingwebhookconfigurations', '--all');
