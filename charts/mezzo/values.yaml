@@ -185,7 +185,8 @@ guests:
     serviceAccountName: ""
     resources:
       # Measured while idle: 84 MB, of which 52 MB (the Node binary) are shared by Pods of one image.
-      requests: {cpu: 5m, memory: 64Mi}
+      # It requests nothing, so that a rollout on a full cluster cannot give it the capacity of a restarting node agent or journal.
+      requests: {cpu: "0", memory: "0"}
       limits: {memory: 256Mi}
 
 # The address of a task in your own log store, for the console and mezzo task links. Its placeholders are {namespace}, {pod}, {job},

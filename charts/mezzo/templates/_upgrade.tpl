@@ -20,6 +20,26 @@ image: {{ .image | quote }}
 {{- if eq (get (include "mezzo.former" . | fromYaml) "version") "0.1.0" -}}true{{- end -}}
 {{- end -}}
 
+{{/*
+Not empty if this upgrade leaves the journal's Pod running, because an operator up to 0.5.0 may still lead. That operator would give
+the Pod's capacity to a waiting task, and lose the usage of the running hour if the journal is away when it stops. A journal that is
+not ready, or that the new operators could not call, is replaced all the same.
+*/}}
+{{- define "mezzo.journal.staysBehind" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "mezzo.journal.name" .) | default dict -}}
+{{- if dig "status" "readyReplicas" 0 $set -}}
+{{- $journal := first $set.spec.template.spec.containers -}}
+{{- $client := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "mezzo.operator.serviceAccount" .) -}}
+{{- $isCallable := and (has $client $journal.args) (eq (has "--tls-dir" $journal.args) (not (not .Values.tls.enabled))) -}}
+{{- range (lookup "v1" "Pod" .Release.Namespace "").items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- $isOperator := and (eq (get $labels "app.kubernetes.io/component") "operator") (not .metadata.deletionTimestamp) -}}
+{{- $isEarlier := has (get $labels "app.kubernetes.io/version") (list "0.1.0" "0.5.0") -}}
+{{- if and $isCallable $isOperator $isEarlier (eq (dig "status" "phase" "" .) "Running") -}}true{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "mezzo.rolloutRules" -}}
 # To stop the old Pods of Mezzo's own Deployments if a new one finds no room beside them.
 - apiGroups: [apps]

@@ -1,7 +1,7 @@
 {{- $account := include "mezzo.watchdog.serviceAccount" . -}}
 {{- if $account }}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "watchdog") -}}
-{{- $resources := dict "requests" (dict "cpu" "5m" "memory" "64Mi") "limits" (dict "memory" "256Mi") -}}
+{{- $resources := dict "requests" (dict "cpu" "0" "memory" "0") "limits" (dict "memory" "256Mi") -}}
 # Lets gated Pods through while no operator leads. It runs all the time, so it needs neither room nor an image pull during an outage.
 apiVersion: apps/v1
 kind: Deployment
@@ -53,8 +53,8 @@ spec:
                     {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 20 }}
         {{- end }}
       {{- if include "mezzo.image.isChecked" . }}
-      # An image of another version fails this rollout, which Helm, Flux and Argo CD report. The operators go on, and so
-      # does the former watchdog unless this Pod needed its room.
+      # An image of another version fails this rollout, which Helm, Flux and Argo CD report. The operators and the
+      # former watchdog go on.
       initContainers:
         - name: check-image
           image: {{ include "mezzo.image" . }}

@@ -97,6 +97,10 @@ spec:
   # Parallel: a Pod whose image is missing goes once the image is corrected. Nobody can change this field later, so an upgrade keeps it.
   {{- $former := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | default dict }}
   podManagementPolicy: {{ dig "spec" "podManagementPolicy" "Parallel" $former }}
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      partition: {{ if include "mezzo.journal.staysBehind" . }}1{{ else }}0{{ end }}
   selector:
     matchLabels:
       {{- $selector | nindent 6 }}
