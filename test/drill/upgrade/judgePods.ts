@@ -25,7 +25,11 @@ export function during(
   return [at(fromMs), ...history.filter(({ atMs }) => atMs > fromMs && atMs < toMs), at(toMs)];
 }
 
+/** The kubelet found no room for a Pod that was created with its node, so the Pod never ran. */
+export const REFUSED = 'was refused by its kubelet';
+
 const DISTURBANCES: readonly (readonly [what: string, test: PodFilter])[] = [
+  [REFUSED, ({ status }) => status?.reason?.startsWith('OutOf') === true],
   ['was evicted', isEvicted],
   ['was deleted', ({ metadata }) => metadata.deletionTimestamp !== undefined],
   ['ended', ({ status }) => status?.phase === 'Failed' || status?.phase === 'Succeeded'],
@@ -41,17 +45,20 @@ const disturbanceOf = (pod: Pod | undefined): string | undefined =>
 /** Says what first happened to each Pod that had a node, should have lasted, and did not. */
 export function disturbed(history: readonly Snapshot[], shouldLast: PodFilter): readonly string[] {
   const watched = new Map<string | undefined, string>();
+  const hasRun = new Set<string | undefined>();
   const found: string[] = [];
   for (const { pods } of history) {
     const now = new Map(pods.filter(shouldLast).map((pod) => [pod.metadata.uid, pod]));
     for (const [uid, name] of watched) {
       const what = disturbanceOf(now.get(uid));
       if (what === undefined) continue;
-      found.push(`${name} ${what}`);
+      found.push(`${name} ${what === REFUSED && hasRun.has(uid) ? 'ended' : what}`);
       watched.delete(uid);
     }
-    for (const [uid, pod] of now)
+    for (const [uid, pod] of now) {
       if (isBound(pod) && disturbanceOf(pod) === undefined) watched.set(uid, pod.metadata.name);
+      if (pod.status?.phase === 'Running') hasRun.add(uid);
+    }
   }
   return found;
 }

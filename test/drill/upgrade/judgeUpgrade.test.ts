@@ -22,7 +22,11 @@ const renewals = (holderIdentity: string, ...seconds: readonly number[]): readon
 /** Two steps of 20 seconds, and the replacement. The first step goes through `states`. */
 function wrongIn(
   states: readonly (readonly Pod[])[],
-  { leases = renewals('a', 0, 10, 20, 30, 40), failures = [] }: Partial<PlayedStep> = {},
+  {
+    leases = renewals('a', 0, 10, 20, 30, 40),
+    failures = [],
+    hadFormerLeader = false,
+  }: Partial<PlayedStep> = {},
 ): readonly string[] {
   const step = (index: number, pods: typeof states = [[...AT_LIMIT, GATED]]): PlayedStep => ({
     name: `step ${index}`,
@@ -30,6 +34,7 @@ function wrongIn(
     history: pods.map((state, atMs) => ({ atMs, pods: state })),
     failures: index === 0 ? failures : [],
     leases,
+    hadFormerLeader,
   });
   return judgeSteps([step(0, states), step(1)], step(2))
     .filter(({ isRight }) => !isRight)
@@ -67,6 +72,23 @@ test.each<[string, readonly Pod[]]>([
     `tasks that stopped or restarted: 1: task ${what} (step 0)`,
   ]);
 });
+
+test.each([
+  { phase: 'Pending', hadFormerLeader: true, wrong: [] },
+  { phase: 'Pending', hadFormerLeader: false, wrong: ['was refused by its kubelet'] },
+  { phase: 'Running', hadFormerLeader: true, wrong: ['ended'] },
+] as const)(
+  'a refusal of a $phase task is wrong unless it never ran and the last release led ($hadFormerLeader)',
+  ({ phase, hadFormerLeader, wrong }) => {
+    const states = [{ phase }, { phase: 'Failed', reason: 'OutOfcpu' } as const].map((status) => [
+      { ...TASK, status },
+      ...OTHERS,
+    ]);
+    expect(wrongIn(states, { hadFormerLeader })).toEqual(
+      wrong.map((what) => `tasks that stopped or restarted: 1: task ${what} (step 0)`),
+    );
+  },
+);
 
 test('a Pod without a gate passes the limit, even for a moment and without a node', () => {
   expect(wrongIn([OTHERS, [...OTHERS, pod('limited', 'arrival-1', {})], OTHERS])).toEqual([

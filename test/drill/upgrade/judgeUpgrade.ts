@@ -2,7 +2,7 @@ import type { LeaseSpec } from '../../../operator/src/runtime/lease.ts';
 import { atMost, equal, type Finding, none } from '../drill.ts';
 import { everSeen, inNamespace, type Snapshot } from '../guests/podHistory.ts';
 import { longestSilenceMs, type Period } from './judgeLeaders.ts';
-import { disturbed, mostAdmitted } from './judgePods.ts';
+import { disturbed, mostAdmitted, REFUSED } from './judgePods.ts';
 import { isArrival, LIMIT_PODS, LIMITED, shouldLast } from './load.ts';
 
 /** The default of `--lease-seconds`. */
@@ -17,11 +17,16 @@ export interface PlayedStep {
   readonly failures: readonly string[];
   readonly history: readonly Snapshot[];
   readonly leases: readonly LeaseSpec[];
+  /** True if the last release led at some time in this step. */
+  readonly hadFormerLeader: boolean;
 }
 
 const admittedIn = ({ history }: PlayedStep): number => mostAdmitted(history, inNamespace(LIMITED));
 const arrivalsIn = ({ history }: PlayedStep): number => everSeen(history, isArrival).length;
 const disturbedIn = ({ history }: PlayedStep): readonly string[] => disturbed(history, shouldLast);
+/** 0.5.0 can launch tasks into the room of a stopped operator. They are printed, but never ran. */
+const stoppedIn = (step: PlayedStep): readonly string[] =>
+  disturbedIn(step).filter((what) => !(step.hadFormerLeader && what.endsWith(REFUSED)));
 const silenceSeconds = ({ leases, period }: Pick<PlayedStep, 'leases' | 'period'>): number =>
   longestSilenceMs(leases, period) / 1000;
 
@@ -52,7 +57,7 @@ export function judgeSteps(
       'failed commands, and work that did not start',
       inEach(({ failures }) => failures),
     ),
-    none('tasks that stopped or restarted', inEach(disturbedIn)),
+    none('tasks that stopped or restarted', inEach(stoppedIn)),
     equal('most Pods admitted in the limited role', Math.max(...all.map(admittedIn)), LIMIT_PODS),
     none(
       'steps in which no Pod arrived there',

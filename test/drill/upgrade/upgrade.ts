@@ -64,7 +64,7 @@ export const upgrade: Drill = {
     }
     return findings;
   },
-  // Each change of the image replaces the journal's Pod too. A call to the old one may get no answer.
+  // A change of the image replaces the journal's Pod too. A call to the old one may get no answer.
   allowedErrors: [JOURNAL_AWAY, journalFailure(/^Error: no answer within /)],
 };
 
@@ -145,7 +145,9 @@ async function playStep(run: Run, step: Step, number: number): Promise<PlayedSte
   await proveWork(stage, step, number).catch(note);
   const period = { fromMs, toMs: Date.now() };
   const record = { history: stage.history(period), leases: [...stage.leases] };
-  const played = { name: step.name, period, failures, ...record };
+  const leaders = [STEPS[number - 2]?.leader ?? FORMER_RELEASE, step.leader];
+  const hadFormerLeader = leaders.includes(FORMER_RELEASE);
+  const played = { name: step.name, period, failures, hadFormerLeader, ...record };
   say(describeStep(played));
   return played;
 }
