@@ -124,8 +124,6 @@ export const STEPS: readonly Step[] = [
     leader: tag,
     play: async (run) => {
       await upgrade(run, 2);
-      // The second run replaces the journal's Pod.
-      await upgrade(run, 2);
       await mezzo(run, 'doctor');
     },
   },
