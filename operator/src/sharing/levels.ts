@@ -63,19 +63,20 @@ export const guaranteesOf = (roles: readonly RoleSpec[], path: string): Resource
 
 /**
  * Returns the levels of a waiting instance in the pool of `book`, from its role up to the top.
- * Input: `later` is what tasks of the role hold that are entitled only after the instance.
+ * Input: `laterIn` says what tasks of the role hold in a pool that are entitled only after the instance.
  */
 export function readLevels(
   book: ShareBook,
   taskClass: TaskClass,
-  later = NO_RESOURCES,
+  laterIn: (book: ShareBook) => Resources = () => NO_RESOURCES,
 ): readonly Level[] {
   const { role, pools } = taskClass;
+  const later = laterIn(book);
   const own = ownPath(role);
   const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
   const { guarantee, fairShare } = EVICTION_RULES;
   const { isBelow, staysWithin, fitsSum, fitsGuarantee, fitsPoolGuarantee, fitsClusterGuarantee } =
-    testsFor(book, taskClass, later);
+    testsFor(book, taskClass, laterIn);
   const [isGuaranteed = false, isBase = false, isWithinShare = false] = COVERS.map(
     (cover) =>
       staysWithin(own, ofTasks[cover].get(own)) &&
@@ -129,8 +130,9 @@ const fitsClusterLimits = ({ scope }: ShareBook, { role, resources }: TaskClass)
   });
 
 /** Returns tests of whether a branch has room for one more instance, or for the rest of a gang. */
-function testsFor(book: ShareBook, taskClass: TaskClass, later: Resources) {
+function testsFor(book: ShareBook, taskClass: TaskClass, laterIn: (book: ShareBook) => Resources) {
   const { scope } = book;
+  const later = laterIn(book);
   const { pools } = taskClass;
   // A role's work without devices must not keep it from its devices, so only these are counted.
   const resources = usesDevices(taskClass) ? devicesIn(taskClass.resources) : taskClass.resources;
@@ -157,9 +159,10 @@ function testsFor(book: ShareBook, taskClass: TaskClass, later: Resources) {
     fitsSum: (path: string, bounds: 'ofTasks' | 'ofBranch'): boolean => {
       if (pools === undefined || scope === undefined) return true;
       const books = pools.map((pool) => scope.cluster.in(pool));
+      const laterElsewhere = sumOf(books.filter((other) => other !== book).map(laterIn));
       return fits(
         sumOf(books.map(({ entitlements }) => entitlements[bounds].entitled.get(path) ?? {})),
-        sumOf(books.map((other) => other.keptBy(path, pools))),
+        subtract(sumOf(books.map((other) => other.keptBy(path, pools))), laterElsewhere),
       );
     },
     /** The pool's part of a guarantee is not owed while tasks in other pools use that guarantee. */

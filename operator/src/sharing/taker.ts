@@ -67,7 +67,7 @@ export class Taker {
     this.levels = readLevels(
       book,
       taskClass,
-      ignoresSpare ? spareBeside(book, taskClass) : undefined,
+      ignoresSpare ? (each) => spareBeside(each, taskClass) : undefined,
     );
     const policies = new Set(this.levels.map(({ sharing }) => sharing.reclaim));
     const inForce: readonly Cover[] = policies.has('FairShare')
