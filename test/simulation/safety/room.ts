@@ -208,13 +208,13 @@ function placesNeeded(moment: Moment, taker: Need, pool: string): number {
   const { quotas, sinceMs, rivals } = moment;
   const size = largest(taker);
   const isProduction = taker.ranks.every(({ tier }) => tier === 'production');
-  const first = rivals.filter(
-    (rival) =>
-      rival !== taker &&
-      (!isProduction ||
-        keepsFreeRoom(moment, rival) ||
-        rival.ranks.some(({ tier }) => tier === 'production')),
-  );
+  const countBefore = (rival: Need): number => {
+    if (rival === taker) return 0;
+    if (!isProduction || rival.isUpdating || rival.ranks.some(({ tier }) => tier === 'production'))
+      return rival.count;
+    // A gang of a lower tier keeps no room for its elastic members.
+    return keepsFreeRoom(moment, rival) ? Math.min(rival.count, rival.gang?.missing ?? 0) : 0;
+  };
   const displaced = (amounts: Amounts): number =>
     Math.max(
       0,
@@ -226,7 +226,7 @@ function placesNeeded(moment: Moment, taker: Need, pool: string): number {
   );
   return (
     taker.count +
-    sum(first, (rival) => rival.count * displaced(largest(rival))) +
+    sum(rivals, (rival) => countBefore(rival) * displaced(largest(rival))) +
     displaced(guaranteed)
   );
 }

@@ -1,3 +1,4 @@
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { copiesIn, namesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
 import { waitersSince } from '../../safety/facts/demand.ts';
 import { REACTION_MS } from '../../safety/facts/facts.ts';
@@ -7,7 +8,7 @@ import { entitlements, used } from '../../sharing/entitlements.ts';
 import { branch, policyBetween } from '../../sharing/scene.ts';
 import type { GangController } from '../../training/story/gangController.ts';
 import { consumed } from '../../untidy/books.ts';
-import { isOpen, isWithin } from '../../untidy/cluster.ts';
+import { isOpen, isWithin, matches } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 import { objectOf, readRest, workloads } from './restScene.ts';
@@ -102,6 +103,13 @@ function couldReclaim(run: Run, gang: GangController, { role = '', tier }: PodRe
   );
 }
 
+const couldHoldMissingPart = ({ metadata, status }: Node, { missing }: GangController): boolean =>
+  missing.some(
+    ({ cpus, gpus = 0, nodeSelector = {} }) =>
+      matches(nodeSelector, metadata.labels ?? {}) &&
+      copiesIn(readAmounts(status?.allocatable), readAmounts({ cpus, gpus })) > 0,
+  );
+
 /** Judges a gang once its first members have run for `START_MS`: the others must have followed. */
 function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
   const [{ facts }, { cluster }] = [run.stage, run.observer];
@@ -131,9 +139,10 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
   );
   // The places of the other members were last checked in the pass before the start.
   const checkedMs = startMs - facts.lagMs - REACTION_MS;
-  const hasLostNode = facts.nodeNames.some(
-    (node) => !facts.isOpen(node) && facts.hasChanged(node, checkedMs, 'for the worse'),
-  );
+  const hasLostNode = facts.nodeNames
+    .filter((node) => !facts.isOpen(node) && facts.hasChanged(node, checkedMs, 'for the worse'))
+    .flatMap((node) => facts.nodeVersions(node, checkedMs))
+    .some((node) => couldHoldMissingPart(node, gang));
   return {
     subject: `${gang.name} started at ${startMs / 1000} s, and lacks ${gang.missing.map(({ name }) => name).join(', ')}`,
     fault: gang.missing.length > 0 && !hasLostAMember && 'a part of a gang does not follow',

@@ -154,11 +154,14 @@ const hasRecovered = (facts: Facts, set: KubeObject, recoveries: Recoveries, sin
 /** The nodes on which each gang last had room for all members, by the uid of its workload. */
 type GangNodes = ReadonlyMap<string | undefined, readonly string[]>;
 
-/** Whether a production Pod that the operator may not have seen yet has started on one of these nodes. */
-const hasLostToNewcomer = (facts: Facts, nodes: readonly string[], sinceMs: number): boolean =>
+/** Whether a production Pod that the operator may not have seen before its first stop has started on one of these nodes. */
+const hasLostToNewcomer = (facts: Facts, nodes: readonly string[], stopMs: number): boolean =>
   facts.pods.some(
     ({ tier, node, createdMs }) =>
-      tier === 'production' && createdMs >= sinceMs && nodes.includes(node),
+      tier === 'production' &&
+      createdMs >= unseenSinceMs(facts, stopMs) &&
+      createdMs <= stopMs &&
+      nodes.includes(node),
   );
 
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
@@ -216,7 +219,7 @@ function judgeOutcome(
     'a new production Pod takes the free room of another member':
       message?.includes('have lost their room') &&
       tierOf(owner) !== 'production' &&
-      hasLostToNewcomer(facts, gangNodes.get(owner.metadata.uid) ?? [], sinceMs),
+      hasLostToNewcomer(facts, gangNodes.get(owner.metadata.uid) ?? [], firstMs),
     'a budget protects another victim': message?.includes('cannot be evicted'),
     // Only a Pod that kube-scheduler has refused brings a stand-in.
     'a new Pod without a gate takes the room at once': facts.live.some(

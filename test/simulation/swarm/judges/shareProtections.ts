@@ -15,7 +15,7 @@ import {
   type SharedJob,
 } from '../../sharing/scene.ts';
 import { exceeds, staysWithin, type View } from '../../sharing/standings.ts';
-import { isWithin, type LivePod } from '../../untidy/cluster.ts';
+import { isWithin, type LivePod, matches } from '../../untidy/cluster.ts';
 import { ESSENTIAL, gradeOf, hasExempt } from '../../untidy/essential.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
@@ -40,12 +40,20 @@ export interface Protection {
   readonly withholds?: (after: Scene) => boolean;
 }
 
-/** Whether a Deployment that may shrink has all its replicas, and its extra Pod fits in the room of an old one. */
+/**
+ * Whether a Deployment that may shrink has all its replicas, and its extra Pod fits in the room of an old one.
+ * Mezzo never evicts the last Pod, or one that a budget needs, so the extra Pod must then find other room.
+ */
 function awaitsOldPod(rest: Rest, job: SharedJob): boolean {
   const deployment = rest.facts.api.peek(DEPLOYMENTS, { namespace: NAMESPACE, name: job.name });
   const { replicas = Infinity } = (deployment as DeploymentObject | undefined)?.spec ?? {};
+  const needed = rest.scene.budgets
+    .filter(({ labels }) => matches(labels, job.labels))
+    .map(({ desired = 0 }) => desired);
+  const { length } = activeTasks(rest.scene, job);
   return (
-    activeTasks(rest.scene, job).length >= replicas &&
+    length >= replicas &&
+    length > Math.max(1, ...needed) &&
     !rest.run.plans.get(job.name)?.staysWhole &&
     replaceable(rest, job).length > 0
   );
