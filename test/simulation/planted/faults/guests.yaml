@@ -99,3 +99,11 @@
   replacement: const { jobKey } = task.group; if (jobKey) return;
   scenario: faults
   caughtBy: order
+
+- name: budgetedRolloutAwaitsOldPod
+  bug: the extra Pod of a rollout reclaims nothing, although a budget needs all old Pods
+  file: guests/decideDemand.ts
+  text: .slice(0, rollout.lacking);
+  replacement: .slice(0, 0);
+  scenario: swarm
+  caughtBy: 'shares: a role stays below'

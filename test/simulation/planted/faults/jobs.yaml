@@ -291,3 +291,19 @@
   text: 'idsOf(''active'', ''stuck'', ''ending'')'
   replacement: 'idsOf(''active'', ''stuck'')'
   scenario: swarm
+
+- name: scaleDownStopsReadyFirst
+  bug: a scale-down stops a ready instance, and keeps one that has no task
+  file: jobs/service/rules/instanceNumbers.ts
+  text: (health.get(right) ?? 0) - (health.get(left) ?? 0)
+  replacement: (health.get(left) ?? 0) - (health.get(right) ?? 0)
+  scenario: swarm
+  caughtBy: 'availability: the stop of a surplus instance'
+
+- name: gangIsNeverRestored
+  bug: a gang that loses its tasks in an update waits for the new template, although only the former one has room
+  file: jobs/service/restoresGang.ts
+  text: return isDue && hasRoom(former.group) && !hasRoom(group);
+  replacement: return isDue && hasRoom(former.group) && hasRoom(group);
+  scenario: swarm
+  caughtBy: 'due: an update leaves a service below what it had'

@@ -296,3 +296,11 @@
   replacement: if (findOverrun(use, charge) === undefined) return false;
   scenario: swarm
   caughtBy: victim
+
+- name: endingTasksAreNotAwaited
+  bug: a task is evicted although the room of a terminating one is enough
+  file: scheduler/passes/gatherPreemption.ts
+  text: return (isSoon && !isStuckTerminating(pod, nowMs)
+  replacement: return (isSoon && isStuckTerminating(pod, nowMs)
+  scenario: swarm
+  caughtBy: 'victim: a victim was not needed'
