@@ -67,14 +67,16 @@ export async function writeReleasedPrograms(
 }
 
 /**
- * Writes the release's npm package into a folder: `mezzo.mjs` is its command and `client.mjs` its
- * `mezzo/client`, each in one file. Programs in the same folder read their version from it.
+ * Writes the release's npm package into a folder: `cli/mezzo.mjs` is its command and `client.mjs` its
+ * `mezzo/client`. Programs in the same folder read their version from it.
  */
 export async function writeReleasedPackage(release: Release, folder: string): Promise<void> {
   const packed = await readFile(releasedFile(release, 'package.tar.br'));
   for (const [name, content] of await unpacked(await promisify(brotliDecompress)(packed))) {
-    await mkdir(dirname(join(folder, name)), { recursive: true });
-    await writeFile(join(folder, name), content);
+    // The command looks for its package.json in the folders above its own.
+    const path = join(folder, ['mezzo.mjs', 'main.mjs'].includes(name) ? 'cli' : '', name);
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, content);
   }
 }
 

@@ -15,7 +15,8 @@ const POLICY_AND_BINDING = 'validatingadmissionpolicies,validatingadmissionpolic
 let cluster: SkewCluster;
 
 async function doctor(version: Version, ...args: readonly string[]) {
-  const { code, stdout } = await cluster.mezzo(version, 'doctor', '-o=json', ...args);
+  const { code, stdout, stderr } = await cluster.mezzo(version, 'doctor', '--output=json', ...args);
+  if (stdout === '') throw new Error(`mezzo doctor exited with ${code}: ${stderr}`);
   const { findings, unchecked } = JSON.parse(stdout) as Report;
   const alarms = findings
     .filter(({ severity }) => severity !== 'advice')
@@ -82,7 +83,7 @@ const step = (name: string, work: () => Promise<void>): void => test(name, work,
   });
 
   step('both commands report the same usage, which both operators have recorded', async () => {
-    const period = ['--from=2020-01-01', '--to=2100-01-01', '-o=json'];
+    const period = ['--from=2020-01-01', '--to=2100-01-01', '--output=json'];
     const rolesOf = async (version: Version) => {
       const { stdout } = await cluster.mezzo(version, 'usage', ...period);
       return (JSON.parse(stdout) as { readonly roles: readonly { role: string }[] }).roles;

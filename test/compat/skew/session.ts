@@ -33,7 +33,7 @@ export const SESSION: readonly Step[] = [
   ['job history shop', 0, /app:2/],
   ['job rollback shop --to 1', 0],
   ['job scale web 2', 0],
-  ['job restart huge', 0],
+  ['job restart web', 0],
   ['job set image shop app:3', 0],
   ['job abort shop', 0],
   ['job stop batch', 0],

@@ -94,8 +94,8 @@ export class SkewCluster {
   }
 
   mezzo(version: Version, ...args: readonly string[]): Promise<ExecResult> {
-    const folder = version === 'today' ? join(REPOSITORY, 'cli') : this.#released;
-    return tryExec(process.execPath, [join(folder, 'mezzo.mjs'), ...args], this.#options);
+    const folder = version === 'today' ? REPOSITORY : this.#released;
+    return tryExec(process.execPath, [join(folder, 'cli/mezzo.mjs'), ...args], this.#options);
   }
 
   /** Plays the session in a new namespace. Returns each step that went otherwise, with its output. */
@@ -114,7 +114,9 @@ export class SkewCluster {
       if (code !== wanted || !new RegExp(filled(printed.source)).test(stdout + stderr))
         faults.push(`mezzo ${line} exited with ${code}: ${stdout}${stderr}`);
     }
-    // These wait for ever, which `doctor` would report after a while.
+    // `doctor` would report the jobs that cannot start, and the deleted stage's namespace in the role.
+    const patch = JSON.stringify({ spec: { namespaces: [team] } });
+    await this.kubectl('patch', 'roles.mezzo.dev', team, '--type=merge', `--patch=${patch}`);
     await this.kubectl('delete', 'servicejobs', 'huge', 'large', '-n', team, '--ignore-not-found');
     return faults;
   }
