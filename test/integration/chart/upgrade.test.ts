@@ -68,7 +68,7 @@ describe.each(['helm', 'helm3'] as const)('%s', (program) => {
       await enforce();
       await apply();
       const webhooks = (await configurations()).flatMap((each) => each.webhooks);
-      expect(webhooks).toHaveLength(4);
+      expect(webhooks).toHaveLength(5);
       for (const { namespaceSelector } of webhooks)
         expect(namespaceSelector.matchExpressions).toContainEqual({
           key: 'kubernetes.io/metadata.name',
