@@ -175,10 +175,10 @@ test.each<[string, string, object, readonly string[]]>([
   ).toEqual(reasons.map((reason) => [reason, 'sums', ['sums-0']]));
 });
 
-const operatorWith = (args: readonly string[], replicas = 2): OperatorDeployment => ({
+const operatorWith = (args: readonly string[]): OperatorDeployment => ({
   kind: 'Deployment',
   metadata: { name: 'mezzo-operator' },
-  spec: { replicas, template: { spec: { containers: [{ args }] } } },
+  spec: { template: { spec: { containers: [{ args }] } } },
 });
 
 test.each<[readonly (readonly string[])[], string | undefined]>([
@@ -232,16 +232,15 @@ test('the manual gives the releases and the remedy of each harm as the command d
 });
 
 test.each([
-  ['0.5.0', 2, 'maxUnavailable: 100%'],
-  ['0.5.0', 1, 'two replicas'],
-  ['0.4.0', 2, 'PreemptionBlocked'],
-])(
-  'for %s with %d operators, command and manual both advise on "%s"',
-  (version, replicas, words) => {
-    const cautionsOf = (release: (typeof EARLIER_RELEASES)[number]) =>
-      cautionsFor(release, { pods: [], operators: [operatorWith([], replicas)] });
-    const cautions = EARLIER_RELEASES.filter((it) => it.version === version).flatMap(cautionsOf);
-    expect(cautions.join(' ')).toContain(words);
-    expect(pageOf('guide/upgrade.md').split('## Roll back')[1]).toContain(words);
-  },
-);
+  ['0.5.0', 'maxUnavailable: 100%'],
+  ['0.5.0', 'two replicas'],
+  ['0.5.0', '5m of CPU and 64 MiB'],
+  ['0.4.0', 'PreemptionBlocked'],
+  ['0.4.0', 'helm history'],
+])('for %s, command and manual both advise on "%s"', (version, words) => {
+  const cautions = EARLIER_RELEASES.filter((it) => it.version === version).flatMap((release) =>
+    cautionsFor(release, { pods: [] }),
+  );
+  expect(cautions.join(' ')).toContain(words);
+  expect(pageOf('guide/upgrade.md').split('## Roll back')[1]).toContain(words);
+});

@@ -5,7 +5,7 @@
 version: {{ dig "metadata" "labels" "helm.sh/chart" "" . | regexFind `\d+\.\d+\.\d+` | quote }}
 uid: {{ .metadata.uid | quote }}
 account: {{ .spec.template.spec.serviceAccountName | quote }}
-isAlone: {{ and (eq (int .spec.replicas) 1) (gt (int (dig "status" "readyReplicas" 0 .)) 0) }}
+isReady: {{ gt (int (dig "status" "readyReplicas" 0 .)) 0 }}
 {{- range .spec.template.spec.containers }}
 {{- if eq .name "operator" }}
 image: {{ .image | quote }}

@@ -43,7 +43,7 @@ tests:
       - equal: {path: spec.serviceAccountName, value: former}
       - equal: {path: "spec.containers[0].image", value: "mezzo:next"}
       - equal: {path: "spec.containers[0].resources.requests", value: {cpu: "0", memory: "0"}}
-  - it: tries no image beside two operators
+  - it: tries it beside two operators too
     template: templates/operator/try-image.yaml
     kubernetesProvider:
       scheme: *kinds
@@ -57,7 +57,7 @@ tests:
               spec: {serviceAccountName: former, containers: [{name: operator, image: "mezzo:former"}]}
           status: {readyReplicas: 2.0}
     asserts:
-      - hasDocuments: {count: 0}
+      - hasDocuments: {count: 1}
   - it: tries no image if the operator is down, so that an upgrade can mend it
     template: templates/operator/try-image.yaml
     kubernetesProvider:

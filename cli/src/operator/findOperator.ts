@@ -36,6 +36,10 @@ const ON_THIS_MACHINE = /^(127\.[0-9.]+|localhost|\[::1\]):/;
 export async function findOperator(cluster: Cluster): Promise<OperatorPlace> {
   const [lease] = await cluster.find<LeaseObject>(LEASE);
   const holder = lease?.spec?.holderIdentity ?? '';
+  if (lease !== undefined && holder === '')
+    throw new Error(
+      'no operator leads at the moment; try again, and if that lasts, run mezzo doctor',
+    );
   if (holder === '')
     throw new Error(
       `no operator leader found in namespace ${await cluster.namespace()}; use --operator-namespace to select another namespace`,

@@ -21,7 +21,6 @@ import type { ClusterFacts, PodOwner } from './facts.ts';
 export interface GatheredFacts extends ClusterFacts {
   readonly crds: readonly InstalledCrd[];
   readonly revisions: readonly Revision[];
-  readonly operators: readonly OperatorDeployment[];
   /** The lists that are missing from these facts, wholly or in part. */
   readonly unread: readonly Unread[];
 }
@@ -109,7 +108,6 @@ export async function gatherFacts(cluster: Cluster, nowMs: number): Promise<Gath
     objects,
     pods,
     revisions,
-    operators,
     owners: owners.flat(),
     topLevelReclaim: topLevelReclaimOf(operators),
     nowMs,

@@ -48,9 +48,15 @@ export const valuesOf = ({ serviceCidr }: ChartCluster, gate: Gate): readonly st
   `--set=journal.store.clusterIP=${addressIn(serviceCidr, 201)}`,
 ];
 
-async function helm({ stage }: Run, ...args: readonly string[]): Promise<void> {
-  const result = await stage.cluster.tryHelm('helm', ...args, `--namespace=${NAMESPACE}`, TIMEOUT);
-  if (result.code !== 0) throw new ExecError(`helm ${args[0]}`, result);
+async function helm({ stage }: Run, verb: string, ...args: readonly string[]): Promise<void> {
+  const result = await stage.cluster.tryHelm(
+    'helm',
+    verb,
+    `--namespace=${NAMESPACE}`,
+    TIMEOUT,
+    ...args,
+  );
+  if (result.code !== 0) throw new ExecError(`helm ${verb}`, result);
 }
 
 const rollout = ({ stage }: Run, verb: string, ...flags: readonly string[]): Promise<string> =>
@@ -62,13 +68,30 @@ const mezzo = ({ stage }: Run, ...args: readonly string[]): Promise<string> =>
 function helmUpgrade(run: Run, replicas: number, ...flags: readonly string[]): Promise<void> {
   const { cluster } = run.stage;
   const values = [...cluster.values, ...valuesOf(cluster, run.gate)];
-  const command = ['upgrade', RELEASE, CHART, ...values, `--set=operator.replicas=${replicas}`];
-  return helm(run, ...command, ...flags);
+  const command = [RELEASE, CHART, ...values, `--set=operator.replicas=${replicas}`];
+  return helm(run, 'upgrade', ...command, ...flags);
 }
 
 async function upgrade(run: Run, replicas: number): Promise<void> {
   await helmUpgrade(run, replicas, '--wait');
   await rollout(run, 'status', TIMEOUT);
+}
+
+/** The step of docs/reference/early-releases.md for a full cluster, and the upgrade. */
+async function upgradeLeaderFirst(run: Run): Promise<void> {
+  const holder = run.stage.leases.at(-1)?.holderIdentity ?? '';
+  const leader = holder.slice(0, holder.lastIndexOf('_'));
+  const cost = 'controller.kubernetes.io/pod-deletion-cost=-1';
+  await run.stage.cluster.kubectl(['-n', NAMESPACE, 'annotate', 'pod', leader, cost]);
+  await upgrade(run, 2);
+}
+
+/** From 0.5.0 the chart tries the image first, and Helm then changes nothing. */
+async function failToUpgrade(run: Run): Promise<void> {
+  const flags = [`--set=image.tag=${MISSING_TAG}`, '--timeout=20s'];
+  const refusal = await helmUpgrade(run, 2, ...flags).then(() => 'no error', String);
+  if (!refusal.includes('pre-upgrade hooks failed')) throw new Error(`helm upgrade: ${refusal}`);
+  run.say('Helm refuses: pre-upgrade hooks failed');
 }
 
 async function rollBack(run: Run): Promise<void> {
@@ -123,7 +146,7 @@ export const STEPS: readonly Step[] = [
     name: `${FORMER} to ${CURRENT}`,
     leader: tag,
     play: async (run) => {
-      await upgrade(run, 2);
+      await upgradeLeaderFirst(run);
       await mezzo(run, 'doctor');
     },
   },
@@ -135,9 +158,9 @@ export const STEPS: readonly Step[] = [
   {
     name: `${FORMER} to a missing image`,
     leader: FORMER_RELEASE,
-    play: (run) => upgradeToMissingImage(run, 2),
+    play: failToUpgrade,
   },
-  { name: `forward to ${CURRENT}`, leader: tag, play: (run) => upgrade(run, 2) },
+  { name: `forward to ${CURRENT}`, leader: tag, play: upgradeLeaderFirst },
   {
     name: `${CURRENT} to a missing image`,
     leader: tag,

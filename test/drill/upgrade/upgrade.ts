@@ -166,7 +166,9 @@ async function proveWork(stage: Stage, { leader }: Step, number: number): Promis
     const due = stage.pods.filter(isDue(name));
     return due.filter(({ status }) => status?.phase === 'Succeeded').length === 2;
   });
-  await fill(stage, number);
+  // The rollback needs the 5m that the former watchdog has left, as the guide says.
+  const isRollbackNext = leader !== FORMER_RELEASE && STEPS[number]?.leader === FORMER_RELEASE;
+  if (!isRollbackNext) await fill(stage, number);
 }
 
 /** Compares `mezzo usage` with the record of the Pods, for the ended terms of this release. */

@@ -1,7 +1,8 @@
 {{- $former := include "mezzo.former" . | fromYaml -}}
-{{- if and $former.isAlone (semverCompare "0.5.x" ($former.version | default "0.0.0")) (ne $former.image (include "mezzo.image" .)) }}
-# On a full cluster, a single operator of 0.5.0 stops for its successor before that has run. So the new image runs on its node first,
-# and Helm changes nothing if it cannot. The Pod requests nothing, so it needs no room.
+{{- if and $former.isReady (semverCompare "0.5.x" ($former.version | default "0.0.0")) (ne $former.image (include "mezzo.image" .)) }}
+# On a full cluster, a single operator of 0.5.0 stops for its successor before that has run, and its leader gives the room of a
+# broken successor to waiting tasks. So the new image runs on an operator's node first, and Helm changes nothing if it cannot.
+# The Pod requests nothing, so it needs no room.
 apiVersion: v1
 kind: Pod
 metadata:
