@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { type OperatorPod, placeIn } from './findOperator.ts';
+import type { Cluster } from '../cluster.ts';
+import { findOperator, type OperatorPod, placeIn } from './findOperator.ts';
 
 const pod = (args: readonly string[]): OperatorPod => ({
   kind: 'Pod',
@@ -30,4 +31,15 @@ test.each([
     port: 8080,
     ...expected,
   });
+});
+
+test.each([
+  { leases: [], advice: 'use --operator-namespace' },
+  { leases: [{ metadata: {}, spec: { holderIdentity: '' } }], advice: 'try again' },
+])('without a leader it advises to $advice', async ({ leases, advice }) => {
+  const cluster = {
+    find: () => Promise.resolve(leases),
+    namespace: () => Promise.resolve('mezzo-system'),
+  };
+  await expect(findOperator(cluster as unknown as Cluster)).rejects.toThrow(advice);
 });

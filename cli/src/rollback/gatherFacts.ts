@@ -27,7 +27,6 @@ export interface GatheredFacts extends ClusterFacts {
 
 export interface OperatorDeployment extends KubeObject {
   readonly spec: {
-    readonly replicas?: number;
     readonly template: {
       readonly spec: { readonly containers: readonly { readonly args?: readonly string[] }[] };
     };
