@@ -68,8 +68,13 @@ export const NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/gate.md': {},
   'docs/reference/early-releases.md': {},
   'docs/guide/upgrade.md': {
-    values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
+    values: {
+      'node NODE': 'node mezzo-node-1',
+      'job NAME': 'job waited',
+      'NAME-': 'cpu-model.id-',
+    },
     commands: {
+      'kubectl annotate job…': { first: 'kubectl create job waited --image=busybox -- true' },
       'helm upgrade mezzo…': { first: RETAG },
       'kubectl apply --server-side --force-conflicts -f crds/': {
         why: 'here Helm manages the CRDs, and would name the conflict in "Install again"',
