@@ -13,9 +13,9 @@ import { expectEnd } from '../../placement/preemption/state.ts';
 import type { Terms } from '../../placement/preemption/terms.ts';
 import { LIMIT_CHECKS, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
 import { compareRanks, ruleFor } from '../../sharing/rank.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
-import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
+import { abandon, liveVictims, openPreemptions } from '../records/preemptionRecords.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { planRoom } from './planRoom.ts';
@@ -24,6 +24,17 @@ import type { PlanTools } from './planTools.ts';
 /** Until a move stops a task, its new places are held only for the sake of the waiting instance. */
 const ownerOf = (hold: HoldRequest) =>
   (hold.purpose === PURPOSES.plannedMove && hold.movesFor) || hold;
+
+/**
+ * True for a new place in a move for this job, while the move must still stop a task. To take the
+ * place would abandon the move, so the job would lose the room that it has stopped other tasks for.
+ */
+const servesOwnMove = ({ world, workloads }: PlanTools, { movesFor }: HoldRequest, key: string) =>
+  movesFor?.jobKey === key &&
+  openPreemptions(workloads, key).some(
+    (record) =>
+      record.instance === movesFor.instance && !liveVictims(world, record).every(isLeaving),
+  );
 
 /** Returns the gangs that have room for all members, and wait for tasks to end. */
 const startingGangs = ({ gathered, forecast }: GatheredState) =>
@@ -77,6 +88,7 @@ function findYielding(
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
+    if (servesOwnMove(tools, hold, group.jobKey)) return false;
     // A hold also goes before a victim of its own rank if the hold is cheap, or the victim essential.
     const sparesVictim = victims?.some(({ rank, isSpare }) => {
       const lead = compareRanks(rank, held.group);
