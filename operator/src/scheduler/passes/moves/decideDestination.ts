@@ -27,6 +27,8 @@ export interface Mover extends Mobility {
 interface OtherMovers {
   readonly earlier: readonly (Mover & { readonly to: AllocatorAgent })[];
   readonly later: readonly Mover[];
+  /** True if the task would keep the waiting instance from starting, even from that agent. */
+  readonly isInTheWayOn: (agent: AllocatorAgent) => boolean;
 }
 
 /** True if the extra instance will make the task's PodDisruptionBudget allow the eviction. */
@@ -56,7 +58,7 @@ export function decideDestination(
   forecast: Forecast,
   mover: Mover,
   closed: ReadonlySet<AgentId>,
-  { earlier, later }: OtherMovers,
+  { earlier, later, isInTheWayOn }: OtherMovers,
 ): AllocatorAgent | Hindrance {
   const { task, group } = mover;
   const from = forecast.agents.get(task.agent);
@@ -100,7 +102,7 @@ export function decideDestination(
       hindranceOn(forecast, mover, agent, later) ??
       (wasSpread && getsAll(agent) ? { kind: 'oneAgent', detail: task.key } : undefined);
     if (hindrance && closest.kind === 'noPlace') closest = hindrance;
-    return hindrance === undefined;
+    return hindrance === undefined && !isInTheWayOn(agent);
   });
   forecast.forget(group);
   return best ?? closest;

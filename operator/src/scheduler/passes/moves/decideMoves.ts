@@ -273,9 +273,21 @@ class MoveSearch {
       : undefined;
   }
 
+  /** True if a rule about the agent's topology domain, such as its zone, would fail after the move. */
+  #blocks(move: PlannedMove, agent: AllocatorAgent, group: TaskGroup): boolean {
+    const { forecast } = this.#state;
+    const placed = forecast.place(move.group, move.to);
+    const reach = obstacleOn(forecast, group, agent)?.reach;
+    forecast.unplace(placed);
+    forecast.visits += 1;
+    return (
+      typeof reach === 'object' && move.to.attributes[reach.label] === agent.attributes[reach.label]
+    );
+  }
+
   /**
    * Finds a new agent for each task, or names one that has none. Returns neither if the moved tasks
-   * still keep the group from starting, as under a limit or an anti-affinity in their zone.
+   * still keep the group from starting, as under a limit.
    */
   #relocate(movers: readonly Mover[], agent: AllocatorAgent, group: TaskGroup) {
     const { forecast } = this.#state;
@@ -287,7 +299,8 @@ class MoveSearch {
     for (const { task } of movers) forecast.toggle(task);
     for (const [at, mover] of movers.entries()) {
       const others = { earlier: [...this.#moves, ...moves], later: movers.slice(at + 1) };
-      const to = decideDestination(forecast, mover, closed, others);
+      const isInTheWayOn = (to: AllocatorAgent) => this.#blocks({ ...mover, to }, agent, group);
+      const to = decideDestination(forecast, mover, closed, { ...others, isInTheWayOn });
       if ('kind' in to) {
         this.met.push(to);
         stuck = mover;
