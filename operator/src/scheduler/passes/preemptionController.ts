@@ -2,7 +2,9 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
+import { equal } from '../../../../common/model/resources.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
@@ -16,7 +18,7 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { isLeaving } from '../../tasks/taskView.ts';
+import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { decideFirstVictims } from '../evictions/decideFirstVictims.ts';
 import { ReclaimPace } from '../evictions/reclaimPace.ts';
 import { RefusedEvictions } from '../evictions/refusedEvictions.ts';
@@ -275,8 +277,16 @@ function instanceFacts(
   const isOldStopping = isLeaving(old);
   const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
   const isWithdrawn = !isOldStopping && !isAsked;
+  if (isWithdrawn && fillsHeldRoom(old, record)) return { placedOn: old.agent, isNeeded };
   return { placedOn: undefined, isNeeded, hasHoldEnded, isWithdrawn, isOldStopping };
 }
+
+/**
+ * True if the task runs where the record has made room, and has that size. A successor can get the
+ * name of the old task, and then looks like it if this leader's clock is ahead of the API server's.
+ */
+const fillsHeldRoom = (task: TaskView, { phase, agent, resources }: Preemption): boolean =>
+  phase === 'Held' && task.agent === agent && equal(task.resources, parseResources(resources));
 
 function withShareAfter(
   { shares, index }: PlanTools,
