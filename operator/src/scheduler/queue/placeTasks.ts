@@ -175,9 +175,12 @@ class Placing {
     const starting = client ? [own ?? []].flat() : (precedence?.exposedFrameworks() ?? []);
     const frameworks = starting.flatMap((group) => precedence?.frameworksBefore(group, pool) ?? []);
     if (own === undefined || own.tier === 'production') return frameworks;
-    return Array.from(this.#preempting, ({ group: { role } }): Client => ({ role }))
+    const ahead = Array.from(this.#preempting, ({ group: { role } }): Client => ({ role }))
       .filter(({ role }) => this.#nextIn(pool, role)?.group.tier === 'production')
       .concat(frameworks);
+    // A role that uses 6 CPUs of a guarantee of 7 has the first turn, but would borrow a task of 3.
+    const role = ahead.length === 0 ? this.#reclaimerOf(own, pool) : undefined;
+    return role === undefined ? ahead : [{ role }];
   }
 
   #nextIn(pool: string, role: RolePath): PendingTask | undefined {
@@ -198,14 +201,21 @@ class Placing {
     if (colleague && precedence?.couldPreempt(colleague, own)) return true;
     if (own.tier === 'production') return false;
     for (const line of this.#preempting) if (this.#queues.mayReach(line, pool)) return true;
-    if (!this.#queues.hasOthersThan(role, pool) || !precedence?.mayBeReclaimed(own)) return false;
+    return this.#reclaimerOf(own, pool) !== undefined;
+  }
+
+  /** Returns a role whose next queued task could reclaim the next task of `own`. */
+  #reclaimerOf(own: TaskGroup, pool: string): RolePath | undefined {
+    const { precedence } = this.#input;
+    if (!this.#queues.hasOthersThan(own.role, pool) || !precedence?.mayBeReclaimed(own))
+      return undefined;
     const couldReclaim = (path: RolePath | undefined): boolean => {
       const next = path && this.#nextIn(pool, path);
       return next ? precedence.couldReclaim(next, own, pool) : false;
     };
     if (!couldReclaim(this.#reclaiming))
       this.#reclaiming = this.#queues.rolesIn(pool).find(couldReclaim);
-    return this.#reclaiming !== undefined;
+    return this.#reclaiming;
   }
 
   #answer(
