@@ -11,6 +11,7 @@ import { hasClaims } from '../../../tasks/hasClaims.ts';
 import { ownerKindOf } from '../../../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../../../tasks/shownJob.ts';
 import { chargedTaskOf, isLeaving, type TaskView, taskViewOf } from '../../../tasks/taskView.ts';
+import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import { withoutRevocable } from '../../holds/moveHolds.ts';
 import { revisionOf } from '../../holds/storedReplacements.ts';
 import { openMoves } from '../../records/moveRecords.ts';
@@ -62,13 +63,13 @@ const INCOMPLETE = 'may not move while its job is incomplete or is updated';
 
 /** Returns undefined if the task's owner is complete and at rest, and can do without one task for a while. */
 export function whyNoneMayStop(
-  world: World,
+  { world, clock }: Pick<Sources, 'world' | 'clock'>,
   workload: Workload,
   task: TaskView,
 ): string | undefined {
   const { lost = [], peers = [] } = Object.groupBy(
     peersOf(world, task).filter((pod) => !hasEnded(pod)),
-    (pod) => (isLostWithNode(pod) ? 'lost' : 'peers'),
+    (pod) => (isLostWithNode(pod) || isStuckTerminating(pod, clock.nowMs()) ? 'lost' : 'peers'),
   );
   const isAlike = (pod: Pod) =>
     workload.gang !== undefined || revisionOf(pod) === revisionOf(task.pod);
@@ -86,7 +87,7 @@ export function whyNoneMayStop(
     : `may not move, because it is the only replica; ${GUEST_SETTING.movable}: "true" on its template allows that`;
 }
 
-/** A lost Pod exists until its node is deleted. Some owners, such as a StatefulSet, wait for that. */
+/** A lost or stuck Pod may exist for good. Some owners, such as a StatefulSet, wait until it is gone. */
 function isReplaced(lost: Pod, peers: readonly Pod[], { gang }: Workload): boolean {
   return lost.guest && !ownerKindOf(lost.guest.owner).succession.isNumbered
     ? peers.length >= (gang?.minCount ?? 0)
@@ -125,7 +126,7 @@ export function gatherMovers(
   const whyNotNow = (workload: Workload, { task, order }: Mover): string | undefined => {
     if (order === 'OneByOne')
       return entryOf(unstoppable, workload.key, () => ({
-        why: whyNoneMayStop(world, workload, task),
+        why: whyNoneMayStop({ world, clock }, workload, task),
       })).why;
     return order === 'StopFirst' || workload.pending.length === 0 ? undefined : INCOMPLETE;
   };

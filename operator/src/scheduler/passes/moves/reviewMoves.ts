@@ -188,14 +188,14 @@ function isPrepared(tools: PlanTools, { startedAt }: Preemption, move: TaskMove)
 }
 
 /** True if the task's workload stays as available as the order of the move promises. */
-export function maySafelyStop({ world, workloads }: PlanTools, move: TaskMove): boolean {
+export function maySafelyStop({ world, workloads, clock }: PlanTools, move: TaskMove): boolean {
   const [old, workload] = [oldTaskOf(world, move), workloads.get(move.job)];
   if (old === undefined || workload?.mobilityOf?.(old) === undefined) return false;
   switch (move.order) {
     case 'StartFirst':
       return isReady(newTaskOf(world, move)) && hasSpare(world, workload, old);
     case 'OneByOne':
-      return whyNoneMayStop(world, workload, old) === undefined;
+      return whyNoneMayStop({ world, clock }, workload, old) === undefined;
     case 'StopFirst':
       return true;
   }
