@@ -6,6 +6,7 @@ import {
   type SchemaFault,
   schemaFaultOf,
 } from '../../../common/schema/schemaFault.ts';
+import { SUBSTITUTE_LIMITS } from './rules/substituteLimits.ts';
 
 /**
  * The error for an object that does not match this operator's schema. Either another operator
@@ -87,7 +88,7 @@ const SUBSTITUTES: { readonly [plural: string]: Substitute } = {
   quotas: (raw, error) => {
     const { spec } = raw as { spec?: { role?: unknown } };
     if (typeof spec?.role !== 'string') return undefined;
-    const limits = isBadSpec(error) ? { cpus: '0', mem: '0' } : undefined;
+    const limits = isBadSpec(error) ? SUBSTITUTE_LIMITS : undefined;
     return withParts(raw, limits === undefined ? spec : { role: spec.role, limits });
   },
   /**

@@ -1,7 +1,12 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
-import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  type RoleObject,
+} from '../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';
 import {
@@ -253,6 +258,18 @@ const hadStuckMember = ({ facts, guest }: Subject): boolean =>
     .podsOf(guest.owner ?? '')
     .some(({ firstErrorMs, stopped }) => firstErrorMs !== undefined && stopped);
 
+/** Whether a Quota over the guest's role had limits that cannot be read. */
+function wasUnreadable({ facts, guest, sinceMs }: Subject, name: string): boolean {
+  const edits = facts.edits.filter(
+    ({ plural, object }) => plural === QUOTAS.plural && object.metadata.name === name,
+  );
+  return edits.some(({ type, object }, at) => {
+    const { role, limits = {} } = (object as QuotaObject).spec;
+    const isRecent = type !== 'deleted' && (edits[at + 1]?.atMs ?? Infinity) >= sinceMs;
+    return isRecent && typeof limits !== 'object' && isWithin(guest.role, role);
+  });
+}
+
 /** The reasons for which a guest waits. The objects do not show whether those without a test are true. */
 const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | undefined } = {
   Pending: undefined,
@@ -334,7 +351,9 @@ export function judgeEvent(books: Books, object: KubeObject, by: string): readon
       const [isMatch, ...details] = pattern.exec(sentence) ?? [];
       return isMatch !== undefined && !parts.some((part) => test(part, ...details));
     });
-  const wrong = REASONS[reason]?.(subject) === false ? [`${reason}: ${note}`] : [];
+  const [, unreadable] = /^Quota `(\S+)` cannot be read/.exec(note) ?? [];
+  const isTrue = unreadable ? wasUnreadable(subject, unreadable) : REASONS[reason]?.(subject);
+  const wrong = isTrue === false ? [`${reason}: ${note}`] : [];
   return [...wrong, ...(reason === 'Pending' ? note.split('; ').filter(isFalse) : [])].map(
     (text) => ({
       oracle: 'explained',

@@ -10,7 +10,11 @@ import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import type { ClaimsVerdict } from '../../jobs/claims/decideClaims.ts';
 import { exceedsLimit, gangExcess } from '../../jobs/gang/decideGangFault.ts';
-import { type JobPolicy, limitBelowOneTask } from '../../jobs/shared/decideJobFault.ts';
+import {
+  type JobPolicy,
+  limitBelowOneTask,
+  unreadableQuota,
+} from '../../jobs/shared/decideJobFault.ts';
 import type { GuestPod } from './members.ts';
 import { readSettings } from './settings.ts';
 
@@ -19,6 +23,8 @@ export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undef
   const excess = limitBelowOneTask(group, policy);
   if (excess === undefined) return undefined;
   const { path, name, needed, limit, where } = excess;
+  const unreadable = unreadableQuota(path, policy);
+  if (unreadable !== undefined) return unreadable;
   return {
     reason: 'QuotaExceeded',
     message: `the Pod alone needs ${name} ${formatQuantity(name, needed)}, the limit of role \`${path}\` is ${formatQuantity(name, limit)}${where}; lower its requests or raise the Quota`,

@@ -1,4 +1,5 @@
 import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
@@ -8,6 +9,7 @@ import { formatResources, parseResources } from '../../../../common/schema/quant
 import type { AgentReservation } from '../../allocator/types.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { hasSubstituteLimits } from '../../runtime/rules/substituteLimits.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
 import { excessEverywhere, isMadeUpBy, limitsBelow, usableBy } from './rules/limitExcess.ts';
@@ -124,6 +126,16 @@ export const limitBelowOneTask = (group: TaskGroup, policy: JobPolicy) =>
     return excesses[0];
   });
 
+/** Returns the fault to report for an exceeded limit of a role, if its Quota cannot be read. */
+export function unreadableQuota(path: string, { quotaOf }: RoleTable): JobFault | undefined {
+  const quota = quotaOf.get(rolePath(path));
+  if (quota === undefined || !hasSubstituteLimits(quota)) return undefined;
+  return {
+    reason: 'QuotaExceeded',
+    message: `Quota \`${quota.metadata.name}\` cannot be read, so role \`${path}\` gets no further resources; have an administrator correct the field that its event Unreadable names`,
+  };
+}
+
 function instanceExceedsLimit(
   { spec }: JobObject,
   group: TaskGroup,
@@ -132,6 +144,8 @@ function instanceExceedsLimit(
   const excess = limitBelowOneTask(group, policy);
   if (excess === undefined) return undefined;
   const { path, name, needed, limit, where } = excess;
+  const unreadable = unreadableQuota(path, policy);
+  if (unreadable !== undefined) return unreadable;
   const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
   const field =
     spec.template === undefined
