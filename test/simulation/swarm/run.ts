@@ -22,6 +22,8 @@ const MIN_QUIET_MS = 2000;
 const MAX_REST_MS = 1_500_000;
 /** A framework without REQUEST may need two back-offs more. */
 const BACK_OFFS_MS = 1_800_000;
+/** A LeaderWorkerSet that awaits an old Pod keeps its room for this long. Source: docs/reference/guest-rules.md. */
+const GROUP_HOLD_MS = 1_800_000;
 
 const RESTLESS: Finding = {
   oracle: 'convergence',
@@ -116,12 +118,19 @@ export class Run {
     for (const startMs = stage.facts.nowMs; !this.hasFailed; ) {
       await this.wait(1);
       const overMs = stage.facts.nowMs - startMs - maxMs;
-      if (overMs > 0 && overMs > brokenRolloutsMs(stage.facts)) this.findings.push(RESTLESS);
+      if (overMs > 0 && overMs > brokenRolloutsMs(stage.facts) + this.#groupHoldMs())
+        this.findings.push(RESTLESS);
       const quietMs = stage.facts.nowMs - stage.changedMs;
       if (quietMs < minQuietMs || stage.isWaiting()) continue;
       if (!judges.map(({ isAtRest }) => isAtRest?.(quietMs)).includes(false)) break;
     }
     if (!this.hasFailed) for (const { onRest } of judges) onRest?.();
+  }
+
+  #groupHoldMs(): number {
+    const awaits = (gang: GangController) =>
+      gang.plan.kind === 'LeaderWorkerSet' && gang.awaitsOldPod;
+    return [...this.gangs.values()].some(awaits) ? GROUP_HOLD_MS : 0;
   }
 
   #tick(): void {

@@ -48,13 +48,17 @@ function isInMotion(facts: Facts, record: PodRecord): boolean {
 const holdsForSuccessors = ({ status }: { readonly status?: unknown }): boolean =>
   Boolean((status as PodSetObject['status'])?.successors?.length);
 
-/** A gang that awaits old Pods may keep its room while a member runs, or the open nodes have enough CPUs. */
+/**
+ * A gang that awaits old Pods may keep its room while a member runs, or the open nodes have enough CPUs.
+ * With placeholders, its new Pods would bring the nodes that it lacks.
+ */
 function mayHoldForRestart(
   { run, facts }: Rest,
   workload: KubeObject & { status?: unknown },
 ): boolean {
   const gang = run.gangs.get(recordedJobOf(workload) ?? '');
   if (!gang?.awaitsOldPod || !holdsForSuccessors(workload)) return false;
+  if (run.story.hasPlaceholders) return true;
   const open = facts.nodes.filter((node) => isReady(node) && !node.spec?.unschedulable);
   const cpus = sum(open, ({ status }) => Number(status?.allocatable?.['cpu']));
   return gang.placed.length > 0 || sum(gang.missing, (part) => part.cpus) <= cpus;
