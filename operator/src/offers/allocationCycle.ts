@@ -5,7 +5,7 @@ import { fits, isEmpty, sumOf } from '../../../common/model/resources.ts';
 import { compareOffers } from '../allocator/describePlan.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type { AgentFacts, AllocatorSnapshot, PlannedOffer } from '../allocator/types.ts';
-import type { Hold } from '../capacity/hold.ts';
+import { type Hold, isUsable } from '../capacity/hold.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import { changedAgents } from './agents/agentCache.ts';
@@ -184,11 +184,11 @@ export class AllocationCycle {
     }
     const over = updater.allocator.overLimits();
     if (over.length === 0) return;
-    const offers = offersToMeetLimits(
-      over,
-      newestFirst(outstanding.all()),
-      (offer) => this.#poolOf(offer).name,
-    );
+    const usable = lazy(() => options.holds().filter((hold) => hold.framework && isUsable(hold)));
+    const offers = offersToMeetLimits(over, newestFirst(outstanding.all()), {
+      poolOfOffer: (offer) => this.#poolOf(offer).name,
+      isHeld: (offer) => !isEmpty(offer.fromHold) && isStillHeld(offer, usable()),
+    });
     yield* this.#rescind(offers.map((offer) => ({ offer, reason: 'LimitExceeded' })));
   }
 
@@ -305,7 +305,10 @@ export class AllocationCycle {
 }
 
 /** Held room is offered beyond the role's limit, so it must not outlast its hold. */
-function isStillHeld({ agent, role, fromHold }: PlannedOffer, holds: readonly Hold[]): boolean {
+function isStillHeld(
+  { agent, role, fromHold }: Pick<PlannedOffer, 'agent' | 'role' | 'fromHold'>,
+  holds: readonly Hold[],
+): boolean {
   const here = holds.filter((hold) => hold.agent === agent && hold.role === role);
   return fits(fromHold, sumOf(here.map(({ resources }) => resources)));
 }

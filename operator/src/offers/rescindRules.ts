@@ -143,35 +143,54 @@ export function exceedingLimits({ snapshot }: RuleInput, offers: Offers): Offers
   return offersToMeetLimits(over, offers);
 }
 
+interface OfferLookups {
+  readonly poolOfOffer?: (offer: OutstandingOffer) => string;
+  /** True if usable holds still cover the offer's `fromHold`. */
+  readonly isHeld?: (offer: OutstandingOffer) => boolean;
+}
+
 /**
  * Picks offers to rescind, newest first, to bring roles back within their limits as far as
  * possible.
+ *
+ * An offer frees none of the room that is still held for it: the hold stays charged, and is offered
+ * again at once. A role is above its limit for as long as other work gathers quota in it, so a
+ * framework would lose that offer in every cycle, and never get the time to answer.
  */
 export function offersToMeetLimits(
   limited: readonly OverLimit[],
   offers: Offers,
-  poolOfOffer?: (offer: OutstandingOffer) => string,
+  { poolOfOffer, isHeld }: OfferLookups = {},
 ): Offers {
+  const freedBy = (offer: OutstandingOffer): Resources =>
+    isHeld?.(offer)
+      ? min(unreserved(offer), subtract(offer.resources, offer.fromHold))
+      : unreserved(offer);
   const gone = new Set<OutstandingOffer>();
   for (const { path, pool, over } of limited) {
     if (isEmpty(over)) continue;
     const counts = (offer: OutstandingOffer): boolean =>
       isWithin(offer.role, path) && (pool === undefined || pool === poolOfOffer?.(offer));
-    const freed = sumOf([...gone].filter(counts).map(unreserved));
+    const freed = sumOf([...gone].filter(counts).map(freedBy));
     const left = offers.filter((offer) => counts(offer) && !gone.has(offer));
-    for (const offer of firstToFree(subtract(over, freed), left)) gone.add(offer);
+    for (const offer of firstToFree(subtract(over, freed), left, freedBy)) gone.add(offer);
   }
   return [...gone];
 }
 
-/** Yields offers in their order, until their unreserved parts free `amounts`. Skips those that do not help. */
-function* firstToFree(amounts: Resources, offers: Offers) {
+/** Yields offers in their order, until they free `amounts`. Skips those that do not help. */
+function* firstToFree(
+  amounts: Resources,
+  offers: Offers,
+  freedBy: (offer: OutstandingOffer) => Resources = unreserved,
+) {
   let over = amounts;
   for (const offer of offers) {
     if (isEmpty(over)) return;
-    if (!touches(unreserved(offer), over)) continue;
+    const freed = freedBy(offer);
+    if (!touches(freed, over)) continue;
     yield offer;
-    over = subtract(over, unreserved(offer));
+    over = subtract(over, freed);
   }
 }
 
