@@ -33,6 +33,7 @@ export class PretendFramework extends RecordingSink {
   protected name: string;
   readonly #clock: Clock;
   readonly #role: string;
+  #streamId: string | undefined;
   protected id: { readonly value: string } | undefined;
 
   constructor(clock: Clock, role: string) {
@@ -62,7 +63,14 @@ export class PretendFramework extends RecordingSink {
       void hub?.handleCall(callOf({ ...body, framework_id: this.id }) as never, caller);
     this.events.length = 0;
     this.state = 'open';
-    outcome.attach(this);
+    this.#streamId = outcome.streamId;
+    // Each subscription has its own connection, so the end of a former one leaves this one open.
+    const isCurrent = () => this.#streamId === outcome.streamId;
+    outcome.attach({
+      send: (event) => this.send(event),
+      end: () => isCurrent() && this.end(),
+      cut: () => isCurrent() && this.cut(),
+    });
   }
 
   override send(event: SchedulerEvent): void {
