@@ -11,6 +11,8 @@ interface Stored {
   readonly uid: string | undefined;
   /** The nodes on which the task of a batch job has failed for good. */
   readonly failedOn: readonly string[];
+  /** When a batch job has ended. */
+  readonly finishedAt: string | undefined;
 }
 
 /**
@@ -21,7 +23,7 @@ export function withPerAgentJob(
   facts: Facts,
   scene: Scene,
   job: SharedJob,
-  { uid = '', failedOn }: Stored,
+  { uid = '', failedOn, finishedAt }: Stored,
 ): Scene {
   const pods = facts.podsOf(uid);
   const createdMs = facts.edits.find(({ object }) => object.metadata.uid === uid)?.atMs ?? 0;
@@ -32,6 +34,7 @@ export function withPerAgentJob(
     !job.isAdhoc ||
     (job.instances > 0 &&
       !failedOn.includes(name) &&
+      !wasInWindow(facts, name, finishedAt) &&
       !facts.edits.some(({ object, atMs }) => object.metadata.name === name && atMs >= createdMs) &&
       !pods.some((pod) => pod.node === name && hasFinished(pod)));
   const lacking = scene.agents.filter(
@@ -53,6 +56,17 @@ export function withPerAgentJob(
         : agent,
     ),
   };
+}
+
+/** A run skips a node that a window still closes when the run ends. `time` is rounded down to seconds. */
+function wasInWindow(facts: Facts, name: string, time: string | undefined): boolean {
+  if (time === undefined) return false;
+  const atMs = facts.nowMs + Date.parse(time) - facts.api.clock.nowMs();
+  return facts.windows
+    .on(facts.node(name))
+    .some(
+      ({ fromMs, untilMs }) => fromMs < atMs + 1000 && atMs <= untilMs + facts.lagMs + REACTION_MS,
+    );
 }
 
 /** Whether a task with `perAgent` runs on a node that was deleted, or that its template has just ceased to select. */

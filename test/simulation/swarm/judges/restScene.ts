@@ -179,7 +179,7 @@ function readAgents(facts: Facts, job: Job) {
   const { metadata, status } = (objectOf(facts, job) ?? {}) as Partial<AdhocJobObject>;
   const harmedOn = historyOf(facts, job).flatMap((record) => (isHarmed(record) ? record.node : []));
   const failedOn = (status?.agents?.failed?.names ?? []).filter((name) => harmedOn.includes(name));
-  return { uid: metadata?.uid, failedOn };
+  return { uid: metadata?.uid, failedOn, finishedAt: status?.finishedAt };
 }
 
 const isPerAgent = ({ plans }: Run, { name }: Job): boolean =>
