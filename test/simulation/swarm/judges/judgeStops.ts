@@ -6,9 +6,10 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { asJobCommit, habitsOf } from '../../frameworkJobs.ts';
+import { asJobCommit, habitsOf, isGuessed } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
+import { readAmounts } from '../../safety/facts/amounts.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import {
@@ -114,14 +115,39 @@ function firstStrays(facts: Facts): readonly PodRecord[] {
   );
 }
 
-/** Without REQUEST, a framework may waste one preemption per back-off, and a quarter of its launches. */
+/**
+ * Whether these unused rooms are one search for a size: a whole back-off has passed since an earlier
+ * unused room, and each is larger than the one before it.
+ * Source: docs/reference/scheduler-api.md, "Without a size".
+ */
+function isOneSearch(rooms: readonly PreemptionRecord[], earlier: readonly PreemptionRecord[]) {
+  const startMs = ({ startedAt }: PreemptionRecord) => Date.parse(startedAt);
+  const steps = rooms.toSorted((left, right) => left.instance - right.instance);
+  const cpus = steps.map(({ resources }) => readAmounts(resources).cpus ?? 0);
+  const pauseMs = Math.min(...steps.map(startMs)) - Math.max(...earlier.map(startMs));
+  return (
+    earlier.length > 0 &&
+    pauseMs >= FIRST_BACK_OFF_MS &&
+    cpus.every((size, at) => size > (cpus[at - 1] ?? 0))
+  );
+}
+
+/**
+ * Without REQUEST, a framework may waste one preemption per back-off, and a quarter of its launches.
+ * If it states no size either, the attempt after a back-off is a search.
+ */
 function isAffordableGuess({ stage: { facts }, editedMs }: Run, job: KubeObject): boolean {
   const sinceMs = facts.api.clock.nowMs() - Math.min(FIRST_BACK_OFF_MS, facts.nowMs - editedMs);
-  const wasted = recordsOf(job).filter(
-    ({ phase, startedAt }) => phase === 'Abandoned' && Date.parse(startedAt) > sinceMs,
+  const { wasted = [], earlier = [] } = Object.groupBy(
+    recordsOf(job).filter(({ phase }) => phase === 'Abandoned'),
+    ({ startedAt }) => (Date.parse(startedAt) > sinceMs ? 'wasted' : 'earlier'),
   );
   const launches = facts.podsOf(job.metadata.uid ?? '').length;
-  return habitsOf(job)?.sendsNoRequest === true && wasted.length <= 1 + launches / 4;
+  const habits = habitsOf(job);
+  return (
+    (habits?.sendsNoRequest === true && wasted.length <= 1 + launches / 4) ||
+    (isGuessed(habits) && isOneSearch(wasted, earlier))
+  );
 }
 
 /**
