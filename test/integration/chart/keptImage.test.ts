@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { load } from 'js-yaml';
 import { programVersion } from '../../../common/system/programVersion.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
@@ -13,6 +14,13 @@ const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const IMAGE = 'registry.example.com/mezzo';
 const VERSION = programVersion();
 const digestOf = (digit: string): string => `sha256:${digit.repeat(64)}`;
+
+/** Reads the operators' `rollingUpdate` from what `helm upgrade --dry-run` prints. */
+function operatorRollout(output: string): unknown {
+  const manifest = output.split(/^---$/m).find((part) => part.includes('operator/deployment.yaml'));
+  const { spec } = load(manifest ?? '') as { spec: { strategy: { rollingUpdate: unknown } } };
+  return spec.strategy.rollingUpdate;
+}
 
 let cluster: TestCluster;
 
@@ -59,10 +67,15 @@ describe.each(['helm', 'helm3'] as const)('an upgrade from 0.4.0 by %s', (progra
     expect(await preview('--set=image.pullPolicy=Always')).toMatch(/^WARNING: .* still name/m);
   });
 
-  test('stops an only replica first; later upgrades do not, and may keep the image', async () => {
-    await installOld('--set=image.tag=ours-1,operator.replicas=1');
-    expect(await preview('--set=image.tag=ours-2')).toContain('maxUnavailable: 100%');
+  test('stops no operator before a new one is ready; later upgrades do, and may keep the image', async () => {
+    await installOld('--set=image.tag=ours-1,operator.replicas=2');
+    expect(operatorRollout(await preview('--set=image.tag=ours-2'))).toEqual({
+      maxSurge: 1,
+      maxUnavailable: 0,
+    });
     await helm(CHART, '--reuse-values', '--set=image.tag=ours-2');
-    expect(await preview()).not.toMatch(/maxUnavailable: 100%|still name/);
+    const later = await preview();
+    expect(operatorRollout(later)).toEqual({ maxSurge: 0, maxUnavailable: 1 });
+    expect(later).not.toContain('still name');
   });
 });
