@@ -1,4 +1,5 @@
 import { errorMessage } from '../../common/model/errorMessage.ts';
+import { groupBy } from '../../common/model/groupBy.ts';
 import {
   describeAnswer,
   type ManifestAnswers,
@@ -58,7 +59,7 @@ export async function answerManifest(manifest: AskedManifest, askIn: AskIn) {
 
 /** A namespace that the manifest creates has no service account yet. */
 const accountsFor = ({ newNamespaces }: AskedManifest, questions: readonly Question[]) =>
-  Map.groupBy(questions, ({ job: { metadata } }) =>
+  groupBy(questions, ({ job: { metadata } }) =>
     newNamespaces.has(metadata.namespace ?? '') ? undefined : metadata.namespace,
   );
 

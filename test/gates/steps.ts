@@ -98,6 +98,15 @@ const SOURCE_GATES: readonly Step[] = [
     'console/web',
     ...incrementalFlags('pages'),
   ),
+  // The package has an older target, because the command and the client also run on Node 18.
+  gate(
+    'types of the package',
+    'tsc',
+    '--noEmit',
+    '--project',
+    'package',
+    ...incrementalFlags('package'),
+  ),
   gate('format', 'biome', 'check', '--linter-enabled=false', '.'),
   gate('lint and purity', 'oxlint', '--type-aware', ...SOURCES),
   gate(

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
 import type { AdmissionPreview, PreviewedPod } from '../../../common/schema/http/whatIf.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import { type Case, type Check, countPods } from './check.ts';
 import {
   bySeverity,

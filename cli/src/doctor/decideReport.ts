@@ -1,4 +1,4 @@
-import { groupBy } from '../inventory/groupBy.ts';
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { type Case, type Check, SEVERITIES, type Severity } from './check.ts';
 import { BORROWER_CHECKS } from './checks/borrowers.ts';
 import { INSTALLATION_CHECKS, NOT_INSTALLED, STRANDED_PODS } from './checks/installation.ts';

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../common/model/groupBy.ts';
 import type { GuestOwner } from '../../../common/model/guest.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
@@ -6,7 +7,6 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { OUTER_KINDS, WORKLOAD_KINDS } from '../../../common/schema/workloadKinds.ts';
 import type { Call } from '../command.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import type { JobCells } from '../job/show.ts';
 import type { KubeObject } from '../objects.ts';
 import { inScope } from '../scope.ts';

@@ -1,5 +1,5 @@
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import { BEHAVIOURS, type Behaviour, IN_EVERY_RELEASE, type TaskInCluster } from './behaviours.ts';
 import type { Harm } from './decideHarms.ts';
 import {

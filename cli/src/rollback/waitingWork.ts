@@ -5,6 +5,7 @@
  * Source: docs/concepts/who-can-evict-whom.md.
  */
 
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { WAITING_IS_FUTILE } from '../../../common/model/sharing.ts';
 import { allowsNamespace } from '../../../common/model/stages/names.ts';
@@ -12,7 +13,6 @@ import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import {
   type ClusterFacts,
   keyOf,

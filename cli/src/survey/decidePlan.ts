@@ -1,9 +1,9 @@
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { NAMESPACE_ADMIT, NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import { objectNameFor } from '../../../common/model/objectName.ts';
 import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import type { Unread } from '../inventory/unread.ts';
 import { decideLimits } from './decideLimits.ts';
 import { decidePools } from './decidePools.ts';

@@ -1,5 +1,5 @@
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { MAX_POOLS } from '../../../common/model/pools.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import type { NodeRecord, PlanFacts } from './facts.ts';
 import { decideTeams, podsOf } from './teams.ts';
 

@@ -1,4 +1,5 @@
 import { dump } from 'js-yaml';
+import { groupBy } from '../../../common/model/groupBy.ts';
 import {
   NAMESPACE_ADMIT,
   NAMESPACE_PROTECT_STATEFUL,
@@ -6,7 +7,6 @@ import {
 } from '../../../common/model/guest.ts';
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import { listOf } from '../command.ts';
-import { groupBy } from '../inventory/groupBy.ts';
 import { describeUnread } from '../inventory/unread.ts';
 import { wrap } from '../terminal.ts';
 import type { Plan, Section } from './decidePlan.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../inventory/groupBy.ts';
+import { groupBy } from '../../../common/model/groupBy.ts';
 import { hasSystemName } from '../inventory/systemNames.ts';
 import type { ClusterFacts, NamespaceRecord, SurveyedPod } from './facts.ts';
 

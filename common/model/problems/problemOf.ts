@@ -1,3 +1,4 @@
+import { groupBy } from '../groupBy.ts';
 import { jobWarnings } from '../jobWarnings.ts';
 import { namesMissingPool, suggestedPoolIn } from '../pools.ts';
 import { isProgressCondition } from '../progress.ts';
@@ -25,7 +26,7 @@ export interface StatusProblem {
 
 const ORDINARY: ReadonlySet<string> = new Set(Object.values(ORDINARY_REASONS).flat());
 const JOB_KINDS: readonly string[] = ['ServiceJob', 'AdhocJob', 'CronJob'];
-const RULES_BY_REASON = Map.groupBy(
+const RULES_BY_REASON = groupBy(
   PROBLEM_RULES.flatMap(([name, { kinds, reasons }]) =>
     reasons.map((reason) => ({ name, kinds, reason })),
   ),

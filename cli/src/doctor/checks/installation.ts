@@ -1,8 +1,8 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { problemOf } from '../../../../common/model/problems/problemOf.ts';
 import { STALE_WATCH_SECONDS } from '../../../../common/model/staleWatch.ts';
 import { EXPIRY_WARNING_MS } from '../../../../common/schema/http/operatorHealth.ts';
 import { SHARED_VERSION, SHARING_RELEASES } from '../../earlierReleases.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { fewOf } from '../../inventory/unread.ts';
 import { spanText } from '../../table.ts';
 import { type Case, type Check, check, countPods, inRelease, upgradeCommand } from '../check.ts';

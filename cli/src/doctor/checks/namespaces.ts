@@ -1,3 +1,4 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import {
   NAMESPACE_ADMIT,
   NAMESPACE_PROTECT_STATEFUL,
@@ -6,7 +7,6 @@ import {
 } from '../../../../common/model/guest.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { findRole } from '../../../../common/schema/givenRoles.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { hasSystemName } from '../../inventory/systemNames.ts';
 import { type Case, type Check, check, countPods, shellWord } from '../check.ts';
 import type { Facts, Metadata } from '../facts.ts';

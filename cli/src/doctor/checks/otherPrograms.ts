@@ -1,4 +1,4 @@
-import { groupBy } from '../../inventory/groupBy.ts';
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { describeUnread } from '../../inventory/unread.ts';
 import { type Check, check, countPods, upgradeCommand } from '../check.ts';
 import type { Facts } from '../facts.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../inventory/groupBy.ts';
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { type Check, check, shellWord } from '../check.ts';
 import type { Facts, ResourceQuota } from '../facts.ts';
 import { limitedTenants, type Tenant, tenantsOf } from '../tenants.ts';

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import { START_MS, WAIT_MS } from '../../../../common/model/servicePatience.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Basics, Facts, PodFact, Replica, Work } from '../facts.ts';
 import { isAdmitted } from '../tenants.ts';

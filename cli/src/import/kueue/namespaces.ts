@@ -1,9 +1,9 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import type { LabelRequirement } from '../../../../common/model/podPlacement.ts';
 import { allowsNamespace } from '../../../../common/model/stages/names.ts';
 import { namedRoleOf } from '../../../../common/schema/givenRoles.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { isObject } from '../fields.ts';
 import { existing, type Input, labelsIn, ofKind, type Source } from './input.ts';
 import { isStopped, type Member } from './tree.ts';

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import { formatQuantity, parseResources } from '../../../../common/schema/quantity.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { sumOf } from './borrowing.ts';
 import { type Flavor, type Flavors, hasLabels, poolsOf } from './flavors.ts';
 import { type Input, labelsIn, ofKind } from './input.ts';

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { compact } from '../types.ts';
 import { amountsOf, maximumOf, sumOf } from './borrowing.ts';
 import { type Flavor, type Flavors, mayOverlap, poolsOf } from './flavors.ts';

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../../common/model/groupBy.ts';
 import {
   NAMESPACE_ADMIT,
   NAMESPACE_PROTECT_STATEFUL,
@@ -17,7 +18,6 @@ import {
 } from '../../../../common/schema/queuedKinds.ts';
 import { shellWord } from '../../doctor/check.ts';
 import { resumeCommand } from '../../doctor/checks/queues.ts';
-import { groupBy } from '../../inventory/groupBy.ts';
 import { type Input, isName, ofKind, type Source } from './input.ts';
 import type { Tenant } from './namespaces.ts';
 import { hasRivals } from './quota.ts';
