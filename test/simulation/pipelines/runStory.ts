@@ -32,9 +32,15 @@ const BY_USER = { by: 'user' };
 
 const keyOf = (name: string) => ({ namespace: NAMESPACE, name });
 
-/** Plays the story of a seed on a cluster that has room for it, and returns the first findings. */
-export const playPipeline = (stage: Stage, seed: string): Promise<readonly Finding[]> =>
-  new Owner(stage, seed).play();
+/**
+ * Plays the story of a seed on a cluster that has room for it, and returns the first findings.
+ * A retry avoids the nodes on which its job has failed, so `beforeRetry` may have to add a node.
+ */
+export const playPipeline = (
+  stage: Stage,
+  seed: string,
+  beforeRetry?: () => void,
+): Promise<readonly Finding[]> => new Owner(stage, seed, beforeRetry).play();
 
 export async function runStory(options: StoryOptions): Promise<RunResult> {
   const stage = new Stage(options);
@@ -49,12 +55,14 @@ class Owner extends StoryAuthor {
   readonly #book: RunBook;
   readonly #findings: Finding[] = [];
   readonly #hanging = new Set<Run>();
+  readonly #beforeRetry: (() => void) | undefined;
   #movedMs = 0;
   #writesUntilKill = Infinity;
 
-  constructor(stage: Stage, seed: string) {
+  constructor(stage: Stage, seed: string, beforeRetry?: () => void) {
     super(createSeededRng(`${seed}/pipeline`));
     this.#stage = stage;
+    this.#beforeRetry = beforeRetry;
     this.#story = drawStory(this.rng);
     this.#book = new RunBook(this.#story.graph);
     stage.api.onCommit((commit) => this.#observe(commit));
@@ -164,6 +172,7 @@ class Owner extends StoryAuthor {
     const patch = this.#patchFor(run, action);
     this.#hanging.delete(run);
     if (patch === undefined) return;
+    if (action === 'retry') this.#beforeRetry?.();
     this.#noteMove(`asks to ${action} ${run.name}`);
     this.#book.noteRequest(run, action);
     if (action === 'delete') api.delete(ADHOC_JOBS, keyOf(run.name));

@@ -29,7 +29,10 @@ export const PERIODS: Table = {
     // The node has room for all waiting tasks too, so that each step can start when it is due.
     act(run, { kind: 'node', name: 'node-large', cpus: 96 });
     await run.rest();
-    if (!run.hasFailed) run.findings.push(...(await playPipeline(run.stage, run.seed)));
+    if (run.hasFailed) return;
+    let retries = 0;
+    const addNode = () => act(run, { kind: 'node', name: `node-retry-${++retries}`, cpus: 4 });
+    run.findings.push(...(await playPipeline(run.stage, run.seed, addNode)));
   },
   night: async (run, night) =>
     run.findings.push(...(await playNight(night, run.stage, run.webhooks))),
