@@ -281,6 +281,16 @@ export const STEPS: readonly Step[] = [
     counts: 'lastLine',
     timeoutMinutes: 15,
   },
+  {
+    tier: 'integration',
+    suite: 'extra',
+    name: "the manual's diagrams",
+    lane: 'browser',
+    after: ['browser'],
+    command: ['node', 'test/diagrams/check.ts'],
+    counts: 'lastLine',
+    timeoutMinutes: 5,
+  },
   binaries('short', 'integration', 'control plane', [...CONTROL_PLANE, 'etcd', 'helm']),
   {
     tier: 'integration',

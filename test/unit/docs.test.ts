@@ -4,9 +4,7 @@ import { expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { codeBlocksIn } from '../support/codeBlocks.ts';
 import { deadLinksIn, linksIn } from '../support/markdownLinks.ts';
-
-const pagesIn = (folder: string): readonly string[] =>
-  globSync('**/*.md', { cwd: folder, exclude: ['**/node_modules', '**/dist'] });
+import { pagesIn } from '../support/pages.ts';
 
 test('every relative Markdown link points to an existing file and heading', () => {
   const pages = pagesIn(REPOSITORY);
