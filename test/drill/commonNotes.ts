@@ -3,8 +3,11 @@
 import { programVersion } from '../../common/system/programVersion.ts';
 import { clusterDir } from '../../local-cluster/support/paths.ts';
 
-/** Name of the local cluster on which the guides are tested. */
-export const CLUSTER = 'guides';
+/**
+ * Name of the local cluster on which the guides are tested. Drills that run side by side need
+ * different names.
+ */
+export const CLUSTER = process.env['MEZZO_GUIDES_CLUSTER'] ?? 'guides';
 
 export const KUBECONFIG = '~/.cache/mezzo/clusters/mezzo/kubeconfig';
 export const OUR_KUBECONFIG = `${clusterDir(CLUSTER)}/kubeconfig`;

@@ -9,6 +9,12 @@ import {
   PUSH,
   RETAG,
 } from './commonNotes.ts';
+import { CAPACITY_COURSES, CAPACITY_NOTES } from './concepts/capacityNotes.ts';
+import { EVICTION_COURSES, EVICTION_NOTES } from './concepts/evictionNotes.ts';
+import { OPERATION_COURSES, OPERATION_NOTES } from './concepts/operationsNotes.ts';
+import { POD_COURSES, POD_NOTES } from './concepts/podsNotes.ts';
+import { QUOTA_COURSES, QUOTA_NOTES } from './concepts/quotasNotes.ts';
+import { SHARING_COURSES, SHARING_NOTES } from './concepts/sharingNotes.ts';
 import type { Course, Notes } from './guideSteps.ts';
 import { JOB_COURSES, JOB_NOTES } from './jobNotes.ts';
 import { RUNBOOKS } from './runbookNotes.ts';
@@ -37,12 +43,24 @@ export const COURSES: readonly Course[] = [
   },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   ...JOB_COURSES,
+  ...QUOTA_COURSES,
+  ...SHARING_COURSES,
+  ...EVICTION_COURSES,
+  ...POD_COURSES,
+  ...CAPACITY_COURSES,
+  ...OPERATION_COURSES,
 ];
 
 export const NOTES: { readonly [page: string]: Notes } = {
   ...RUNBOOKS,
   ...ADOPTION_NOTES,
   ...JOB_NOTES,
+  ...QUOTA_NOTES,
+  ...SHARING_NOTES,
+  ...EVICTION_NOTES,
+  ...POD_NOTES,
+  ...CAPACITY_NOTES,
+  ...OPERATION_NOTES,
   'README.md': {
     values: {
       '--detach': DETACHED,
