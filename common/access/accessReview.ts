@@ -8,7 +8,7 @@ import { SUBJECT_ACCESS_REVIEWS } from '../schema/kubeKinds.ts';
 import { GROUP, ROLES } from '../schema/mezzoKinds.ts';
 import { ExpiringCache } from '../system/expiringCache.ts';
 
-const ALLOWED_MS = 60_000;
+export const ALLOWED_MS = 60_000;
 const DENIED_MS = 5_000;
 const MAX_CACHED = 4_096;
 

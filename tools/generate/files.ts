@@ -8,12 +8,14 @@ import { argoHealthPatch } from './gitops/argoHealth.ts';
 import { kustomizeComponent } from './gitops/kustomizeComponent.ts';
 import { knownFieldsPolicy } from './knownFieldsPolicy.ts';
 import { kueuePage } from './kueuePage.ts';
+import { labelsPage } from './labels/labelsPage.ts';
 import { wireTableFiles } from './mesos/wireTables.ts';
 import { metricsPage } from './metricsPage.ts';
 import { reasonsPage } from './reasons/reasonsPage.ts';
 import { referenceIndex, referencePageOf, sharedPageOf } from './reference.ts';
 import { releasedFields } from './releasedFields.ts';
 import { SHARED_PAGES } from './sharedFields.ts';
+import { timeoutsPage } from './timeouts/timeoutsPage.ts';
 
 /** A generated file: its path from the repository root, and its whole text. */
 export interface GeneratedFile {
@@ -75,6 +77,8 @@ export function generatedFiles(): readonly GeneratedFile[] {
     { path: 'docs/reference/reasons.md', text: reasonsPage() },
     { path: 'docs/reference/doctor.md', text: doctorPage() },
     { path: 'docs/reference/kueue.md', text: kueuePage() },
+    { path: 'docs/reference/labels.md', text: labelsPage() },
+    { path: 'docs/reference/timeouts.md', text: timeoutsPage() },
     { path: 'docs/reference/flags.md', text: flagsPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage() },
   ];

@@ -9,7 +9,7 @@ import { UNINSTALL_COMMAND } from '../../operator/src/commands/uninstall/command
 import { OPERATOR_COMMAND } from '../../operator/src/flags.ts';
 import { usualFirst } from './usualFirst.ts';
 
-const COMMANDS: readonly Command[] = [
+export const COMMANDS: readonly Command[] = [
   OPERATOR_COMMAND,
   JOURNAL_COMMAND,
   SERVE_COMMAND,

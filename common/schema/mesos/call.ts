@@ -219,7 +219,7 @@ export function uuidToBase64(uuid: string): string {
  * Default and maximum duration of a filter on declined resources.
  * Source: Mesos `src/master/constants.hpp`, and the proto default of `refuse_seconds`.
  */
-const DEFAULT_REFUSE_SECONDS = 5;
+export const DEFAULT_REFUSE_SECONDS = 5;
 const MAX_REFUSE_SECONDS = 31_536_000;
 
 /**

@@ -9,7 +9,7 @@ import { type EndCause, endOfPod } from '../tasks/endCause.ts';
 import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
 import { waitingErrorOf } from '../tasks/waitingError.ts';
 
-const MEMORY_MS = 3_600_000;
+export const MEMORY_MS = 3_600_000;
 /** The members of a gang crash within this time after the first one. */
 const AFTERMATH_MS = 60_000;
 const MAX_WORKLOADS = 10_000;

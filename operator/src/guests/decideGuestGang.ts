@@ -15,13 +15,13 @@ import { countIn, decideParts, type GuestPart } from './rules/gangParts.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
-const INCOMPLETE_MS = 60_000;
+export const INCOMPLETE_MS = 60_000;
 /** How long a new leader tries to start the waiting members before it evicts the others. */
 const NEW_LEADER_MS = 15_000;
 /** How long the evictions are tried. A gang is stopped only once until it is whole or gone. */
 export const STOPPING_MS = 30_000;
 /** How long room is held for a declared part that starts later. A leader may load a model first. */
-const LATER_PART_MS = 1_800_000;
+export const LATER_PART_MS = 1_800_000;
 
 export interface GuestGangFacts {
   readonly members: Members;

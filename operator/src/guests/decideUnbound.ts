@@ -34,7 +34,7 @@ export type UnboundStep =
   | { readonly kind: 'waitAgain' | 'leaveNode' };
 
 /** kube-scheduler may first have to see a claim, or the end of another Pod. */
-const BIND_PATIENCE_MS = 30_000;
+export const BIND_PATIENCE_MS = 30_000;
 const CHECK_MS = 2_000;
 
 /** Decides what becomes of the room of a released guest that has no node. The first rule wins. */

@@ -43,7 +43,7 @@ const RECHECK_MS = 30_000;
 const MISSING_GROUP_MS = 5_000;
 const RETRY = { firstMs: 200, longestMs: RECHECK_MS };
 /** If the owner that may describe a gang cannot be read for this long, its Pods start one by one. */
-const PATIENCE_MS = 120_000;
+export const PATIENCE_MS = 120_000;
 
 const isWaiting = (pod: Pod): boolean => pod.guest?.isWaiting === true && isLive(pod);
 

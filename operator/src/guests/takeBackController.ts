@@ -57,9 +57,9 @@ const CHECK_MS = 5_000;
 const REST_MS = 50;
 const STOPS_AT_ONCE = 16;
 /** A stopping Pod still holds its resources, and its author chooses its grace period. */
-const MAX_GRACE_SECONDS = 30;
+export const MAX_GRACE_SECONDS = 30;
 /** A controller is let in again after this time, because its template may have become smaller. */
-const REFUSAL_MS = 600_000;
+export const REFUSAL_MS = 600_000;
 /**
  * If a controller creates Pods this long after its refusal, the chart's policy is missing. Each
  * such Pod then stays for a while, so that its replacements make no hot loop.

@@ -29,7 +29,7 @@ interface Holding {
   readonly chargedMs: number;
 }
 
-const SAMPLE_MS = 60_000;
+export const SAMPLE_MS = 60_000;
 /** A period that cannot be saved is recorded early, so that a crash loses under five minutes. */
 const MAX_UNSAVED_SAMPLES = 4;
 

@@ -5,7 +5,7 @@ import { postWithin, WebhookTimeout } from '../runtime/postWithin.ts';
 import { failureOf } from './rules/answers.ts';
 import type { Address, Failure } from './types.ts';
 
-const TIMEOUT_MS = 10_000;
+export const TIMEOUT_MS = 10_000;
 const QUEUE_TIMEOUT_MS = 60_000;
 /**
  * Limits of concurrent requests. Servers share no limit, so one that hangs delays no other, and the

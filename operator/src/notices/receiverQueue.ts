@@ -4,7 +4,7 @@ import type { Notice, Outcome } from './types.ts';
 /** Maximum number of notices that wait for one receiver. Further notices are dropped. */
 export const MAX_WAITING = 5_000;
 /** A failed attempt drops the notices that are older than this. */
-const MAX_AGE_MS = 3_600_000;
+export const MAX_AGE_MS = 3_600_000;
 
 /**
  * The notices of one receiver, by id. A notice waits, then has an outcome until its subject's status

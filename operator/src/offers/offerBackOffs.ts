@@ -26,7 +26,7 @@ export interface BackOff {
 }
 
 /** Maximum back-off, regardless of the offer timeout. */
-const MAX_BACK_OFF_MS = 15 * 60_000;
+export const MAX_BACK_OFF_MS = 15 * 60_000;
 /**
  * The first of several consecutive timeouts causes no back-off, because the framework may only have
  * paused.

@@ -7,7 +7,7 @@ import { TOKEN_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { AuthOutcome, CredentialCheck } from './types.ts';
 
-const GOOD_MS = 60_000;
+export const GOOD_MS = 60_000;
 const BAD_MS = 5_000;
 /**
  * Each node has its own token, and nodes report in turn. With fewer entries than nodes, every

@@ -15,8 +15,8 @@ import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
 
 const REJECTIONS_IN_A_ROW = 3;
-const FIRST_PAUSE_MS = 300_000;
-const MAX_PAUSE_MS = 3_600_000;
+export const FIRST_PAUSE_MS = 300_000;
+export const MAX_PAUSE_MS = 3_600_000;
 const MAX_REJECTIONS = 32;
 const MAX_VALID_REQUESTS = 10_000;
 const ONE_GPU = sizeKey({ gpus: 1000 });

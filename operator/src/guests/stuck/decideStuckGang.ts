@@ -24,9 +24,9 @@ import type { GuestPod } from '../rules/members.ts';
 type StuckRecord = NonNullable<NonNullable<PodSetObject['status']>['stuck']>;
 
 /** How long a gang may lack a stuck member, unless the Pods name a time-out. */
-const TIMEOUT_MS = 1_800_000;
+export const TIMEOUT_MS = 1_800_000;
 /** A container in a crash loop runs now and then. The kubelet forgets its crashes after this time. */
-const RECOVERY_MS = 600_000;
+export const RECOVERY_MS = 600_000;
 /** How long the record outlasts a back-off without Pods. A Job may create them this late. */
 const KEPT_MS = 660_000;
 /** No event says that a Pod is stuck in Terminating, or that an eviction has become possible. */

@@ -28,7 +28,7 @@ type Status = AdhocJobFacts['status'];
 type Plan = JobPlan<Status>;
 type Facts = AdhocJobFacts & { readonly run: AgentRun };
 
-const DEFAULT_WAIT_SECONDS = 3_600;
+export const DEFAULT_WAIT_SECONDS = 3_600;
 /** A run always waits this long for its next task, even if earlier waits have used up its limit. */
 const MIN_WAIT_SECONDS = 60;
 const CHECK_MS = 15_000;

@@ -9,7 +9,7 @@ export type StallVerdict =
   | { readonly kind: 'Waits'; readonly stalledAt?: string; readonly dueMs?: number }
   | { readonly kind: 'Failed'; readonly cause: string };
 
-const DEFAULT_MAX_WAIT_SECONDS = 3600;
+export const DEFAULT_MAX_WAIT_SECONDS = 3600;
 /** An instance that has room stalls its update only after waiting this long for its turn. */
 const MAX_OFFER_WAIT_MS = 10_000;
 

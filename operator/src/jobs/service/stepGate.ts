@@ -18,7 +18,7 @@ export interface StepGateOptions {
   readonly onAnswer: (key: string) => void;
 }
 
-const CALL_TIMEOUT_MS = 10_000;
+export const CALL_TIMEOUT_MS = 10_000;
 const RETRY = { firstMs: 10_000, longestMs: 60_000 };
 /** Maximum number of concurrent webhook calls; further jobs retry later. */
 const MAX_CONCURRENT_CALLS = 50;

@@ -37,7 +37,7 @@ export const MIN_SILENCE_MS = 20_000;
  * s. If the node is still ready after this time, only its node agent is down: the condition becomes
  * `NodeAgentSilent`, and tasks start on the node as usual.
  */
-const MAX_SUSPICION_MS = 120_000;
+export const MAX_SUSPICION_MS = 120_000;
 /**
  * Grace period after an outage. Node agents that could not reach the operator retry within a
  * minute.

@@ -4,7 +4,7 @@ import { type EvictionRefusals, refusalCause } from '../../placement/preemption/
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** After a refused eviction, the task is not chosen as a victim for this long. */
-const REFUSAL_MS = 15_000;
+export const REFUSAL_MS = 15_000;
 const MAX_REMEMBERED = 10_000;
 
 /** The evictions that the API server has refused, for example because of a webhook. */

@@ -33,7 +33,7 @@ import { TemplateClaims } from './templateClaims.ts';
 import { type HeldOn, type WaitingLine, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
 
 /** A REQUEST expires, so that a forgotten one does not keep nodes or shares for ever. */
-const REQUEST_MS = 600_000;
+export const REQUEST_MS = 600_000;
 
 /**
  * Turns the calls of one framework into pending tasks: the entries of its last REQUEST, minus its

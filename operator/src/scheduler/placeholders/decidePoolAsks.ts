@@ -7,7 +7,7 @@ import {
 } from '../queue/decidePoolWait.ts';
 
 /** A gang asks one pool for this long, and then the next. Most nodes start sooner. */
-const GANG_TRY_MS = 300_000;
+export const GANG_TRY_MS = 300_000;
 
 /** A number of placeholders that ask for a node in any of these pools, the first if possible. */
 export interface PoolAsk {

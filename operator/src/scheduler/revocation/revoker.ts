@@ -46,7 +46,7 @@ const LACKS = {
  * Grace period for evictions under memory pressure. It is short, because the kernel kills processes
  * when memory runs out.
  */
-const MEMORY_GRACE_SECONDS = 2;
+export const MEMORY_GRACE_SECONDS = 2;
 const MAX_TRIES = 10;
 const STATIC_POD_HASH = 'kubernetes.io/config.hash';
 const RETRY_MS = 200;

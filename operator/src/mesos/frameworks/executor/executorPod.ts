@@ -22,7 +22,7 @@ import { newTask, taskKey } from './executorRecord.ts';
  * Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_SHUTDOWN_GRACE_PERIOD` and the
  * constants next to it.
  */
-const SHUTDOWN_GRACE_SECONDS = 5;
+export const SHUTDOWN_GRACE_SECONDS = 5;
 const RECOVERY_TIMEOUT = '15mins';
 const SUBSCRIPTION_BACKOFF_MAX = '2secs';
 const TOKEN_VARIABLE = 'MESOS_EXECUTOR_AUTHENTICATION_TOKEN';

@@ -12,9 +12,9 @@ export interface ExecutorPresenceOptions {
 }
 
 /** Source: Mesos `src/slave/flags.cpp`, `executor_registration_timeout`. */
-const FIRST_LIMIT_MS = 60_000;
+export const FIRST_LIMIT_MS = 60_000;
 /** The same limit as in the executor's `MESOS_RECOVERY_TIMEOUT`. */
-const RETURN_LIMIT_MS = 15 * 60_000;
+export const RETURN_LIMIT_MS = 15 * 60_000;
 
 /** Limits how long a running executor may stay unsubscribed while its node agent is connected. */
 export class ExecutorPresence {

@@ -4,7 +4,7 @@ import type { KillPolicy } from '../../../../../common/schema/mesos/task.ts';
  * Default grace period of Mesos's command executor.
  * Source: Mesos `src/launcher/executor.cpp`.
  */
-const DEFAULT_GRACE_SECONDS = 3;
+export const DEFAULT_GRACE_SECONDS = 3;
 const MAX_GRACE_SECONDS = 86_400;
 
 /**

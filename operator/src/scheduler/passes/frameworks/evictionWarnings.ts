@@ -9,7 +9,7 @@ import type { Preemption } from '../../workload.ts';
 
 type Sources = Pick<SchedulerTools, 'world' | 'workloads' | 'clock'>;
 
-const WARNING_MS = 30_000;
+export const WARNING_MS = 30_000;
 
 /**
  * Returns the time between a victim's warning and its eviction. Only reclaimed tasks of external

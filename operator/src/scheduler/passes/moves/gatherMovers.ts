@@ -23,7 +23,7 @@ import type { MoveQuestion } from './decideMoves.ts';
 import { MAX_MOVED } from './hindrances.ts';
 
 /** A task moves at most once in this time. */
-const REST_MS = 3_600_000;
+export const REST_MS = 3_600_000;
 /** Claims are not watched, so one search reads those of at most this many tasks. */
 const MAX_CLAIM_READS = 32;
 

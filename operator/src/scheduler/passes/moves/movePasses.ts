@@ -39,7 +39,7 @@ export interface MoveOptions {
 }
 
 /** The time in which all tasks of a move must be stopped. It is short if a preemption may follow. */
-const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
+export const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
 /** The time between two searches of a workload. Without a change, only a task's rest can end. */
 const RETRY_MS = { changed: 5_000, unchanged: 60_000 };
 

@@ -1,0 +1,424 @@
+// What each key below `mezzo.dev/` means. `keys.test.ts` compares these tables with the sources.
+
+/** A key without the prefix `mezzo.dev/`, unless it has a slash; where it is; what it means. */
+export type KeyRow = readonly [key: string, place: string, meaning: string];
+
+export interface KeySection {
+  readonly title: string;
+  readonly introduction: string;
+  readonly rows: readonly KeyRow[];
+}
+
+const ON_NAMESPACES: KeySection = {
+  title: 'Set on a namespace',
+  introduction:
+    'These keys put the Pods of Deployments, Jobs and other controllers [under Mezzo](../concepts/pods.md).',
+  rows: [
+    ['role', 'annotation', "The role in which the namespace's Pods count, such as `eng/web`."],
+    [
+      'admit',
+      'label',
+      'With `true`, new Pods wait behind a scheduling gate until Mezzo admits them, and Mezzo may evict running Pods.',
+    ],
+    [
+      'protect-stateful',
+      'label',
+      'With `true`, Pods that look like databases get the tier `production`.',
+    ],
+    [
+      'tier',
+      'label',
+      "With `preemptible`, reclaim for a fair share may also evict the namespace's [protected replicas](../concepts/essential.md).",
+    ],
+    [
+      'queues',
+      'annotation',
+      'The role for each [queue of Kueue](../guide/from-kueue.md), such as `cpu=ml/cpu,gpu=ml/gpu`.',
+    ],
+    [
+      'priority-classes',
+      'annotation',
+      "The value of each of Kueue's priority classes, such as `low=10,high=100`.",
+    ],
+  ],
+};
+
+const EITHER = 'label or annotation';
+
+const ON_PODS: KeySection = {
+  title: 'Set on a Pod template',
+  introduction:
+    "These keys apply to the Pods of other controllers. Mezzo's own jobs have fields instead. If a Pod has a key both as a label and as an annotation,\nthe label wins. A value with a slash, a comma or an equals sign fits only in an annotation.",
+  rows: [
+    [
+      'role',
+      EITHER,
+      "The Pod's role, if it differs from that of its namespace. In a label, write `eng.web` for `eng/web`.",
+    ],
+    [
+      'tier',
+      EITHER,
+      '`production`, `preemptible` or `revocable`. The tier decides [who can evict the Pod](../concepts/who-can-evict-whom.md).',
+    ],
+    [
+      'priority',
+      EITHER,
+      "The Pod's priority within its role. The default is the value of its PriorityClass.",
+    ],
+    [
+      'pools',
+      EITHER,
+      'The only [pools](../concepts/pools.md) in which the Pod may start, in order of preference, such as `reserved,spot`.',
+    ],
+    [
+      'movable',
+      EITHER,
+      '`true` allows Mezzo to [migrate](../concepts/moves.md) the Pod to another node, and `false` forbids it.',
+    ],
+    [
+      'gang-size',
+      EITHER,
+      'The number of Pods that must start together as a [gang](../concepts/gangs.md).',
+    ],
+    ['gang', EITHER, 'The name of a gang whose Pods have different owners.'],
+    ['gang-timeout-seconds', EITHER, "Replaces the gang's [default timeouts](timeouts.md#gangs)."],
+    [
+      'topology-key',
+      EITHER,
+      'A node label. All members of the gang run on nodes that have the same value of it.',
+    ],
+    [
+      'children',
+      EITHER,
+      'The number of Pods that this Pod will create. It starts only if they fit too.',
+    ],
+    [
+      'child-requests',
+      'annotation',
+      "The requests of each such Pod, such as `cpu=700m,memory=896Mi`. The default is the parent's requests.",
+    ],
+    [
+      'admission',
+      'scheduling gate',
+      'Makes the Pod wait for Mezzo. In a managed namespace, Mezzo adds this gate itself.',
+    ],
+  ],
+};
+
+const ELSEWHERE: KeySection = {
+  title: 'Set on other objects',
+  introduction:
+    'The command `mezzo` sets the first three for you. Set them yourself where you have only kubectl.',
+  rows: [
+    [
+      'retry',
+      'annotation of an AdhocJob',
+      "Runs a failed job [again](../guide/dependencies.md). The value is the job's `status.finishedAt`.",
+    ],
+    [
+      'mark-succeeded',
+      'annotation of an AdhocJob',
+      "Counts a failed job as succeeded, so that dependent jobs start. The value is the job's `status.finishedAt`.",
+    ],
+    ['stop', 'annotation of an AdhocJob', 'Stops the job. Any new value counts.'],
+    [
+      'above-limit',
+      'annotation of a single Pod',
+      "With `true`, the Pod may exceed its role's limits. Setting it takes the permission `admit` on `podsets.mezzo.dev`.",
+    ],
+    [
+      'deletion-notice',
+      "annotation of Mezzo's objects",
+      'Set a new value just before you delete the object, and the journal records which client deleted it.',
+    ],
+    [
+      'template',
+      "label of a framework's task",
+      "Chooses an entry of the Framework's [`templates`](framework-settings.md) for the task's Pod.",
+    ],
+    [
+      'webhook',
+      'type of a Secret',
+      'Marks a Secret that holds the address for [notifications](../guide/notices.md).',
+    ],
+  ],
+};
+
+const TASK_LABEL = "label of a task's Pod";
+const TASK_ANNOTATION = "annotation of a task's Pod";
+
+const TO_SELECT: KeySection = {
+  title: 'Set by Mezzo, for you to select on',
+  introduction:
+    'Use these keys in selectors, dashboards and scripts, as in `kubectl get pods -l mezzo.dev/job=hello`. Do not change them.',
+  rows: [
+    ['job', TASK_LABEL, 'The name of the job.'],
+    ['job-kind', TASK_LABEL, 'The kind of the job.'],
+    ['job-uid', TASK_LABEL, 'The UID of the job.'],
+    ['cron-job', "label of a CronJob's run", 'The name of the CronJob.'],
+    ['instance', TASK_LABEL, 'The number of the instance, from 0.'],
+    ['generation', TASK_LABEL, 'Distinguishes the tasks that have run for the same instance.'],
+    ['template-hash', TASK_LABEL, 'A hash of the template from which the Pod was made.'],
+    [
+      'framework',
+      TASK_LABEL,
+      "The name of the Framework object, or `mezzo-jobs` for Mezzo's own jobs.",
+    ],
+    ['role', TASK_LABEL, 'The role, with `.` in place of each `/`.'],
+    ['role-path', TASK_ANNOTATION, 'The exact path of the role.'],
+    ['tier', TASK_LABEL, 'The tier of the task.'],
+    ['priority', TASK_ANNOTATION, 'The priority of the task.'],
+    [
+      'kept',
+      TASK_LABEL,
+      'The task has ended, and its Pod is [retained for its log](../guide/logs.md).',
+    ],
+    ['framework-id', TASK_ANNOTATION, "The framework's id in the Mesos API."],
+    ['task-id', TASK_ANNOTATION, "The task's id in the Mesos API."],
+    ['task-name', TASK_ANNOTATION, 'The name that a framework gave to the task.'],
+    ['task.mezzo.dev/', TASK_LABEL, 'The prefix of the labels that a framework gave to the task.'],
+    ['kill-reason', TASK_ANNOTATION, 'Why Mezzo stops the task.'],
+    ['admitted', "label of another controller's Pod", '`true` once Mezzo has admitted the Pod.'],
+    [
+      'placeholder',
+      'label of a placeholder Pod',
+      'The Pod only [asks the autoscaler for a node](../guide/node-autoscaling.md), and never runs.',
+    ],
+    [
+      'stand-in',
+      'scheduling gate',
+      'Marks a blocking Pod, which never runs. It keeps kube-scheduler from using capacity that Mezzo has reserved for a pending Pod.',
+    ],
+    [
+      'claim-template',
+      'label of a PersistentVolumeClaim',
+      "The claim's entry in the job's `volumeClaimTemplates`.",
+    ],
+    [
+      'volume',
+      'label and finalizer',
+      'The object belongs to this persistent volume of a framework.',
+    ],
+    [
+      'stage',
+      'label of a namespace',
+      'The [preview environment](../guide/stages.md) for which Mezzo created the namespace.',
+    ],
+    ['stage-owner', 'annotation of a namespace', 'The user who owns that preview environment.'],
+    [
+      'agent-drain',
+      'label of a MaintenanceWindow',
+      'The window drains one node until you reactivate the node.',
+    ],
+    ['scheduled-at', "annotation of a CronJob's run", 'The time for which the run was scheduled.'],
+    [
+      'taken-over-from',
+      'annotation of a ServiceJob',
+      'The [Deployment that the job has taken over](../guide/from-a-deployment.md).',
+    ],
+    [
+      'imported-from',
+      'label of a Role, Quota or Pool',
+      '`mezzo import kueue` wrote the object. A second import replaces only such objects.',
+    ],
+    [
+      'own-deadline-seconds',
+      'annotation of a Job',
+      "The original `activeDeadlineSeconds`, while Mezzo extends the deadline by the time that the Job's Pods waited.",
+    ],
+    ['pool', 'attribute in an offer', "The node's pool. The nodes of the pool `default` lack it."],
+    [
+      'revocable-cpu',
+      'extended resource',
+      'The CPU of a node that may be [oversubscribed](../concepts/revocable-capacity.md), in milli-CPUs.',
+    ],
+    [
+      'revocable-memory',
+      'extended resource',
+      'The memory of a node that may be oversubscribed, in bytes.',
+    ],
+    [
+      'task',
+      "finalizer of a task's Pod",
+      'Keeps the Pod until Mezzo has recorded how the task ended.',
+    ],
+  ],
+};
+
+const OTHER_POD = "annotation of another controller's Pod";
+const OWNER = "annotation of a Pod's owner";
+const LEASE = "annotation of the operator's Lease";
+const RUN = 'annotation of an AdhocJob';
+const RESERVATION = 'annotation of a Reservation';
+
+const BOOKKEEPING: KeySection = {
+  title: "Mezzo's own records",
+  introduction:
+    'Mezzo stores its state in these keys, so that a new leader can continue where the old one stopped. Do not set, change or rely on them.',
+  rows: [
+    [
+      'agent',
+      `${TASK_ANNOTATION}, and its scheduling gate`,
+      'The node that Mezzo chose for a Pod that kube-scheduler binds.',
+    ],
+    ['not-bound', TASK_ANNOTATION, 'kube-scheduler did not bind the Pod in time.'],
+    ['epoch', TASK_ANNOTATION, 'The leader that created the Pod.'],
+    [
+      'has-state',
+      TASK_ANNOTATION,
+      'The Pod has its own volumes, so it is not replaced while it may still run.',
+    ],
+    [
+      'resources',
+      TASK_ANNOTATION,
+      'The amounts of a revocable task that its requests do not show.',
+    ],
+    ['reserved', TASK_ANNOTATION, 'The amounts that are charged to Reservations.'],
+    ['volumes', TASK_ANNOTATION, 'The persistent volumes that the task uses.'],
+    ['flaps', TASK_ANNOTATION, 'The number of short runs in a row before this task.'],
+    ['failures', TASK_ANNOTATION, 'The number of failed runs in a row before this task.'],
+    [
+      'intent',
+      TASK_ANNOTATION,
+      'Whether the Pod is deleted for a kill, a preemption, a restart or a drain.',
+    ],
+    ['preempted-by', TASK_ANNOTATION, 'The preemption for which the Pod is evicted.'],
+    ['killed-at', TASK_ANNOTATION, 'When Mezzo requested the deletion.'],
+    [
+      'killing',
+      TASK_ANNOTATION,
+      'The containers that still ran when Mezzo decided to stop the Pod.',
+    ],
+    ['ended-first', TASK_ANNOTATION, 'The containers that had ended before the Pod was deleted.'],
+    [
+      'program-ended',
+      TASK_ANNOTATION,
+      "The container with which the task's program ended by itself.",
+    ],
+    [
+      'successor',
+      TASK_ANNOTATION,
+      'The node and the size of the task that replaces this one in an update.',
+    ],
+    ['cpu-limited', TASK_ANNOTATION, "When a revocable task's CPU was first throttled."],
+    ['lost', TASK_ANNOTATION, "The task's node is unreachable, and the task counts as lost."],
+    ['processes', TASK_ANNOTATION, "The names of the task's processes."],
+    ['judged-processes', TASK_ANNOTATION, 'The processes whose failures make the task unready.'],
+    [
+      'runner-adds',
+      TASK_ANNOTATION,
+      "The part of the Pod's requests that the process runner needs.",
+    ],
+    ['launch', TASK_ANNOTATION, 'The launch by which a framework created the Pod.'],
+    [
+      'task-info',
+      TASK_ANNOTATION,
+      'The labels and discovery information that a framework gave to the task.',
+    ],
+    ['task-group', TASK_ANNOTATION, 'The tasks of a task group.'],
+    ['acknowledged', TASK_ANNOTATION, 'The last state that the framework has acknowledged.'],
+    [
+      'acknowledged-health',
+      TASK_ANNOTATION,
+      'The last result of a check that the framework has acknowledged.',
+    ],
+    ['executor-id', TASK_ANNOTATION, 'The executor with which a task group was launched.'],
+    ['executor-info', TASK_ANNOTATION, 'The `ExecutorInfo` of a custom executor.'],
+    [
+      'executor-reserved',
+      TASK_ANNOTATION,
+      "The part of an executor's resources that is charged to Reservations.",
+    ],
+    [
+      'executor-volumes',
+      TASK_ANNOTATION,
+      "The disk space of the persistent volumes in an executor's Pod.",
+    ],
+    [
+      'executor-task.mezzo.dev/',
+      TASK_ANNOTATION,
+      'The prefix of one annotation for each task of a custom executor.',
+    ],
+    ['admitted-as', OTHER_POD, 'The terms, such as role and tier, on which the Pod was admitted.'],
+    ['untracked-at', OTHER_POD, 'When its Job stopped counting the Pod, just before an eviction.'],
+    [
+      'placeholder-for',
+      'annotation of a placeholder Pod',
+      'The workload for which the Pod asks for a node.',
+    ],
+    [
+      'placeholder-lane',
+      'label of a placeholder Pod',
+      'The group of placeholders that must not share a node or zone.',
+    ],
+    ['stand-in-for', 'annotation of a blocking Pod', 'The reserved capacity that the Pod blocks.'],
+    ['deadline-credit', OWNER, "The waiting time that Mezzo will add to a Job's deadline."],
+    ['deadline-extended-until', OWNER, 'The time up to which that waiting time is counted.'],
+    ['resumed-for', OWNER, 'The client that created the object suspended, for Kueue to resume.'],
+    ['run-time', OWNER, 'How long the Pods of an object with a limit on run time have run.'],
+    [
+      'refuses',
+      'label of a PodSet',
+      'Whether Pods that bypass the gate are refused for one controller or for the whole namespace.',
+    ],
+    ['answer', 'annotation of that PodSet', 'The message with which such Pods are refused.'],
+    ['origin', RUN, 'The manual run that this run depends on.'],
+    ['run-for', RUN, 'The time that a manual run works for.'],
+    ['skip-cause', RUN, 'Why the run was skipped.'],
+    ['parameter-fault', RUN, 'Why the run lacks a parameter.'],
+    [
+      'change-cause-at',
+      'annotation of a job',
+      'When the command `mezzo` wrote the cause of a change.',
+    ],
+    [
+      'changed-by',
+      'annotation of a ControllerRevision',
+      "The client that last wrote the job's spec.",
+    ],
+    [
+      'applied',
+      "annotation of a job's Service",
+      'The parts of the Service that came from `spec.discovery`.',
+    ],
+    [
+      'left-pods',
+      "annotation of a job's PodDisruptionBudget",
+      'Changes when Pods leave the Service, so that Kubernetes counts again.',
+    ],
+    ['operation', RESERVATION, 'The operation by which a framework created the Reservation.'],
+    [
+      'unacknowledged-operations',
+      RESERVATION,
+      'The operations whose results the framework has not acknowledged.',
+    ],
+    ['unreserved', RESERVATION, 'The Reservation remains only for such operations.'],
+    ['volume-folder', RESERVATION, "The volume's folder exists on its node."],
+    ['volume-destroyed', RESERVATION, 'The volume is destroyed, and its data is being removed.'],
+    ['hardware-labels', 'annotation of a Node', 'The hardware labels that Mezzo wrote.'],
+    ['by-claim', 'attribute of a node', 'The node provides a resource only to ResourceClaims.'],
+    ['leader-address', LEASE, 'The address of the leader.'],
+    [
+      'quarantined-until',
+      LEASE,
+      'The time until which Mezzo deletes no Pod, after a backup was restored.',
+    ],
+    ['journal-unwritten', LEASE, 'The journal entries that the leader has not written yet.'],
+    ['journal-saved', LEASE, 'How many of those entries are saved for the next leader.'],
+    [
+      'contents',
+      "annotation of the operator's ClusterRole and FlowSchema",
+      'The CRDs and policies that the release installs, for `mezzo doctor`.',
+    ],
+  ],
+};
+
+export const KEY_SECTIONS: readonly KeySection[] = [
+  ON_NAMESPACES,
+  ON_PODS,
+  ELSEWHERE,
+  TO_SELECT,
+  BOOKKEEPING,
+];
+
+export const fullKeyOf = ([key]: KeyRow): string => (key.includes('/') ? key : `mezzo.dev/${key}`);

@@ -1,0 +1,280 @@
+// The built-in times that users can notice. Each figure is the constant that the operator uses.
+
+import * as accessReview from '../../../common/access/accessReview.ts';
+import * as staleWatch from '../../../common/model/staleWatch.ts';
+import * as operatorHealth from '../../../common/schema/http/operatorHealth.ts';
+import * as mesosCall from '../../../common/schema/mesos/call.ts';
+import * as tokenReview from '../../../operator/src/api/auth/tokenReview.ts';
+import * as agents from '../../../operator/src/capacity/agents.ts';
+import * as pauseBook from '../../../operator/src/capacity/devices/pauseBook.ts';
+import * as failureBook from '../../../operator/src/capacity/failureBook.ts';
+import * as decideGuestGang from '../../../operator/src/guests/decideGuestGang.ts';
+import * as decideUnbound from '../../../operator/src/guests/decideUnbound.ts';
+import * as ownerReads from '../../../operator/src/guests/ownerReads.ts';
+import * as decideStuckGang from '../../../operator/src/guests/stuck/decideStuckGang.ts';
+import * as takeBackController from '../../../operator/src/guests/takeBackController.ts';
+import * as decideReleases from '../../../operator/src/guests/unplaced/decideReleases.ts';
+import * as cron from '../../../operator/src/jobs/cron/rules/cron.ts';
+import * as decideAgentRun from '../../../operator/src/jobs/perAgent/decideAgentRun.ts';
+import * as stalledUpdate from '../../../operator/src/jobs/service/stalledUpdate.ts';
+import * as stepGate from '../../../operator/src/jobs/service/stepGate.ts';
+import * as roleUseMeter from '../../../operator/src/journal/roleUseMeter.ts';
+import * as executorPod from '../../../operator/src/mesos/frameworks/executor/executorPod.ts';
+import * as executorPresence from '../../../operator/src/mesos/frameworks/executor/executorPresence.ts';
+import * as killPolicy from '../../../operator/src/mesos/frameworks/pod/killPolicy.ts';
+import * as poster from '../../../operator/src/notices/poster.ts';
+import * as receiverQueue from '../../../operator/src/notices/receiverQueue.ts';
+import * as offerBackOffs from '../../../operator/src/offers/offerBackOffs.ts';
+import * as offerTypes from '../../../operator/src/offers/types.ts';
+import * as victimOrder from '../../../operator/src/placement/preemption/victimOrder.ts';
+import * as decideSuspects from '../../../operator/src/platform/agent/decideSuspects.ts';
+import * as binding from '../../../operator/src/reservations/binding.ts';
+import * as refusedEvictions from '../../../operator/src/scheduler/evictions/refusedEvictions.ts';
+import * as frameworkDemand from '../../../operator/src/scheduler/frameworks/frameworkDemand.ts';
+import * as heldOffers from '../../../operator/src/scheduler/frameworks/heldOffers.ts';
+import * as evictionWarnings from '../../../operator/src/scheduler/passes/frameworks/evictionWarnings.ts';
+import * as decideReview from '../../../operator/src/scheduler/passes/gathering/decideReview.ts';
+import * as gatherMovers from '../../../operator/src/scheduler/passes/moves/gatherMovers.ts';
+import * as movePasses from '../../../operator/src/scheduler/passes/moves/movePasses.ts';
+import * as askingOrder from '../../../operator/src/scheduler/placeholders/askingOrder.ts';
+import * as decidePoolAsks from '../../../operator/src/scheduler/placeholders/decidePoolAsks.ts';
+import * as nextInLine from '../../../operator/src/scheduler/queue/nextInLine.ts';
+import * as decideStep from '../../../operator/src/scheduler/records/decideStep.ts';
+import * as revoker from '../../../operator/src/scheduler/revocation/revoker.ts';
+import * as decideBinding from '../../../operator/src/tasks/decideBinding.ts';
+import * as discovery from '../../../operator/src/tasks/discovery.ts';
+import { ownerKindOf } from '../../../operator/src/tasks/ownerKinds.ts';
+import { MINUTE_MS, SECOND_MS } from './spelledTime.ts';
+
+export interface TimeSection {
+  readonly title: string;
+  readonly introduction: string;
+  readonly rows: readonly (readonly [timeMs: number, meaning: string])[];
+}
+
+const replacementMs = (kind: string): number => ownerKindOf({ kind, name: '' }).succession.holdMs;
+
+export const FIXED_TIMES: readonly TimeSection[] = [
+  {
+    title: 'Scheduling and eviction',
+    introduction:
+      '[How a Pod is scheduled](../concepts/scheduling.md), [preemption](../concepts/preemption.md) and [large Pods](../concepts/large-pods.md) explain these.',
+    rows: [
+      [
+        nextInLine.GATHER_AFTER_MS,
+        'How long a Pod is pending before Mezzo starts to reserve capacity for it.',
+      ],
+      [
+        decideReview.PROGRESS_MS,
+        'If the reserved capacity has not grown for this long, and no start time is known, Mezzo tries other nodes.',
+      ],
+      [
+        victimOrder.MAX_WAIT_MS,
+        'Preemption avoids victims that may take longer than this to stop, if it has other choices.',
+      ],
+      [
+        decideStep.HOLD_MS,
+        'Mezzo abandons a preemption if the pending Pod has not started this long after the grace period of the last victim.',
+      ],
+      [
+        refusedEvictions.REFUSAL_MS,
+        'After the API server has refused to evict a Pod, that Pod is not chosen as a victim for this long.',
+      ],
+      [gatherMovers.REST_MS, 'A Pod is migrated at most once in this time.'],
+      [movePasses.PATIENCE_MS.usual, 'All Pods of one migration must be evicted within this time.'],
+      [movePasses.PATIENCE_MS.beforePreemption, 'The same limit, if Mezzo can preempt instead.'],
+      [
+        revoker.MEMORY_GRACE_SECONDS * SECOND_MS,
+        'The grace period of a revocable Pod that is evicted because its node is short of memory.',
+      ],
+    ],
+  },
+  {
+    title: 'Pods of other controllers',
+    introduction: 'These apply to [managed Pods](../concepts/pods.md).',
+    rows: [
+      [
+        decideUnbound.BIND_PATIENCE_MS,
+        'If kube-scheduler refuses an admitted Pod for this long, other Pods may use the capacity that was meant for it.',
+      ],
+      [
+        decideReleases.PATIENCE_MS.noNode,
+        'A Pod that suits no node is admitted after this time, so that an autoscaler can see it.',
+      ],
+      [
+        decideReleases.PATIENCE_WITH_PLACEHOLDERS_MS.noNode,
+        'The same delay, if placeholders are turned on.',
+      ],
+      [
+        takeBackController.MAX_GRACE_SECONDS * SECOND_MS,
+        "The longest grace period of a Pod that is evicted because it exceeds its role's limit.",
+      ],
+      [
+        takeBackController.REFUSAL_MS,
+        'After such an eviction, further Pods of the same controller that bypass the gate are refused for this long.',
+      ],
+      [
+        replacementMs('Deployment'),
+        'How long the capacity of a deleted or evicted replica of a Deployment is reserved for its replacement, outside a rollout.',
+      ],
+      [replacementMs('StatefulSet'), 'The same, for a StatefulSet.'],
+      [replacementMs('Rollout'), 'The same, for an Argo Rollout.'],
+    ],
+  },
+  {
+    title: 'Gangs',
+    introduction:
+      "These apply to the [gangs](../concepts/gangs.md) of other controllers. `mezzo.dev/gang-timeout-seconds` replaces the first three.\nMezzo's own jobs have the field `gang.timeoutSeconds`.",
+    rows: [
+      [
+        decideGuestGang.INCOMPLETE_MS,
+        'If a gang is only partly scheduled for this long, Mezzo evicts the scheduled Pods and queues the whole gang again.',
+      ],
+      [
+        decideGuestGang.LATER_PART_MS,
+        'How long capacity is reserved for members that the owner creates later, such as workers after their leader.',
+      ],
+      [
+        decideStuckGang.TIMEOUT_MS,
+        'If a member is stuck for this long, for example on an image that cannot be pulled, Mezzo evicts the whole gang.',
+      ],
+      [
+        decideStuckGang.RECOVERY_MS,
+        'A member that has run without an error for this long no longer counts as stuck.',
+      ],
+      [
+        ownerReads.PATIENCE_MS,
+        'If Mezzo cannot read the owner that describes a gang for this long, its Pods start one by one.',
+      ],
+      [
+        replacementMs('Job'),
+        "How long the capacity of a failed or evicted member of a Job's gang is reserved for its replacement.",
+      ],
+      [replacementMs('JobSet'), 'The same, for a JobSet.'],
+      [replacementMs('LeaderWorkerSet'), 'The same, for a LeaderWorkerSet.'],
+    ],
+  },
+  {
+    title: 'Jobs',
+    introduction:
+      "These apply to Mezzo's [services](../guide/jobs.md) and [batch jobs](../guide/batch.md).",
+    rows: [
+      [
+        decideBinding.BIND_LIMIT_MS,
+        "How long kube-scheduler may take to bind a task's Pod that needs a volume or a device.",
+      ],
+      [
+        discovery.DRAIN_SECONDS * SECOND_MS,
+        'The pause between removing an instance from its Service and sending it SIGTERM.',
+      ],
+      [
+        stalledUpdate.DEFAULT_MAX_WAIT_SECONDS * SECOND_MS,
+        'An update fails if it lacks capacity for this long, unless you set `update.maxWaitSeconds`.',
+      ],
+      [stepGate.CALL_TIMEOUT_MS, "The timeout of one call to the webhook of an update's step."],
+      [cron.ON_TIME_MS, 'A run of a CronJob may start this late and still count as on time.'],
+      [
+        decideAgentRun.DEFAULT_WAIT_SECONDS * SECOND_MS,
+        'How long a `perAgent` run waits for a node on which it cannot start, unless you set `maxRunSeconds`.',
+      ],
+    ],
+  },
+  {
+    title: 'Nodes',
+    introduction:
+      'See [broken nodes](broken-nodes.md), [oversubscription](../concepts/revocable-capacity.md) and [node autoscaling](../guide/node-autoscaling.md).',
+    rows: [
+      [
+        decideSuspects.MIN_SILENCE_MS,
+        'A node agent must be silent for at least this long before Mezzo suspects that its node is dead.',
+      ],
+      [
+        decideSuspects.MAX_SUSPICION_MS,
+        'If Kubernetes still reports such a node as ready after this time, Mezzo uses the node as usual.',
+      ],
+      [failureBook.MEMORY_MS, 'How long Mezzo remembers that a workload has failed on a node.'],
+      [pauseBook.FIRST_PAUSE_MS, 'The first quarantine of devices on which tasks fail to start.'],
+      [pauseBook.MAX_PAUSE_MS, 'The longest such quarantine.'],
+      [
+        agents.REVOCABLE_MAX_AGE_MS,
+        "A node's estimate of idle capacity is ignored once it is this old.",
+      ],
+      [
+        binding.KEEP_MISSING_MS,
+        'How long a Reservation stays bound to a node that has disappeared.',
+      ],
+      [
+        askingOrder.ASKING_MINUTES * MINUTE_MS,
+        'If a workload with placeholders starts no Pod for this long, other workloads get placeholders first.',
+      ],
+      [
+        decidePoolAsks.GANG_TRY_MS,
+        "How long a gang's placeholders ask for nodes in one pool before they try the next pool.",
+      ],
+    ],
+  },
+  {
+    title: 'Frameworks',
+    introduction:
+      'See [offers](../concepts/offers.md), [the scheduler API](scheduler-api.md) and [the executor API](executor-api.md).',
+    rows: [
+      [
+        mesosCall.DEFAULT_REFUSE_SECONDS * SECOND_MS,
+        'How long declined resources are not offered to the same framework again, unless it sets `refuse_seconds`.',
+      ],
+      [
+        offerTypes.ANSWER_WAIT_MS,
+        'How long other work waits for the answer to an offer before it may take the offered resources.',
+      ],
+      [
+        offerBackOffs.MAX_BACK_OFF_MS,
+        'The longest back-off of a framework that lets its offers expire.',
+      ],
+      [frameworkDemand.REQUEST_MS, 'A `REQUEST` expires after this time.'],
+      [
+        heldOffers.PATIENCE_MS,
+        'How long capacity stays reserved for a framework that is disconnected or does not answer.',
+      ],
+      [
+        evictionWarnings.WARNING_MS,
+        "The time between the warning and the eviction when a framework's task is reclaimed.",
+      ],
+      [
+        killPolicy.DEFAULT_GRACE_SECONDS * SECOND_MS,
+        'The grace period of a task without a `kill_policy`.',
+      ],
+      [executorPresence.FIRST_LIMIT_MS, 'How long a custom executor may take to subscribe.'],
+      [
+        executorPresence.RETURN_LIMIT_MS,
+        'How long a custom executor may take to subscribe again after it lost its connection.',
+      ],
+      [
+        executorPod.SHUTDOWN_GRACE_SECONDS * SECOND_MS,
+        'The default time that a custom executor gets to shut down.',
+      ],
+    ],
+  },
+  {
+    title: 'The operator',
+    introduction:
+      'See [monitoring](../guide/monitoring.md), [access](../concepts/access.md) and [notifications](notice-delivery.md).',
+    rows: [
+      [tokenReview.GOOD_MS, 'How long the operator remembers that a token is valid.'],
+      [accessReview.ALLOWED_MS, 'How long Mezzo remembers that a user has a permission.'],
+      [roleUseMeter.SAMPLE_MS, "How often the journal samples each role's usage."],
+      [poster.TIMEOUT_MS, 'The timeout of one attempt to deliver a notification.'],
+      [
+        receiverQueue.MAX_AGE_MS,
+        'A notification that cannot be delivered is dropped once it is this old.',
+      ],
+      [
+        staleWatch.STALE_WATCH_SECONDS * SECOND_MS,
+        'A watch of the API server counts as stale after this much silence.',
+      ],
+      [
+        operatorHealth.EXPIRY_WARNING_MS,
+        'Mezzo warns this long before one of its certificates expires.',
+      ],
+    ],
+  },
+];
