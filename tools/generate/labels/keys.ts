@@ -407,7 +407,7 @@ const BOOKKEEPING: KeySection = {
     ['journal-saved', LEASE, 'How many of those entries are saved for the next leader.'],
     [
       'contents',
-      "annotation of the operator's ClusterRole and FlowSchema",
+      "annotation of the operator's ClusterRoleBinding and FlowSchema",
       'The CRDs and policies that the release installs, for `mezzo doctor`.',
     ],
   ],
