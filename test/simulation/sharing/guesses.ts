@@ -6,7 +6,7 @@ import { activeTasks, ownerOf, quorum, type Scene, type SharedJob } from './scen
 import { standingsOf } from './standings.ts';
 
 // What Mezzo may evict for a framework that states neither a REQUEST nor a size.
-// Source: docs/reference/scheduler-api.md, "Without a size".
+// Source: docs/reference/framework-demand.md, "If Mezzo has to guess the size".
 
 /** Returns the scene with another demand for each framework without REQUEST, and its entitlements. */
 function assuming(scene: Scene, demandOf: (job: SharedJob) => Partial<Job>) {

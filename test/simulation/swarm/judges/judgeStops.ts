@@ -118,7 +118,7 @@ function firstStrays(facts: Facts): readonly PodRecord[] {
 /**
  * Whether these unused rooms are one search for a size: a whole back-off has passed since an earlier
  * unused room, and each is larger than the one before it.
- * Source: docs/reference/scheduler-api.md, "Without a size".
+ * Source: docs/reference/framework-demand.md, "If Mezzo has to guess the size".
  */
 function isOneSearch(rooms: readonly PreemptionRecord[], earlier: readonly PreemptionRecord[]) {
   const startMs = ({ startedAt }: PreemptionRecord) => Date.parse(startedAt);
