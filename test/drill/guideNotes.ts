@@ -11,7 +11,7 @@ import {
 } from './commonNotes.ts';
 import { CAPACITY_COURSES, CAPACITY_NOTES } from './concepts/capacityNotes.ts';
 import { EVICTION_COURSES, EVICTION_NOTES } from './concepts/evictionNotes.ts';
-import { OPERATION_COURSES, OPERATION_NOTES } from './concepts/operationsNotes.ts';
+import { OPERATION_NOTES } from './concepts/operationsNotes.ts';
 import { POD_COURSES, POD_NOTES } from './concepts/podsNotes.ts';
 import { QUOTA_COURSES, QUOTA_NOTES } from './concepts/quotasNotes.ts';
 import { SHARING_COURSES, SHARING_NOTES } from './concepts/sharingNotes.ts';
@@ -36,9 +36,12 @@ export const COURSES: readonly Course[] = [
     only: 'cluster',
     reads: [
       ['docs/guide/install.md'],
+      ['docs/guide/production.md'],
+      ['docs/guide/monitoring.md'],
       ['docs/guide/gate.md'],
       ['docs/reference/early-releases.md'],
       ['docs/guide/upgrade.md'],
+      ['docs/guide/uninstall.md'],
     ],
   },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
@@ -48,7 +51,6 @@ export const COURSES: readonly Course[] = [
   ...EVICTION_COURSES,
   ...POD_COURSES,
   ...CAPACITY_COURSES,
-  ...OPERATION_COURSES,
 ];
 
 export const NOTES: { readonly [page: string]: Notes } = {
@@ -86,11 +88,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/gate.md': {},
   'docs/reference/early-releases.md': {},
   'docs/guide/upgrade.md': {
-    values: {
-      'node NODE': 'node mezzo-node-1',
-      'job NAME': 'job waited',
-      'NAME-': 'cpu-model.id-',
-    },
+    values: { 'job NAME': 'job waited' },
     commands: {
       'kubectl annotate job…': { first: 'kubectl create job waited --image=busybox -- true' },
       'helm upgrade mezzo…': { first: RETAG },
