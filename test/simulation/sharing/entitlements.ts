@@ -25,7 +25,7 @@ import {
 } from './taskClasses.ts';
 
 // A plain reference for entitlements to CPU, memory and GPUs. It shares no code with the operator.
-// Source: docs/concepts/sharing.md, "Entitlement".
+// Source: docs/concepts/sharing.md, "How the fair share is computed".
 //
 // 1. Add up the demand from the jobs to the root (`claimOf`).
 // 2. Divide from the root down, three times: the guarantees, the cluster, and the cluster as if
