@@ -1,7 +1,19 @@
 // The pages about oversubscription, hardware, maintenance and offers.
 
+import { CLUSTER } from '../commonNotes.ts';
 import type { Course, Notes } from '../guideSteps.ts';
 
-export const CAPACITY_COURSES: readonly Course[] = [];
+const OUR_CLUSTER: Notes = { values: { 'mezzo status': `mezzo status --name ${CLUSTER}` } };
 
-export const CAPACITY_NOTES: { readonly [page: string]: Notes } = {};
+export const CAPACITY_NOTES: { readonly [page: string]: Notes } = {
+  'docs/concepts/offers.md': OUR_CLUSTER,
+  'docs/concepts/mesos-on-kubernetes.md': OUR_CLUSTER,
+  'docs/concepts/maintenance.md': {},
+  'docs/concepts/hardware.md': {},
+  'docs/concepts/revocable-capacity.md': {},
+  'docs/guide/oversubscription.md': { values: { 'magent NODE': 'magent mezzo-node-1' } },
+};
+
+export const CAPACITY_COURSES: readonly Course[] = [
+  { only: 'mezzo', reads: Object.keys(CAPACITY_NOTES).map((page) => [page] as const) },
+];
