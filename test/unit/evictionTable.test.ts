@@ -1,4 +1,4 @@
-/** Checks every cell of the table in "Who can evict whom" against the search for victims. */
+/** Checks every cell of the two tables in "Who can evict whom" against the search for victims. */
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
@@ -156,18 +156,24 @@ const underBudget = () =>
   }) as unknown as Partial<ClusterSetting>;
 
 const PAGE = new URL('../../docs/concepts/who-can-evict-whom.md', import.meta.url);
-const ROWS = readFileSync(PAGE, 'utf8')
-  .split('\n')
-  .filter((line) => line.startsWith('| '))
-  .slice(1)
-  .map((line) => {
-    const [title = '', , , delays, protectedPods, burst, recorded] = line.slice(2, -2).split(' | ');
-    return { title, delays, protectedPods, burst, recorded };
-  });
+const [RULES = [], OBSTACLES = []] = readFileSync(PAGE, 'utf8')
+  .split('\n\n')
+  .filter((block) => block.startsWith('| '))
+  .map((table) =>
+    table
+      .split('\n')
+      .slice(2)
+      .map((line) => line.slice(2, -2).split(' | ')),
+  );
+const ROWS = RULES.map(([title = '', , , recorded], at) => {
+  const [, delays, protectedPods, burst] = OBSTACLES[at] ?? [];
+  return { title, delays, protectedPods, burst, recorded };
+});
 
 test('the page has the rows of the code, in their order', () => {
   const titles = Object.values(EVICTION_RULES).map(({ title }) => title);
   expect(ROWS.map(({ title }) => title)).toEqual(titles);
+  expect(OBSTACLES.map(([title]) => title)).toEqual(titles);
   expect(Object.keys(SCENES)).toEqual(titles);
 });
 
