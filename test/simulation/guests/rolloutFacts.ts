@@ -10,7 +10,7 @@ import {
   rolloutSizeOf,
 } from './guestFacts.ts';
 
-// The judges' own reading of docs/reference/scheduling-rules.md, "Essential tasks", on rollouts.
+// The judges' own reading of docs/concepts/essential.md on rollouts.
 
 export interface RolloutFacts {
   /** The Pods that it needs. It has no margin if it has stalled, or if old Pods alone would fill that. */

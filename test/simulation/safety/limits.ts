@@ -178,7 +178,7 @@ function preemptorsBeside(facts: Facts, own: PodRecord, sinceMs: number): readon
  * Whether a guest has avoided the gate, has grown or was bound outside its reserved room, and its role or
  * tier is above a limit, with the quota that is promised to preemptors. Mezzo stops it whatever its rank.
  * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow";
- * docs/reference/guest-rules.md, "Above a limit".
+ * docs/reference/above-a-limit.md.
  */
 export function isOverLimit(
   { facts, quotas, reservations }: Books,

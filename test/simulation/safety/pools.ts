@@ -98,12 +98,12 @@ function leavesItsGang(facts: Facts, launched: PodRecord): boolean {
     .findLast((other) => other !== launched && instanceOf(other) === instanceOf(launched));
   if (old && stopIntent(old) === 'restart' && mayShareAPool(facts, old, launched)) return false;
   const gang = readGang(facts, launched);
-  // Finished members end a gang. Source: docs/reference/scheduling-rules.md, "Gangs".
+  // Finished members end a gang. Source: docs/concepts/gangs.md.
   if (gang === undefined || gang.quorum <= (launched.kind === 'guest' ? 1 : 0)) return false;
   const others = gang.members.filter(
     (member) =>
       member !== launched &&
-      // A launcher without GPUs need not run in the pool of its workers. Source: docs/reference/scheduling-rules.md, "Gangs".
+      // A launcher without GPUs need not run in the pool of its workers. Source: docs/concepts/gangs.md.
       (launched.kind !== 'guest' || !member.amounts.gpus === !launched.amounts.gpus) &&
       isActive(member) &&
       isListed(facts, { ...launched, node: member.node }, 'every') &&

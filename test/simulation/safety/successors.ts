@@ -240,7 +240,7 @@ function awaitedPods(facts: Facts, gap: Gap): readonly PodRecord[] {
 
 /**
  * A task above its role's limit is borrowed, and the hold of its successor yields to a role that may
- * reclaim it. Source: "hold" in ARCHITECTURE.md; "Reclaim" in docs/reference/scheduling-rules.md.
+ * reclaim it. Source: docs/concepts/sharing.md.
  */
 function isReclaimed({ facts, quotas }: Books, old: PodRecord, stoppedMs: number): boolean {
   if (old.tier !== 'preemptible' || !hasReclaim(facts, old, stoppedMs)) return false;
@@ -259,7 +259,7 @@ function isReclaimed({ facts, quotas }: Books, old: PodRecord, stoppedMs: number
 
 /**
  * Whether the successor is spare, and an essential task of its role, tier and priority has started on
- * its node or under its limit. Source: "Essential tasks" in docs/reference/scheduling-rules.md.
+ * its node or under its limit. Source: docs/concepts/essential.md.
  */
 function yieldedToPeer({ facts, quotas }: Books, { job, old, stoppedMs }: Gap): boolean {
   const own = facts.jobs.get(job)?.latest;

@@ -50,7 +50,7 @@ const LONG_GRACE_MS = 120_000;
  * Each eviction has a beneficiary: waiting work that may take the victim's place, in whose way the
  * victim is, and that does not fit while the victim stays. A Pod that is over a limit, or whose gang
  * has timed out, needs none.
- * Source: docs/concepts/preemption.md and sharing.md; docs/reference/scheduling-rules.md.
+ * Source: docs/concepts/preemption.md and sharing.md.
  */
 export const victims = (books: Books): Check => ({
   *onPod(change) {

@@ -29,7 +29,7 @@ import { roomFor } from './taskClasses.ts';
 
 /**
  * Whether the job may use the gatherer's room whatever its run time.
- * Source: docs/reference/scheduling-rules.md, "Gathering".
+ * Source: docs/concepts/large-pods.md.
  */
 function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
   if (outranks(job, gatherer) || isFollowing(scene, gatherer)) return true;

@@ -155,7 +155,7 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
 
 type Plans = Pick<Decision, 'scene' | 'job' | 'records'>;
 
-/** Until a drained service is back, its essential tasks wait for nothing. Source: docs/reference/guest-rules.md. */
+/** Until a drained service is back, its essential tasks wait for nothing. Source: docs/concepts/rollouts.md. */
 const isUrgent = (plans: Plans, victim: LivePod): boolean =>
   plans.job.drainedMs !== undefined && gradeOfTaker(plans, victim) > SPARE;
 
@@ -193,7 +193,7 @@ export function withoutLaterTasks(plans: Plans, victim: LivePod, scene = plans.s
   return dropping(scene, (pod) => grades[peers.indexOf(pod)] === SPARE);
 }
 
-/** While a role is below a guarantee, its lower priorities use none of it. Source: docs/reference/scheduling-rules.md. */
+/** While a role is below a guarantee, its lower priorities use none of it. Source: docs/concepts/sharing.md. */
 export function withoutLowerPriorities({ scene, job, records }: Plans, after: Scene): Scene {
   const isBelow = lineage(job.role).some((path) => {
     const bound = guarantee(scene, path);

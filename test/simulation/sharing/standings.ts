@@ -38,7 +38,7 @@ import {
 } from './taskClasses.ts';
 
 // What a taker may claim, and what protects a victim.
-// Source: docs/reference/scheduling-rules.md, "Reclaim".
+// Source: docs/concepts/sharing.md.
 
 export interface View {
   /** The tasks that run, or that have been promised room. */

@@ -22,7 +22,7 @@ const MIN_QUIET_MS = 2000;
 const MAX_REST_MS = 1_500_000;
 /** A framework without REQUEST may need two back-offs more. */
 const BACK_OFFS_MS = 1_800_000;
-/** A LeaderWorkerSet that awaits an old Pod keeps its room for this long. Source: docs/reference/guest-rules.md. */
+/** A LeaderWorkerSet that awaits an old Pod keeps its room for this long. Source: docs/reference/timeouts.md. */
 const GROUP_HOLD_MS = 1_800_000;
 
 const RESTLESS: Finding = {

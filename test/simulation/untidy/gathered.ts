@@ -14,7 +14,7 @@ import { faultsOn, outranks, without } from './reference.ts';
 
 // The operator chooses for which job it gathers room, and on which agent. The reference counts with
 // that choice, and `judgeGathering` checks it. The size of the hold is computed from the Pods.
-// Source: docs/reference/scheduling-rules.md, "Gathering".
+// Source: docs/concepts/large-pods.md.
 
 /** Returns the agents on which room is gathered for the job, as its status claims. */
 export const gathersOn = ({ status }: Job): readonly string[] =>

@@ -3,7 +3,7 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { recordedJobOf } from '../guests/guestJobs.ts';
 import { isOpen, type PreemptionRecord } from './cluster.ts';
 
-// Source: docs/reference/scheduling-rules.md, "Preemption attempts".
+// Source: docs/concepts/preemption.md.
 const FREE_ATTEMPTS = 3;
 const FIRST_PAUSE_MS = 30_000;
 const MAX_PAUSE_MS = 600_000;

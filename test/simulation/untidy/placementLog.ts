@@ -17,7 +17,7 @@ const SAME_DECISION_MS = 50;
 /** The safety checks judge amounts and limits. A node may close, or a Pod end, during a launch. */
 const RULES = /^(NodeTainted|Constraint|HostPort|PodAntiAffinity|AvoidedByPods):/;
 
-/** Source: docs/reference/guest-rules.md, "Room for successors". */
+/** Source: docs/concepts/rollouts.md. */
 const VACANCY_MS = 60_000;
 
 const vacancyOf = (pod: Pod): string =>

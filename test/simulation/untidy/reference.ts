@@ -21,7 +21,7 @@ import { displaces, growsInto } from './essential.ts';
 // A slow, plain answer to "where may one more task of this job run, and at whose cost?". It shares
 // no decision code with the operator, and tries every set of victims.
 // Source: docs/concepts/{preemption,roles-and-quotas,reservations}.md, and
-// docs/reference/scheduling-rules.md.
+// docs/concepts/sharing.md.
 
 /** A place for a task, and the tasks that must end first. */
 export interface Witness {

@@ -58,7 +58,7 @@ export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
 /**
  * Whether the next task of a job that names `*` replaces one there: it is no larger, and of no higher
  * tier, than a task that the job has had in `*`, and the job's allowance is not full.
- * Source: docs/reference/scheduling-rules.md, "When a namespace loses a role".
+ * Source: docs/concepts/namespace-roles.md.
  */
 function usesAllowance(facts: Facts, job: JobObject): boolean {
   const { metadata, spec, status = {} } = job;

@@ -140,7 +140,7 @@ function readTier(api: FakeApiServer, pod: Pod): string {
     !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
   if (isCounted) return 'production';
   if (isProtectedDatabase(api, pod) && isProductionDatabase(api, pod)) return 'production';
-  // Source: docs/reference/guest-rules.md. The requests of a guest count for more than its label.
+  // Source: docs/concepts/revocable-capacity.md. The requests of a guest count for more than its label.
   const borrows = settingOf(pod, 'tier') === 'revocable' || namedLoanOf(pod) > 0;
   if (borrows && !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && readRequests(pod.spec).cpus)
     return 'preemptible';

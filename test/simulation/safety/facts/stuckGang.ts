@@ -12,7 +12,7 @@ function takesRequests({ pod: { metadata } }: PodRecord): boolean {
 /**
  * Returns the time that the gang of a guest has left by the leaders' clocks, if it lacks a stuck
  * member and does not serve.
- * Source: docs/reference/guest-rules.md, "Stuck members".
+ * Source: docs/concepts/gangs.md, "Stuck members".
  */
 export function stuckGangLeftMs(facts: Facts, member: PodRecord): number | undefined {
   const pods = member.kind === 'guest' ? facts.podsOf(member.owner ?? '') : [];

@@ -24,7 +24,7 @@ import { outdatedTasks, replaceable } from './judgeServices.ts';
 import { type Rest, recordOf } from './restScene.ts';
 
 // All that may keep a role below its fair share. Each protection is as narrow as its rule.
-// Source: docs/reference/scheduling-rules.md.
+// Source: docs/concepts/sharing.md.
 
 /** The extra Pod of a rollout is spare if it is not ready after this time. */
 const MAX_UNREADY_MS = 600_000;
