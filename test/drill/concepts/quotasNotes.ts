@@ -1,7 +1,21 @@
 // The pages about roles, quotas, reservations and pools.
 
+import { CLUSTER } from '../commonNotes.ts';
 import type { Course, Notes } from '../guideSteps.ts';
 
-export const QUOTA_COURSES: readonly Course[] = [];
+export const QUOTA_NOTES: { readonly [page: string]: Notes } = {
+  'docs/concepts/roles-and-quotas.md': {},
+  'docs/concepts/namespace-roles.md': {},
+  'docs/concepts/job-order.md': {},
+  'docs/concepts/quota-usage.md': {},
+  'docs/concepts/reservations.md': {},
+  'docs/concepts/pools.md': {},
+  'docs/concepts/access.md': {},
+  'docs/concepts/scale.md': {
+    values: { 'npm run status': `npm run status -- --name ${CLUSTER}` },
+  },
+};
 
-export const QUOTA_NOTES: { readonly [page: string]: Notes } = {};
+export const QUOTA_COURSES: readonly Course[] = [
+  { only: 'mezzo', reads: Object.keys(QUOTA_NOTES).map((page) => [page]) },
+];
