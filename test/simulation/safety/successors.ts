@@ -33,7 +33,7 @@ interface Gap {
 /**
  * Each instance that an update stops is followed by a new one, of whichever revision, unless a
  * user's change or a fault took its room in between.
- * Source: "Room and availability" in docs/guide/updates.md and docs/reference/update-rules.md.
+ * Source: docs/guide/updates.md and docs/reference/update-capacity.md.
  */
 export function successors(books: Books): Check {
   const { facts } = books;

@@ -29,7 +29,7 @@ import {
   type SharedJob,
 } from './scene.ts';
 
-/** The first back-off of a gang. Source: docs/concepts/gangs.md, "Losing members". */
+/** The first back-off of a gang. Source: docs/concepts/gangs.md. */
 const BACK_OFF_MS = 30_000;
 const MAX_BACK_OFF_MS = 1_800_000;
 

@@ -188,7 +188,7 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   const done = isAdhoc ? countFinished(pods.filter((record) => !recentPods.includes(record))) : 0;
   const wanted = Math.max(...recent.map((job) => maxInstances(facts, job, sinceMs)));
   // The extra instance of an update stays until each of the others has its successor.
-  // Source: docs/reference/update-rules.md.
+  // Source: docs/reference/update-capacity.md.
   const due = new Set(replaced.filter((record) => stopIntent(record) !== 'kill').map(instanceOf));
   for (const record of staying) due.delete(instanceOf(record));
   const waiter: Waiter = {
