@@ -41,7 +41,7 @@ export interface Waiter {
 export const largest = ({ sizes }: Waiter): Amounts =>
   perResource((name) => Math.max(...sizes.map((size) => size[name] ?? 0)));
 
-/** Returns the role of new work that names `role`. Source: docs/concepts/roles-and-quotas.md. */
+/** Returns the role of new work that names `role`. Source: docs/concepts/namespace-roles.md. */
 export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
   if (role !== '*') return role;
   const listing = (roles.latest ?? []).flatMap(({ spec }) =>
