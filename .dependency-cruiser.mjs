@@ -1,7 +1,7 @@
-/** The layer rules. ARCHITECTURE.md describes the rooms; test/unit/gates.test.ts breaks each rule. */
+/** The layer rules. ARCHITECTURE.md describes the modules; test/unit/gates.test.ts breaks each rule. */
 
-/** The rooms of `common/` and of the operator. A room imports only rooms above it in this list. */
-const ROOMS = [
+/** The modules of `common/` and of the operator. A module imports only modules above it in this list. */
+const MODULES = [
   'common/model',
   'common/ports',
   'common/schema',
@@ -32,7 +32,7 @@ const ROOMS = [
   'operator/src/commands',
 ];
 
-/** The folders of the scheduler. Each imports the room's top level and the folders above it here. */
+/** The folders of the scheduler. Each imports the module's top level and the folders above it here. */
 const SCHEDULER_FOLDERS = [
   'records',
   'holds',
@@ -70,7 +70,7 @@ const ADAPTERS = [
 ].join('|');
 
 const TESTS = '\\.test\\.ts$';
-const inRooms = (rooms) => `^(${rooms.join('|')})/`;
+const inModules = (modules) => `^(${modules.join('|')})/`;
 
 /** A rule for source files. Tests are exempt. */
 const rule = (name, comment, from, to) => ({
@@ -81,12 +81,12 @@ const rule = (name, comment, from, to) => ({
   to,
 });
 
-const roomRules = ROOMS.map((room, index) =>
+const moduleRules = MODULES.map((module, index) =>
   rule(
-    `room-${room.split('/').at(-1)}`,
-    'A room imports only rooms above it in ROOMS.',
-    { path: inRooms([room]) },
-    { path: `^(common|${PROGRAMS})/`, pathNot: inRooms(ROOMS.slice(0, index + 1)) },
+    `module-${module.split('/').at(-1)}`,
+    'A module imports only modules above it in MODULES.',
+    { path: inModules([module]) },
+    { path: `^(common|${PROGRAMS})/`, pathNot: inModules(MODULES.slice(0, index + 1)) },
   ),
 );
 
@@ -105,9 +105,9 @@ const schedulerRules = ['', ...SCHEDULER_FOLDERS].map((folder, index) =>
 
 const structureRules = [
   rule(
-    'folders-are-rooms',
-    'Add the new folder to ROOMS and to ARCHITECTURE.md.',
-    { path: '^(common|operator/src)/[^/]+/', pathNot: inRooms(ROOMS) },
+    'folders-are-modules',
+    'Add the new folder to MODULES and to ARCHITECTURE.md.',
+    { path: '^(common|operator/src)/[^/]+/', pathNot: inModules(MODULES) },
     {},
   ),
   rule(
@@ -146,7 +146,7 @@ const structureRules = [
 /** The sandbox is the operator with other adapters. */
 const sandboxRules = [
   rule(
-    'sandbox-is-the-last-room',
+    'sandbox-is-the-last-module',
     'No program contains the Kubernetes in memory. The command starts the sandbox by its path.',
     { path: `^(common|${PROGRAMS})/` },
     { path: '^sandbox/' },
@@ -214,10 +214,13 @@ const purityRules = [
   ),
   rule(
     'only-the-api-knows-http',
-    'Rooms below api/ receive and return values.',
+    'Modules below api/ receive and return values.',
     {
-      path: inRooms(
-        ROOMS.slice(ROOMS.indexOf('operator/src/allocator'), ROOMS.indexOf('operator/src/api')),
+      path: inModules(
+        MODULES.slice(
+          MODULES.indexOf('operator/src/allocator'),
+          MODULES.indexOf('operator/src/api'),
+        ),
       ),
       pathNot: ADAPTERS,
     },
@@ -266,7 +269,7 @@ const sizeRules = [
 // biome-ignore lint/style/noDefaultExport: dependency-cruiser loads its configuration from the default export
 export default {
   forbidden: [
-    ...roomRules,
+    ...moduleRules,
     ...schedulerRules,
     ...structureRules,
     ...sandboxRules,

@@ -30,5 +30,5 @@ test('the console splits a code of a later release into words', () => {
 });
 
 test('the console names both grounds of PriorityWithinRole', () => {
-  expect(ruleText('PriorityWithinRole')).toMatch(/priority.*essential.*spare/);
+  expect(ruleText('PriorityWithinRole')).toMatch(/priority.*protected.*evictable/);
 });

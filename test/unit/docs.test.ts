@@ -21,11 +21,11 @@ test('docs/README.md lists every page of docs', () => {
   expect(pagesIn(docs).filter((page) => !listed.has(page))).toEqual(['README.md']);
 });
 
-test('every room (code directory) has a README that ARCHITECTURE.md links to', () => {
+test('every module has a README that ARCHITECTURE.md links to', () => {
   const linked = linksIn(join(REPOSITORY, 'ARCHITECTURE.md'));
-  const rooms = globSync(['common/*/', 'operator/src/*/'], { cwd: REPOSITORY });
-  expect(rooms).toContain('operator/src/jobs');
-  for (const room of rooms) expect(linked).toContain(`${room}/README.md`);
+  const modules = globSync(['common/*/', 'operator/src/*/'], { cwd: REPOSITORY });
+  expect(modules).toContain('operator/src/jobs');
+  for (const folder of modules) expect(linked).toContain(`${folder}/README.md`);
 });
 
 test('every `docker build` command names the platform, which may differ between laptop and nodes', () => {
