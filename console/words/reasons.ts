@@ -18,10 +18,10 @@ export function reasonText(reason: string): string {
 export const RULE_TEXTS = {
   ReclaimFairShare: 'a role takes back its fair share',
   ReclaimGuarantee: 'a role takes back its guarantee',
-  PriorityWithinRole: 'a higher priority, or essential before spare',
+  PriorityWithinRole: 'a higher priority, or protected before evictable',
   TierAboveVictims: 'production goes before lower tiers',
   KubeSchedulerPriority: 'kube-scheduler prefers a higher priority class',
-  OwnerNeedsCpu: 'the lent CPU is needed again',
+  OwnerNeedsCpu: 'the revocable CPU is needed again',
   NodeLacksActuator: 'nothing on the node can limit its CPU',
   NodeLacksMemory: 'the node lacks memory',
 } as const;
@@ -37,11 +37,11 @@ export const withRuleTexts = (message: string): string => message.replace(RULE_N
 /** Texts for the checks and causes in `status.pending.heldBack`; `%` is the part after the colon. */
 export const CHECK_TEXTS = {
   Insufficient: 'Too little % free',
-  InsufficientRevocable: 'Too little % to lend',
+  InsufficientRevocable: 'Too little revocable %',
   ForeignPods: 'Filled by Pods that Mezzo does not manage',
   ReservedForRole: 'Reserved for role %',
-  HeldForThisJob: 'Held for an instance of this job',
-  HeldForOtherJob: 'Held for another job',
+  HeldForThisJob: 'Reserved for an instance of this job',
+  HeldForOtherJob: 'Reserved for another pending job',
   StuckTerminating: 'Occupied by Pods stuck in Terminating',
   RoleLimit: 'Outside the reservations, and the role is at its limit',
   KeptForRollback: 'Outside the reservations, and the limit is kept for a rollback',
@@ -56,7 +56,7 @@ export const CHECK_TEXTS = {
   Claim: 'Volume of % is elsewhere',
   TaskRefused: 'The node refused it: %',
   TaskFailed: 'A task of the job failed there',
-  DevicesPaused: 'Devices are paused',
+  DevicesPaused: 'Devices are quarantined',
   NoActuator: 'No working actuator',
   NodeNotReady: 'Node is not ready',
   AgentSuspect: 'Node may be down',

@@ -16,7 +16,7 @@ export interface Shown {
 const TASKS: { readonly [State in TaskState]: Shown } = {
   FAILED: { mark: 'failed', label: 'Failed' },
   LOST: { mark: 'lost', label: 'Lost' },
-  PARTITIONED: { mark: 'lost', label: 'Agent silent' },
+  PARTITIONED: { mark: 'lost', label: 'Node silent' },
   THROTTLED: { mark: 'throttled', label: 'Throttled' },
   INIT: { mark: 'pending', label: 'Pending' },
   PENDING: { mark: 'pending', label: 'Pending' },

@@ -5,7 +5,7 @@ import type { Walk } from './walks.ts';
 const FLEXIBLE_COLUMNS = [
   ['tasks', 'Message'],
   ['jobs', 'Job'],
-  ['agents?view=table', 'Agent'],
+  ['agents?view=table', 'Node'],
 ] as const;
 /** The screen widths at which further columns appear. */
 const BREAKPOINTS_PX = [900, 1_100, 1_280, 1_500];

@@ -149,7 +149,7 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
       scene: 'pools',
       shows: 'h2:has-text("limit in pool gpu/T4")',
     },
-    { name: 'pools-none', path: 'pools', shows: ':text("No agent is in a Pool")' },
+    { name: 'pools-none', path: 'pools', shows: ':text("No node is in a Pool")' },
   ],
   agents: [
     { name: 'agents', path: 'agents?agent=node-12' },
@@ -174,7 +174,7 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     {
       name: 'stages',
       path: 'stages',
-      press: 'button:has-text("New stage")',
+      press: 'button:has-text("New environment")',
       shows: 'td:has-text("stage-bob")',
     },
   ],
@@ -188,12 +188,12 @@ const CONTENDED: readonly View[] = [
   {
     name: 'contended-lending',
     path: '',
-    shows: '.facts div:has-text("have borrowed") dd:text-is("2 CPUs")',
+    shows: '.facts div:has-text("Revocable tasks hold") dd:text-is("2 CPUs")',
   },
   {
     name: 'contended-roles',
     path: 'roles?open=lab',
-    shows: 'tr:has-text("2 lent"):has-text("0 in lab")',
+    shows: 'tr:has-text("2 revocable"):has-text("0 in lab")',
   },
   { name: 'contended-role', path: 'roles/lab/a', shows: 'tr:has-text("8 in lab")' },
   {

@@ -62,7 +62,7 @@ test('failed runs, failing receivers and stalled stages reach those who may see 
     'Run failed: jobs/CronJob/apps/report',
     'Receiver failing: roles/eng',
     'Receiver failing: jobs/ServiceJob/apps/web',
-    'Stage stalled: stages',
+    'Preview environment stalled: stages',
   ];
   for (const problem of expected)
     await until(problem, async () => (await problemsOf(admin)).includes(problem), 60_000);

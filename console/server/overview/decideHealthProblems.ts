@@ -36,7 +36,7 @@ function failedChecks({ unreadable = {}, selfChecks }: Checks, nowMs: number): r
   });
   return [
     ...(selfChecks?.gate === 'failed'
-      ? [problem('Gate fails', 'mezzo', 'a new Pod of an admitted namespace did not get the gate')]
+      ? [problem('Gate fails', 'mezzo', 'a new Pod of a managed namespace did not get the gate')]
       : []),
     ...Object.entries(selfChecks?.certificates ?? {})
       .filter(([, endMs]) => endMs <= nowMs + EXPIRY_WARNING_MS)

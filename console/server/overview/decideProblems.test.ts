@@ -83,7 +83,7 @@ test('reports a framework whose requested tasks have waited five minutes', () =>
     waitingSince: NOW - minutes * MINUTE,
   }));
   expect(shown({ frameworks })).toEqual([
-    ['Waits', 'for-5', '3 requested tasks without an agent', 'frameworks/ml/for-5'],
+    ['Waits', 'for-5', '3 requested tasks without a node', 'frameworks/ml/for-5'],
   ]);
 });
 
@@ -134,11 +134,11 @@ test.each([
 
 test('reports all unresponsive agents as one problem', () => {
   expect(shown({ agents: [agent('a', 'NodeNotReady', 1)] })).toEqual([
-    ['Agent silent', 'a', '1 task there may be lost', 'agents/a'],
+    ['Node silent', 'a', '1 task there may be lost', 'agents/a'],
   ]);
   const agents = ['a', 'b', 'c', 'd', 'e'].map((name) => agent(name, 'NodeNotReady', 2));
   expect(shown({ agents })).toEqual([
-    ['5 agents silent', 'a, b, c and 2 more', '10 tasks there may be lost', expect.anything()],
+    ['5 nodes silent', 'a, b, c and 2 more', '10 tasks there may be lost', expect.anything()],
   ]);
 });
 
@@ -156,8 +156,8 @@ test('shows when the tasks on unresponsive agents will be replaced', () => {
 test('reports a job that has been pending for five minutes, unless it is paused', () => {
   const jobs = [waiting('a', 7, 5), waiting('b', 1, 22), waiting('c', 1, 22, { paused: true })];
   expect(shown({ jobs })).toEqual([
-    ['Waits', 'shop/b', '1 instance without an agent', 'jobs/ServiceJob/shop/b'],
-    ['Waits', 'shop/a', '7 instances without an agent', 'jobs/ServiceJob/shop/a'],
+    ['Waits', 'shop/b', '1 instance without a node', 'jobs/ServiceJob/shop/b'],
+    ['Waits', 'shop/a', '7 instances without a node', 'jobs/ServiceJob/shop/a'],
   ]);
 });
 
@@ -175,7 +175,7 @@ test.each(['cpus', 'gpus', 'example.com/fpga'])(
       allocated: { [name]: amount },
     });
     expect(shown({ agents: [holding('a', 5_000), holding('b', 0), holding('c', 4_000)] })).toEqual([
-      ['Agent over-allocated', 'a', expect.stringContaining(': 5 of 4 allocated'), 'agents/a'],
+      ['Node over-allocated', 'a', expect.stringContaining(': 5 of 4 allocated'), 'agents/a'],
     ]);
   },
 );
@@ -243,7 +243,7 @@ test('sorts the most severe problems first', () => {
     ],
     agents: [agent('node-1', 'NodeNotReady')],
   }).map(({ title }) => title);
-  expect(titles).toEqual(['Update failed', 'Agent silent', 'Waits', 'Throttled']);
+  expect(titles).toEqual(['Update failed', 'Node silent', 'Waits', 'Throttled']);
 });
 
 test.each<[string, object, object, boolean]>([

@@ -157,11 +157,11 @@ const silentAgents: Rule = ({ agents, nowMs }) => {
   return [
     {
       mark: 'lost',
-      title: isOne ? 'Agent silent' : `${silent.length} agents silent`,
+      title: isOne ? 'Node silent' : `${silent.length} nodes silent`,
       about: namesOf(silent.map((agent) => agent.agent)),
       text: silentText(silent, nowMs),
       since: null,
-      link: { text: isOne ? 'Agent' : 'Agents', path },
+      link: { text: isOne ? 'Node' : 'Nodes', path },
     },
   ];
 };
@@ -182,11 +182,11 @@ const overAllocatedAgents: Rule = ({ agents }) => {
   return [
     {
       mark: 'failed',
-      title: isOne ? 'Agent over-allocated' : `${affected.length} agents over-allocated`,
+      title: isOne ? 'Node over-allocated' : `${affected.length} nodes over-allocated`,
       about: namesOf(affected.map((agent) => agent.agent)),
       text: `${amounts.join('; ')}; restore the capacity, or stop a task there`,
       since: null,
-      link: { text: isOne ? 'Agent' : 'Agents', path },
+      link: { text: isOne ? 'Node' : 'Nodes', path },
     },
   ];
 };
@@ -259,7 +259,7 @@ const waitingJobs: Rule = (facts) =>
       mark: 'pending',
       title: 'Waits',
       about: nameOf(job),
-      text: job.why ?? `${countText(instancesThatWait(job), 'instance')} without an agent`,
+      text: job.why ?? `${countText(instancesThatWait(job), 'instance')} without a node`,
       since: job.waitingSince ?? null,
       link: { ...linkTo(job), text: 'Why' },
     }));
@@ -271,7 +271,7 @@ const waitingFrameworks: Rule = ({ frameworks, nowMs }) =>
       mark: 'pending',
       title: 'Waits',
       about: name,
-      text: `${countText(waiting, 'requested task')} without an agent`,
+      text: `${countText(waiting, 'requested task')} without a node`,
       since: waitingSince,
       link: { text: 'Why', path: `frameworks/${namespace}/${object}` },
     }));

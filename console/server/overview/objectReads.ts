@@ -34,7 +34,7 @@ const KINDS: readonly { readonly ref: ResourceRef; readonly link: (object: Liste
   { ref: RESERVATIONS, link: toRole },
   { ref: POOLS, link: () => ({ text: 'Pools', path: 'pools' }) },
   { ref: MAINTENANCE_WINDOWS, link: () => ({ text: 'Windows', path: 'maintenance' }) },
-  { ref: STAGES, link: () => ({ text: 'Stages', path: 'stages' }) },
+  { ref: STAGES, link: () => ({ text: 'Previews', path: 'stages' }) },
 ];
 
 export interface ObjectFindings {

@@ -72,7 +72,7 @@ export function agentProblems({ agents, nowMs }: Facts): readonly Problem[] {
         ...first,
         message: same.length === 1 ? first.message : `${first.agent}: ${first.message}`,
         about: namesOf(same.map(({ agent }) => agent)),
-        link: { text: 'Agent', path: `agents/${first.agent}` },
+        link: { text: 'Node', path: `agents/${first.agent}` },
       }),
     ),
   );

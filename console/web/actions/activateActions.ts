@@ -46,7 +46,7 @@ function endWindow(window: MaintenanceWindowObject): Action {
       warnings: [],
       ...deleted(target),
       done: `${target.name} has ended`,
-      undo: { kind: 'none', why: 'freeze or drain the agent again instead' },
+      undo: { kind: 'none', why: 'freeze or drain the node again instead' },
     }),
   };
 }

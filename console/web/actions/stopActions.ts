@@ -17,7 +17,7 @@ export function stopActions(job: AdhocJobObject): readonly Action[] {
     isStopRequested(job)
       ? 'a stop has been requested, and the operator has not carried it out yet'
       : {
-          summary: `If you stop it, ${stopEffect(job)}. The jobs after it are skipped, except clean-ups.`,
+          summary: `If you stop it, ${stopEffect(job)}. The jobs after it are skipped, except exit handlers.`,
           changes: [],
           warnings: running > 0 ? [stopsText(running)] : [],
           ...patched(target, patch.value, message),

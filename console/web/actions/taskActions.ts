@@ -8,7 +8,7 @@ const OF_TASK = {
   title: 'Replace',
   after: 'stops; its job starts a replacement',
   done: 'is being replaced',
-  final: 'a stopped task cannot be restored; its successor replaces it',
+  final: 'a stopped task cannot be restored; a new task replaces it',
 };
 
 const OF_GUEST: typeof OF_TASK = {

@@ -60,8 +60,14 @@ const OVERVIEW_MS = 5_000;
  */
 const COUNTS_MS = 60_000;
 
+/** The pages whose titles differ from their names in routes. */
+const TITLES: { readonly [page: string]: string } = {
+  agents: 'nodes',
+  stages: 'preview environments',
+};
+
 const titleOf = ({ page, params }: Route): string =>
-  params['name'] ?? params['pod'] ?? params['agent'] ?? params['role'] ?? page;
+  params['name'] ?? params['pod'] ?? params['agent'] ?? params['role'] ?? TITLES[page] ?? page;
 
 /** Notice that explains why rows are not being updated. The page keeps showing its last data. */
 function Away() {

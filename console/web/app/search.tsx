@@ -87,8 +87,8 @@ export function Search() {
         role="combobox"
         aria-expanded={isOpen && text !== ''}
         aria-controls="found"
-        aria-label="Search jobs, tasks, agents, roles"
-        placeholder="Search jobs, tasks, agents, roles"
+        aria-label="Search jobs, tasks, nodes, roles"
+        placeholder="Search jobs, tasks, nodes, roles"
         autocomplete="off"
         spellcheck={false}
         value={text}

@@ -28,7 +28,7 @@ function* allNames({ jobs, roles, agents, frameworks }: Names): Generator<Search
   for (const key of jobs)
     yield { name: jobName(key), kind: parseJobKey(key).kind, path: `jobs/${key}`, id: key };
   for (const role of roles) yield { name: role, kind: 'role', path: `roles/${role}` };
-  for (const agent of agents) yield { name: agent, kind: 'agent', path: `agents/${agent}` };
+  for (const agent of agents) yield { name: agent, kind: 'node', path: `agents/${agent}` };
   for (const { framework: id, name, namespace, object } of frameworks)
     if (namespace !== undefined && object !== undefined)
       yield { name, kind: 'framework', path: `frameworks/${namespace}/${object}`, id };
@@ -79,7 +79,7 @@ export function searchNames(text: string, names: Names): readonly SearchResult[]
 const TITLES = {
   tasks: 'Tasks',
   jobs: 'Jobs',
-  agents: 'Agents',
+  agents: 'Nodes',
   roles: 'Roles',
   frameworks: 'Frameworks',
 } as const;

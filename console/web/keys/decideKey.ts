@@ -43,7 +43,7 @@ export const KEY_HELP: readonly (readonly [string, string])[] = [
   ['g j', 'jobs'],
   ['g t', 'tasks'],
   ['g r', 'roles'],
-  ['g a', 'agents'],
+  ['g a', 'nodes'],
   ['j k', 'next row, previous row'],
   ['Enter', 'open the row'],
   ['Esc', 'close a dialog, or leave an input field'],

@@ -16,7 +16,7 @@ const ofPods = (verb: Right['verb'], subresource?: string): Right => ({
 const RIGHTS: readonly (readonly [string, Right])[] = [
   ['See jobs', rightTo('list', { kind: 'ServiceJob' })],
   ['See tasks', ofPods('list')],
-  ['See agents', rightTo('list', { kind: 'Agent' })],
+  ['See nodes', rightTo('list', { kind: 'Agent' })],
   ['See roles', rightTo('list', { kind: 'Role' })],
   ['Read logs', ofPods('get', 'log')],
   ['Run commands in tasks', ofPods('create', 'exec')],
@@ -24,7 +24,7 @@ const RIGHTS: readonly (readonly [string, Right])[] = [
   ['Change service jobs', rightTo('patch', { kind: 'ServiceJob' })],
   ['Scale service jobs', rightTo('patch', { kind: 'ServiceJob' }, 'scale')],
   ['Start ad-hoc jobs', rightTo('create', { kind: 'AdhocJob' })],
-  ['Freeze and drain agents', rightTo('create', { kind: 'MaintenanceWindow' })],
+  ['Freeze and drain nodes', rightTo('create', { kind: 'MaintenanceWindow' })],
   ['Change roles', rightTo('patch', { kind: 'Role' })],
   ['Change quotas', rightTo('patch', { kind: 'Quota' })],
 ];

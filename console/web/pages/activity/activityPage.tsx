@@ -30,10 +30,10 @@ const KINDS = [
   ['preemption', 'Preemptions'],
   ['job', 'Jobs and updates'],
   ['task', 'Tasks'],
-  ['agent', 'Agents'],
+  ['agent', 'Nodes'],
   ['cron', 'Schedules'],
   ['cluster', 'Roles and quotas'],
-  ['use', 'Use by role'],
+  ['use', 'Usage by role'],
   ['framework', 'Frameworks'],
 ] as const;
 const ONLY = [
@@ -128,7 +128,7 @@ const Filters = ({ isFixed, fromMs, toMs }: ReturnType<typeof useView>) => (
         class="field"
         type="text"
         aria-label="About"
-        placeholder="About a job, task, agent: shop/checkout"
+        placeholder="About a job, task, node: shop/checkout"
         spellcheck={false}
         value={inQuery('about')}
         onChange={({ currentTarget }) => setQuery({ about: currentTarget.value, after: '' })}

@@ -114,7 +114,7 @@ export function AgentMap(props: {
         ref={canvas}
         style={{ width: `${width}px`, height: `${layout.height}px` }}
         role="img"
-        aria-label={`Map of ${agents.length} agents; the table shows the same data`}
+        aria-label={`Map of ${agents.length} nodes; the table shows the same data`}
         onMouseMove={(event) => setOver(find(event))}
         onMouseLeave={() => setOver(undefined)}
         onClick={(event) => {

@@ -47,7 +47,7 @@ const COLUMNS = TASK_COLUMNS.filter(({ name }) => name !== 'agent');
 
 const Place = ({ of: { pool, zone, rack } }: { readonly of: AgentRow }) => (
   <>
-    <a href={hrefOf('agents')}>Agents</a>
+    <a href={hrefOf('agents')}>Nodes</a>
     {pool === undefined ? null : (
       <>
         {' / '}
@@ -131,7 +131,7 @@ const Lent = ({ agent }: { readonly agent: AgentObject }) => {
   const { cpus = 0, mem = 0 } = parseResources(revocablePublished);
   return (
     <Facts>
-      <Fact name="Lent idle capacity">
+      <Fact name="Revocable capacity">
         {amountText('cpus', cpus)} CPU{mem === 0 ? null : `, ${amountText('mem', mem)} of memory`}
       </Fact>
       {reportedMs === undefined ? null : (
@@ -197,14 +197,14 @@ export function AgentPage({ params }: PageProps) {
     return (
       <>
         <Head title={name} />
-        <LoadingRows what="Loading the agent" />
+        <LoadingRows what="Loading the node" />
       </>
     );
   if (row === undefined)
     return (
-      <Empty isPage title={`There is no agent ${name}, or you may not see it`}>
+      <Empty isPage title={`There is no node ${name}, or you may not see it`}>
         <a class="link" href={hrefOf('agents')}>
-          All agents
+          All nodes
         </a>
       </Empty>
     );

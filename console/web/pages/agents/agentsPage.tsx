@@ -28,7 +28,7 @@ const AgentBar = ({ of, resource }: { readonly of: AgentRow; readonly resource: 
 const COLUMNS: readonly Column<AgentRow>[] = [
   {
     name: 'agent',
-    title: 'Agent',
+    title: 'Node',
     sort: ({ agent }) => agent,
     cell: ({ agent }) => (
       <RowLink mono href={hrefOf(`agents/${agent}`)}>
@@ -178,7 +178,7 @@ export function AgentsPage() {
   const isTable = inQuery('view', usual) === 'table';
   return (
     <>
-      <Head title="Agents" about={rows && countsOf(rows, all)} />
+      <Head title="Nodes" about={rows && countsOf(rows, all)} />
       <FilterBar example="zone:eu1-a gpus:8" faults={faults}>
         <nav class="chips" aria-label="View">
           <Chip name="view" value="map" usual={usual}>
@@ -200,16 +200,17 @@ export function AgentsPage() {
       </FilterBar>
       <Partly table="agents" />
       {rows === undefined ? (
-        <LoadingRows what="Loading agents" />
+        <LoadingRows what="Loading nodes" />
       ) : all === 0 ? (
-        <Empty title="There are no agents, or none that you may see">
-          The node agent makes a node an agent: <code>kubectl -n mezzo-system get ds</code>
+        <Empty title="There are no nodes, or none that you may see">
+          A node appears here once Mezzo's node agent runs on it:{' '}
+          <code>kubectl -n mezzo-system get ds</code>
         </Empty>
       ) : rows.length === 0 ? (
-        <Empty title="No agent matches the filter" />
+        <Empty title="No node matches the filter" />
       ) : isTable ? (
         <Grid
-          label="Agents"
+          label="Nodes"
           rows={rows}
           revision={tableRevision('agents')}
           keyOf={({ agent }) => agent}

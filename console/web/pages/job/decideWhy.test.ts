@@ -16,7 +16,7 @@ test("shows a role limit as the cause, using the operator's message", () => {
     'cpus limit 1,200, consumed 1,198, one instance needs 2; raise the Quota or stop other work of the role',
   );
   expect(why.limit).toEqual({ role: 'eng/web', resource: 'cpus' });
-  expect(why.rows.at(-1)).toEqual({ text: 'Has room', agents: 898, fits: true });
+  expect(why.rows.at(-1)).toEqual({ text: 'Has free capacity', agents: 898, fits: true });
 });
 
 test('adds no thousands separators to times, names or fractions', () => {

@@ -98,7 +98,7 @@ export function decideWhy(
       })),
       // If no agent is listed, the operator has not checked the agents.
       ...(held > 0 && agents > held
-        ? [{ text: 'Has room', agents: agents - held, fits: true as const }]
+        ? [{ text: 'Has free capacity', agents: agents - held, fits: true as const }]
         : []),
     ],
   };

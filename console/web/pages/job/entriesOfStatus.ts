@@ -73,7 +73,7 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
             {
               kind: 'job',
               status: 'MoveStarted',
-              message: `began to move ${moves.map(({ pod }) => pod).join(', ')} to make room on ${agent}`,
+              message: `began to migrate ${moves.map(({ pod }) => pod).join(', ')} to free capacity on ${agent}`,
             },
             { id },
           )
@@ -82,7 +82,7 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
             {
               kind: 'preemption',
               status: 'Preempts',
-              message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} to make room on ${agent}: ${ruleText(rule)}`,
+              message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} to free capacity on ${agent}: ${ruleText(rule)}`,
             },
             { id },
           ),

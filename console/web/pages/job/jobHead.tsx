@@ -76,7 +76,7 @@ export function JobFacts(props: {
       {props.children}
       {row === undefined || row.tasks === 0 ? null : (
         <>
-          <Fact name={row.tier === 'revocable' ? 'CPU used of lent' : 'CPU used of allocated'}>
+          <Fact name={row.tier === 'revocable' ? 'CPU used of revocable' : 'CPU used of allocated'}>
             {usageText(withLent(row), 'cpus')}
           </Fact>
           <Fact name="Memory">{usageText(withLent(row), 'mem')}</Fact>

@@ -105,7 +105,7 @@ function OwnerView({ row }: { readonly row: JobRow }) {
         {guests?.rollout && (
           <Fact name="Running">{countText(row.counts?.['running'] ?? 0, 'Pod')}, in a rollout</Fact>
         )}
-        <Fact name="Mezzo">{guests?.isAdmitted ? 'admits its Pods' : 'only counts its Pods'}</Fact>
+        <Fact name="Mezzo">{guests?.isAdmitted ? 'manages its Pods' : 'only counts its Pods'}</Fact>
       </JobFacts>
       <Obstacles row={row} />
       <Warnings row={row} shown={[guests?.fault?.message]} />

@@ -24,10 +24,10 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
       <tr>
         <th scope="col">Reason</th>
         <th scope="col" class="right">
-          Agents
+          Nodes
         </th>
         <th scope="col" class="part at-600">
-          <span class="unseen">Share of all agents</span>
+          <span class="unseen">Share of all nodes</span>
         </th>
         <th scope="col">Nearest</th>
         <th scope="col">Shortfall</th>

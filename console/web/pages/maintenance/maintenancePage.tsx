@@ -39,7 +39,7 @@ const endOf = (window: MaintenanceWindowObject): Action => {
     title: 'End window',
     right: rightTo('delete', target),
     decide: () => ({
-      changes: [{ what: target.name, before: 'open', after: 'ended; its agents take tasks again' }],
+      changes: [{ what: target.name, before: 'open', after: 'ended; its nodes take tasks again' }],
       warnings: [],
       ...deleted(target),
       done: `${target.name} has ended`,
@@ -55,7 +55,7 @@ const agentsText = ({ spec }: MaintenanceWindowObject): string =>
         .join(', ')
     : spec.agents.length === 1
       ? (spec.agents[0] ?? '')
-      : countText(spec.agents.length, 'agent');
+      : countText(spec.agents.length, 'node');
 
 const Row = ({ span, now: at }: { readonly span: Span; readonly now: number }) => {
   const { window, startMs, endMs, left, width } = span;
@@ -99,7 +99,7 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
   const blocked = window.status?.conditions?.find(({ reason }) => reason === 'WaitingForJobs');
   return (
     <Block
-      title={`${window.metadata.name}: ${numberText(done)} of ${countText(agents.length, 'agent')} ready`}
+      title={`${window.metadata.name}: ${numberText(done)} of ${countText(agents.length, 'node')} ready`}
     >
       {blocked === undefined ? null : <p class="note">{messageText(blocked.message)}</p>}
       <table>
@@ -121,7 +121,7 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
       </table>
       {agents.length <= MAX_AGENTS ? null : (
         <p class="muted">
-          {countText(agents.length - MAX_AGENTS, 'more agent', 'more agents')}, further along than
+          {countText(agents.length - MAX_AGENTS, 'more node', 'more nodes')}, further along than
           these.
         </p>
       )}
@@ -142,7 +142,7 @@ export function MaintenancePage() {
           if (items.length === 0)
             return (
               <Empty title="No maintenance is planned">
-                Freeze or drain agents from their{' '}
+                Freeze or drain nodes from their{' '}
                 <a class="link" href={hrefOf('agents')}>
                   map
                 </a>

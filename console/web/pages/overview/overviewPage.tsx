@@ -100,20 +100,22 @@ const cpus = (millis: number | null) =>
   millis === null ? amount('cpus', null) : countText(millis / 1000, 'CPU');
 
 const LentCpu = ({ of: { lent, borrowed, used, unmeasured } }: { readonly of: Lending }) => (
-  <Block title="Lent CPU">
+  <Block title="Revocable CPU">
     <Facts>
-      <Fact name="Agents lend">{cpus(lent)}</Fact>
-      <Fact name="Tasks have borrowed">{cpus(borrowed)}</Fact>
+      <Fact name="Nodes provide">{cpus(lent)}</Fact>
+      <Fact name="Revocable tasks hold">{cpus(borrowed)}</Fact>
       <Fact name="These tasks use now">
         {used !== null && unmeasured > 0 ? '≥ ' : ''}
         {cpus(used)}
       </Fact>
     </Facts>
     <p class="note muted">
-      Agents lend unused CPU to tasks of the tier <code>revocable</code>, and take it back when
-      other tasks need it. In the table above, the CPU of these borrowers counts as used, but not as
-      allocated.
-      {borrowed > lent ? ' More is borrowed than is lent now, so borrowers may slow down.' : ''}
+      Tasks of the tier <code>revocable</code> run on CPU that other tasks have requested but leave
+      idle, and give it back when those tasks need it. In the table above, the CPU of revocable
+      tasks counts as used, but not as allocated.
+      {borrowed > lent
+        ? ' Revocable tasks hold more than the nodes provide now, so they may slow down.'
+        : ''}
     </p>
   </Block>
 );
@@ -202,9 +204,9 @@ const Events = ({
 
 const FirstSteps = () => (
   <section class="first-steps">
-    <h1>There are no agents yet</h1>
+    <h1>There are no nodes yet</h1>
     <p class="muted">
-      A node becomes an agent once the node agent runs on it. Check that, then apply a first job:
+      A node appears here once Mezzo's node agent runs on it. Check that, then apply a first job:
     </p>
     <pre>{'kubectl get magent\nkubectl apply -f examples/jobs/checkout.yaml'}</pre>
   </section>

@@ -49,7 +49,7 @@ function NoProblems({ data: { counts, isWhole, unread } }: { readonly data: Over
       </h1>
       <p class="muted">
         {countText(counts.tasks ?? 0, 'task')} of {countText(counts.jobs ?? 0, 'job')}
-        {counts.agents === null ? '' : ` on ${countText(counts.agents, 'agent')}`}.
+        {counts.agents === null ? '' : ` on ${countText(counts.agents, 'node')}`}.
       </p>
       <Unchecked unread={unread} />
     </section>

@@ -30,7 +30,7 @@ function Capacity({ name, agents }: Omit<PoolProps, 'shares'>) {
   const allocated = sumOf(agents.map((agent) => agent.allocated));
   return (
     <Facts>
-      <Fact name="Agents">
+      <Fact name="Nodes">
         <a class="link" href={hrefOf('agents', { q: `pool:${name}` })}>
           {numberText(agents.length)}
         </a>
@@ -85,12 +85,12 @@ function Pools({ chosen }: { readonly chosen: string }) {
   const all = [...new Set([...agentsIn.keys(), ...sharesIn.keys()])].sort();
   if (sharesIn.size === 0 && all.every((name) => name === DEFAULT_POOL.name))
     return (
-      <Empty title="No agent is in a Pool, or none that you may see">
+      <Empty title="No node is in a Pool, or none that you may see">
         A Pool gives a kind of node its own fair shares: <code>kubectl explain mpool.spec</code>
       </Empty>
     );
   if (chosen !== '' && !all.includes(chosen))
-    return <Empty title={`No agent is in pool ${chosen}`} />;
+    return <Empty title={`No node is in pool ${chosen}`} />;
   return (
     <>
       {(chosen === '' ? all : [chosen]).map((name) => (

@@ -14,7 +14,7 @@ export interface ShareRow extends PoolCell {
 
 const AMOUNTS = [
   { title: 'Allocated', field: 'allocated', class: 'right' },
-  { title: 'Entitled', field: 'entitlement', class: 'right' },
+  { title: 'Fair share', field: 'entitlement', class: 'right' },
   { title: 'Borrowed', field: 'borrowed', class: 'right at-900' },
   { title: 'Guaranteed', field: 'guaranteed', class: 'right at-600' },
 ] as const;

@@ -51,7 +51,7 @@ function Chart({ pool, used, due, factor, series }: PastUseView['pools'][number]
       {isDrawn ? (
         <div ref={place} aria-hidden="true" />
       ) : (
-        <p class="muted">No use is recorded yet.</p>
+        <p class="muted">No usage is recorded yet.</p>
       )}
     </figure>
   );
@@ -63,7 +63,7 @@ export function PastUse({ role }: { readonly role: string }) {
     everyMs: 60_000,
   });
   return (
-    <Block title="Past use">
+    <Block title="Usage history">
       <Answer of={answer} missing={null}>
         {({ pools }) => (
           <>

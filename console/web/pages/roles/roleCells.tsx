@@ -39,12 +39,12 @@ export function Borrowed({ row, resource }: CellProps) {
   return (
     <>
       {beyond === undefined ? null : (
-        <span title="Held beyond the entitlement">{amountText(resource, beyond)}</span>
+        <span title="Held beyond the fair share">{amountText(resource, beyond)}</span>
       )}
       {beyond === undefined || lent === undefined ? null : ' + '}
       {lent === undefined ? null : (
-        <span title="Idle capacity that agents lend to its revocable tasks">
-          {amountText(resource, lent)} <span class="muted">lent</span>
+        <span title="Idle capacity that the role's revocable tasks hold">
+          {amountText(resource, lent)} <span class="muted">revocable</span>
         </span>
       )}
     </>

@@ -86,7 +86,7 @@ export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
     LIMIT,
     amount('Reserved', 900, ({ reserved }, resource) => reserved[resource], '–'),
     amount('Allocated', 0, ({ allocated }, resource) => allocated[resource] ?? 0, ''),
-    amount('Entitled', 1200, ({ entitlement }, resource) => entitlement?.[resource], '–'),
+    amount('Fair amount', 1200, ({ entitlement }, resource) => entitlement?.[resource], '–'),
     BORROWED,
     USED,
     HEADROOM,

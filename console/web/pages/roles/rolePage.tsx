@@ -64,7 +64,7 @@ const AmountsHead = () => (
         Allocated
       </th>
       <th scope="col" class="right at-600">
-        Entitled
+        Fair share
       </th>
       <th scope="col" class="right at-600">
         Borrowed
@@ -229,10 +229,10 @@ const Reservations = ({ of }: { readonly of: readonly ReservationObject[] }) =>
           {of.map((reservation) => (
             <tr key={reservation.metadata.name}>
               <td class="strong">{reservation.metadata.name}</td>
-              <td>{resourcesText(keptOnEach(reservation))} on each agent</td>
+              <td>{resourcesText(keptOnEach(reservation))} on each node</td>
               <td class="right">
                 {numberText(reservation.status?.boundCount ?? 0)} of{' '}
-                {numberText(reservation.status?.wanted ?? 1)} agents
+                {numberText(reservation.status?.wanted ?? 1)} nodes
               </td>
               <td class="fill muted">
                 {resourcesText(parseResources(reservation.status?.allocated))} of it in use

@@ -25,7 +25,7 @@ interface Props {
   readonly close: () => void;
 }
 
-const LABELS: Texts = { name: 'Name', role: 'Role that pays', ttl: 'Lifetime' };
+const LABELS: Texts = { name: 'Name', role: 'Role to charge', ttl: 'Lifetime' };
 
 const TextFields = (props: {
   readonly values: Texts;
@@ -151,7 +151,7 @@ function Overrides({ base, stages, close }: Props & { readonly base: Base }) {
       <Fault text={fault} />
       <div class="actions">
         <button type="submit" class="button main" disabled={!plan.ok || isBusy}>
-          {existing === undefined ? 'Create stage' : 'Update stage'}
+          {existing === undefined ? 'Create environment' : 'Update environment'}
         </button>
         <button type="button" class="button" onClick={close}>
           Cancel

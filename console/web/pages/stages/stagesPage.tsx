@@ -49,7 +49,7 @@ function Row({ stage }: { readonly stage: StageManifest }) {
 }
 
 const COLUMNS = {
-  Stage: '',
+  Environment: '',
   State: '',
   Base: 'at-600',
   Overrides: 'at-600',
@@ -61,7 +61,7 @@ const COLUMNS = {
 function Stages({ stages }: { readonly stages: readonly StageManifest[] }) {
   if (stages.length === 0)
     return (
-      <Empty title="There are no stages">
+      <Empty title="There are no preview environments">
         Share a namespace with <code>mezzo stage create NAMESPACE --existing</code>. Developers can
         then override some of its services here.
       </Empty>
@@ -108,16 +108,16 @@ export function StagesPage() {
   const stages = answer.data?.items ?? [];
   return (
     <>
-      <Head title="Stages">
+      <Head title="Preview environments">
         {stages.length === 0 || session.value?.actions === false ? null : (
-          <PanelButton title="New stage" label="New stage" refusal={refusal}>
+          <PanelButton title="New environment" label="New environment" refusal={refusal}>
             {(close) => <StageForm stages={stages} close={close} />}
           </PanelButton>
         )}
       </Head>
       <Answer
         of={answer}
-        what="Reading the stages"
+        what="Reading the preview environments"
         missing={
           <Empty title="The CRD stages.mezzo.dev is not installed">
             Apply the CRDs of this release.

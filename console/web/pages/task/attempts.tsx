@@ -21,7 +21,7 @@ export const Attempts = ({
         <th scope="col">State</th>
         <th scope="col">At</th>
         <th scope="col" class="at-600">
-          Agent
+          Node
         </th>
         <th scope="col">Message</th>
       </tr>

@@ -67,7 +67,7 @@ function Path({ row, steps: known }: Pick<TaskDetails, 'row' | 'steps'>) {
 
 const TaskFacts = ({ row, uid }: Parameters<typeof UsedFacts>[0]) => (
   <Facts>
-    <Fact name="Agent">
+    <Fact name="Node">
       <a class="mono" href={hrefOf(`agents/${row.agent}`)}>
         {row.agent}
       </a>
@@ -87,7 +87,7 @@ const TaskFacts = ({ row, uid }: Parameters<typeof UsedFacts>[0]) => (
     {orderedResources(row.resources, row.revocable).map((name) => (
       <Fact key={name} name={resourceName(name)}>
         {amountText(name, (row.resources[name] ?? 0) + (row.revocable[name] ?? 0))}
-        {row.revocable[name] === undefined ? null : <span class="muted"> lent</span>}
+        {row.revocable[name] === undefined ? null : <span class="muted"> revocable</span>}
       </Fact>
     ))}
     <UsedFacts row={row} uid={uid} />

@@ -40,7 +40,7 @@ const SINCE: Column<TaskRow> = {
 };
 const AGENT: Column<TaskRow> = {
   name: 'agent',
-  title: 'Agent',
+  title: 'Node',
   width: 150,
   from: 600,
   sort: ({ agent }) => agent,

@@ -52,7 +52,7 @@ export function TasksPage() {
             text === '' ? 'No task runs, or none that you may see' : 'No task matches the filter'
           }
         >
-          An ended task is listed here while its Pod is kept, then under{' '}
+          An ended task is listed here while its Pod is retained, then under{' '}
           <a class="link" href={hrefOf('activity', { kind: 'task' })}>
             Activity
           </a>

@@ -19,9 +19,9 @@ import { WasteBlocks } from './wasteBlocks.tsx';
 const Stranded = () => {
   const { agents: count, cpus, median } = strandedCpu(useRows('agents')?.values() ?? []);
   return count === 0 ? null : (
-    <Block title={`${amountText('cpus', cpus)} CPU are free on agents without enough memory`}>
+    <Block title={`${amountText('cpus', cpus)} CPU are free on nodes without enough memory`}>
       <p class="note">
-        {countText(count, 'agent has', 'agents have')} less than {amountText('mem', median)} memory
+        {countText(count, 'node has', 'nodes have')} less than {amountText('mem', median)} memory
         left, which the median task needs. Smaller tasks or more memory per CPU would help.
       </p>
     </Block>

@@ -16,7 +16,7 @@ async function predict(object: KubeObject): Promise<string> {
   const text = describeAnswer(isCron ? `a run of ${name}` : name, answer, 'you');
   return answer.running === 0
     ? text
-    : `${text}\n  not evaluated: room for replacements of the running instances`;
+    : `${text}\n  not evaluated: capacity for replacements of the running instances`;
 }
 
 /** Shows the answer of `mezzo what-if` for a job that has passed a dry run. */
