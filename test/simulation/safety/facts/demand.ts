@@ -147,7 +147,7 @@ const wasUnreachable = (facts: Facts, { node }: PodRecord, sinceMs: number): boo
 /** The wait is 5 s, from a time that is rounded down to a second. */
 const SLOW_STOP_MS = 4000;
 
-/** A service replaces a task that was never ready and stops slowly. Source: docs/reference/limits.md. */
+/** A service replaces a task that was never ready and stops slowly. Source: docs/guide/jobs.md. */
 const isGivenUp = ({ nowMs }: Facts, record: PodRecord, job: JobObject): boolean =>
   job.kind === 'ServiceJob' &&
   !habitsOf(job) &&
