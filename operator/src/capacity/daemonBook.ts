@@ -16,9 +16,9 @@ import { hasEnded } from './ledger.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';
 
 /** The DaemonSet controller creates its Pods only after a node has lost the taints that they do not tolerate. */
-const DAEMONS_FIRST_MS = 2_000;
+export const DAEMONS_FIRST_MS = 2_000;
 /** A DaemonSet replaces a Pod only after the kubelet has removed it, some seconds after its end. */
-const REPLACEMENT_MS = 10_000;
+export const REPLACEMENT_MS = 10_000;
 
 export const DAEMON_INDEXERS = { daemonTarget: (pod: Pod) => [targetOf(pod) ?? []].flat() };
 

@@ -3,7 +3,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
-const MISS_MS = 600_000;
+export const MISS_MS = 600_000;
 const MAX_SETS = 1_000;
 const MAX_AGENTS = 10_000;
 

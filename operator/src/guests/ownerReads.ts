@@ -38,7 +38,7 @@ interface Options extends Pick<WorkQueueOptions, 'clock' | 'rng' | 'log'>, Readi
 
 const CONCURRENT_READS = 8;
 /** A gang also depends on the status of its owner and on its other members, so it is read this often. */
-const RECHECK_MS = 30_000;
+export const RECHECK_MS = 30_000;
 /** A manifest may have its PodGroup after the owner of the Pods. */
 const MISSING_GROUP_MS = 5_000;
 const RETRY = { firstMs: 200, longestMs: RECHECK_MS };

@@ -13,7 +13,7 @@ import { createdMsOf, type GuestPod } from './rules/members.ts';
 export type PodSetStatus = NonNullable<PodSetObject['status']>;
 
 /** How long the object stays for its finished preemptions: as long as Kubernetes keeps events. */
-const RECORDS_KEPT_MS = 3_600_000;
+export const RECORDS_KEPT_MS = 3_600_000;
 const CREATION_MS = 10_000;
 const IGNORED = {
   type: 'SettingsHonoured',

@@ -46,7 +46,7 @@ interface Predecessor extends Pick<TaskView, 'agent'> {
 }
 
 /** A new Pod waits this long for other room, and a PodSet is examined at most this often. */
-const PATIENCE_MS = 3_000;
+export const PATIENCE_MS = 3_000;
 /** If a new Pod did not take the room that was made for it, no Pod is evicted for it for this long. */
 const REPEAT_MS = 600_000;
 /** A note expires after this time, unless a new Pod still waits. */

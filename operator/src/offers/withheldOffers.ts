@@ -7,7 +7,7 @@ import type { OfferBackOffs } from './offerBackOffs.ts';
  * would make Mezzo rescind and repeat an offer for every agent. It is Mesos's default filter, so a
  * framework that keeps its offers causes no more of them than one that declines.
  */
-const QUIET_MS = 5_000;
+export const QUIET_MS = 5_000;
 
 interface Sources {
   readonly connected: Pick<ConnectedFrameworks, 'ids' | 'wantsAny' | 'touch'>;

@@ -22,7 +22,7 @@ export interface Refusal {
  * How long a refusal excludes the agent (`isFresh`). This is longer than the delay before a task's
  * first retry, so that the retry uses another agent.
  */
-const FRESH_MS = 45_000;
+export const FRESH_MS = 45_000;
 /** The number of consecutive failures (`flaps`) after which `withoutHopeless` may drop a slot. */
 const MAX_REFUSALS = 3;
 

@@ -6,7 +6,7 @@ import { timeOf } from './podTimes.ts';
 export const TERMINATING = 'terminating';
 
 /** Time that a kubelet gets after the end of the grace period to remove a Pod. */
-const REMOVAL_MS = 15_000;
+export const REMOVAL_MS = 15_000;
 
 /**
  * True for a Pod that should have been removed by now. The deletion timestamp is the end of the

@@ -14,7 +14,11 @@ const ON_NAMESPACES: KeySection = {
   introduction:
     'These keys put the Pods of Deployments, Jobs and other controllers [under Mezzo](../concepts/pods.md).',
   rows: [
-    ['role', 'annotation', "The role in which the namespace's Pods count, such as `eng/web`."],
+    [
+      'role',
+      'annotation or label',
+      "The role in which the namespace's Pods count, such as `eng/web`. In a label, write `eng.web`. The annotation wins over the label.",
+    ],
     [
       'admit',
       'label',
@@ -23,7 +27,7 @@ const ON_NAMESPACES: KeySection = {
     [
       'protect-stateful',
       'label',
-      'With `true`, Pods that look like databases get the tier `production`.',
+      'With `true`, Mezzo never preempts [Pods that look like databases](../concepts/pods.md#protect-a-database). They get the tier `production` if their Role allows it.',
     ],
     [
       'tier',

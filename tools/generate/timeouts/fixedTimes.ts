@@ -2,48 +2,64 @@
 
 import * as accessReview from '../../../common/access/accessReview.ts';
 import * as staleWatch from '../../../common/model/staleWatch.ts';
+import * as gangSchema from '../../../common/schema/crd/gang.ts';
 import * as operatorHealth from '../../../common/schema/http/operatorHealth.ts';
 import * as mesosCall from '../../../common/schema/mesos/call.ts';
 import * as tokenReview from '../../../operator/src/api/auth/tokenReview.ts';
 import * as agents from '../../../operator/src/capacity/agents.ts';
+import * as daemonBook from '../../../operator/src/capacity/daemonBook.ts';
 import * as pauseBook from '../../../operator/src/capacity/devices/pauseBook.ts';
 import * as failureBook from '../../../operator/src/capacity/failureBook.ts';
+import * as decideDeadline from '../../../operator/src/guests/deadlines/decideDeadline.ts';
 import * as decideGuestGang from '../../../operator/src/guests/decideGuestGang.ts';
 import * as decideUnbound from '../../../operator/src/guests/decideUnbound.ts';
+import * as missedAgents from '../../../operator/src/guests/missedAgents.ts';
 import * as ownerReads from '../../../operator/src/guests/ownerReads.ts';
+import * as podSetObjects from '../../../operator/src/guests/podSetObjects.ts';
 import * as decideStuckGang from '../../../operator/src/guests/stuck/decideStuckGang.ts';
+import * as stuckRollouts from '../../../operator/src/guests/stuckRollouts.ts';
 import * as takeBackController from '../../../operator/src/guests/takeBackController.ts';
 import * as decideReleases from '../../../operator/src/guests/unplaced/decideReleases.ts';
 import * as cron from '../../../operator/src/jobs/cron/rules/cron.ts';
+import * as decideGang from '../../../operator/src/jobs/gang/decideGang.ts';
 import * as decideAgentRun from '../../../operator/src/jobs/perAgent/decideAgentRun.ts';
 import * as stalledUpdate from '../../../operator/src/jobs/service/stalledUpdate.ts';
 import * as stepGate from '../../../operator/src/jobs/service/stepGate.ts';
+import * as flapping from '../../../operator/src/jobs/shared/rules/flapping.ts';
 import * as roleUseMeter from '../../../operator/src/journal/roleUseMeter.ts';
 import * as executorPod from '../../../operator/src/mesos/frameworks/executor/executorPod.ts';
 import * as executorPresence from '../../../operator/src/mesos/frameworks/executor/executorPresence.ts';
 import * as killPolicy from '../../../operator/src/mesos/frameworks/pod/killPolicy.ts';
+import * as openRoles from '../../../operator/src/mesos/frameworks/registration/openRoles.ts';
 import * as poster from '../../../operator/src/notices/poster.ts';
 import * as receiverQueue from '../../../operator/src/notices/receiverQueue.ts';
 import * as offerBackOffs from '../../../operator/src/offers/offerBackOffs.ts';
 import * as offerTypes from '../../../operator/src/offers/types.ts';
+import * as withheldOffers from '../../../operator/src/offers/withheldOffers.ts';
 import * as victimOrder from '../../../operator/src/placement/preemption/victimOrder.ts';
+import * as refusals from '../../../operator/src/placement/refusals.ts';
 import * as decideSuspects from '../../../operator/src/platform/agent/decideSuspects.ts';
 import * as binding from '../../../operator/src/reservations/binding.ts';
 import * as refusedEvictions from '../../../operator/src/scheduler/evictions/refusedEvictions.ts';
 import * as frameworkDemand from '../../../operator/src/scheduler/frameworks/frameworkDemand.ts';
 import * as heldOffers from '../../../operator/src/scheduler/frameworks/heldOffers.ts';
+import * as decideReplacement from '../../../operator/src/scheduler/holds/decideReplacement.ts';
 import * as evictionWarnings from '../../../operator/src/scheduler/passes/frameworks/evictionWarnings.ts';
 import * as decideReview from '../../../operator/src/scheduler/passes/gathering/decideReview.ts';
 import * as gatherMovers from '../../../operator/src/scheduler/passes/moves/gatherMovers.ts';
 import * as movePasses from '../../../operator/src/scheduler/passes/moves/movePasses.ts';
+import * as reviewMoves from '../../../operator/src/scheduler/passes/moves/reviewMoves.ts';
 import * as askingOrder from '../../../operator/src/scheduler/placeholders/askingOrder.ts';
 import * as decidePoolAsks from '../../../operator/src/scheduler/placeholders/decidePoolAsks.ts';
 import * as nextInLine from '../../../operator/src/scheduler/queue/nextInLine.ts';
+import * as decidePause from '../../../operator/src/scheduler/records/decidePause.ts';
 import * as decideStep from '../../../operator/src/scheduler/records/decideStep.ts';
 import * as revoker from '../../../operator/src/scheduler/revocation/revoker.ts';
+import * as decideBurst from '../../../operator/src/sharing/decideBurst.ts';
 import * as decideBinding from '../../../operator/src/tasks/decideBinding.ts';
 import * as discovery from '../../../operator/src/tasks/discovery.ts';
 import { ownerKindOf } from '../../../operator/src/tasks/ownerKinds.ts';
+import * as terminating from '../../../operator/src/tasks/terminating.ts';
 import { MINUTE_MS, SECOND_MS } from './spelledTime.ts';
 
 export interface TimeSection {
@@ -69,6 +85,11 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'If the reserved capacity has not grown for this long, and no start time is known, Mezzo tries other nodes.',
       ],
       [
+        decideBurst.PHASE.shortestMs,
+        'The shortest time for which a workload may keep running as a temporary excess over its fair share.',
+      ],
+      [decideBurst.PHASE.longestMs, 'The longest time of each phase of a temporary excess.'],
+      [
         victimOrder.MAX_WAIT_MS,
         'Preemption avoids victims that may take longer than this to stop, if it has other choices.',
       ],
@@ -77,12 +98,28 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'Mezzo abandons a preemption if the pending Pod has not started this long after the grace period of the last victim.',
       ],
       [
+        terminating.REMOVAL_MS,
+        'A Pod that still exists this long after its grace period counts as stuck, and Mezzo stops waiting for it.',
+      ],
+      [
+        decidePause.PAUSE.firstMs,
+        'The first pause before a job preempts again, after several abandoned preemptions.',
+      ],
+      [decidePause.PAUSE.longestMs, 'The longest pause after abandoned preemptions.'],
+      [
         refusedEvictions.REFUSAL_MS,
         'After the API server has refused to evict a Pod, that Pod is not chosen as a victim for this long.',
       ],
+      [
+        reviewMoves.STEADY_MS,
+        'In the migration of a ServiceJob, the new Pod must be ready for this long before Mezzo evicts the old Pod.',
+      ],
       [gatherMovers.REST_MS, 'A Pod is migrated at most once in this time.'],
       [movePasses.PATIENCE_MS.usual, 'All Pods of one migration must be evicted within this time.'],
-      [movePasses.PATIENCE_MS.beforePreemption, 'The same limit, if Mezzo can preempt instead.'],
+      [
+        movePasses.PATIENCE_MS.beforePreemption,
+        'If the waiting Pod could preempt instead, the migration must succeed within this time.',
+      ],
       [
         revoker.MEMORY_GRACE_SECONDS * SECOND_MS,
         'The grace period of a revocable Pod that is evicted because its node is short of memory.',
@@ -103,7 +140,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         decideReleases.PATIENCE_WITH_PLACEHOLDERS_MS.noNode,
-        'The same delay, if placeholders are turned on.',
+        'If placeholders are turned on, a Pod that suits no node is admitted after this time.',
       ],
       [
         takeBackController.MAX_GRACE_SECONDS * SECOND_MS,
@@ -112,6 +149,31 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       [
         takeBackController.REFUSAL_MS,
         'After such an eviction, further Pods of the same controller that bypass the gate are refused for this long.',
+      ],
+      [
+        missedAgents.MISS_MS,
+        "How long an owner's Pods avoid a node after kube-scheduler has twice bound them elsewhere and above a limit.",
+      ],
+      [
+        stuckRollouts.PATIENCE_MS,
+        'How long the new Pod of a blocked rollout waits before Mezzo evicts an old Pod for it.',
+      ],
+      [
+        decideReplacement.TIME_LIMITS.rolloutMs,
+        "During a rollout, the longest time for which an old Pod's capacity is reserved, and after which a rollout counts as stalled.",
+      ],
+      [
+        decideDeadline.AHEAD_MS.min,
+        "The least waiting time that Mezzo records in advance for a Job's deadline.",
+      ],
+      [
+        decideDeadline.AHEAD_MS.max,
+        "The most waiting time that Mezzo records in advance for a Job's deadline.",
+      ],
+      [decideDeadline.NEAR_MS, "Mezzo extends a Job's deadline when the deadline is this near."],
+      [
+        podSetObjects.RECORDS_KEPT_MS,
+        'How long Mezzo keeps a PodSet for its records of finished preemptions.',
       ],
       [
         replacementMs('Deployment'),
@@ -124,15 +186,19 @@ export const FIXED_TIMES: readonly TimeSection[] = [
   {
     title: 'Gangs',
     introduction:
-      "These apply to the [gangs](../concepts/gangs.md) of other controllers. `mezzo.dev/gang-timeout-seconds` replaces the first three.\nMezzo's own jobs have the field `gang.timeoutSeconds`.",
+      "These apply to the [gangs](../concepts/gangs.md) of other controllers. `mezzo.dev/gang-timeout-seconds` replaces the first four.\nMezzo's own jobs have the field `gang.timeoutSeconds`.",
     rows: [
       [
         decideGuestGang.INCOMPLETE_MS,
         'If a gang is only partly scheduled for this long, Mezzo evicts the scheduled Pods and queues the whole gang again.',
       ],
       [
+        gangSchema.DEFAULT_GANG_TIMEOUT_SECONDS * SECOND_MS,
+        'How long capacity is reserved for members that do not exist yet, such as the executors of a Spark driver.',
+      ],
+      [
         decideGuestGang.LATER_PART_MS,
-        'How long capacity is reserved for members that the owner creates later, such as workers after their leader.',
+        'How long capacity is reserved for members that a training job creates later, such as workers after their leader.',
       ],
       [
         decideStuckGang.TIMEOUT_MS,
@@ -140,7 +206,16 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         decideStuckGang.RECOVERY_MS,
-        'A member that has run without an error for this long no longer counts as stuck.',
+        'If a gang has been free of errors for this long, the timeout for stuck members starts anew.',
+      ],
+      [
+        decideGang.GANG_BACK_OFF.firstMs,
+        "The first pause of a gang that was evicted for a stuck member, or of a Mezzo job's gang that timed out.",
+      ],
+      [decideGang.GANG_BACK_OFF.longestMs, 'The longest pause of such a gang.'],
+      [
+        ownerReads.RECHECK_MS,
+        'How often Mezzo reads the owner that describes a gang, such as a JobSet.',
       ],
       [
         ownerReads.PATIENCE_MS,
@@ -159,6 +234,14 @@ export const FIXED_TIMES: readonly TimeSection[] = [
     introduction:
       "These apply to Mezzo's [services](../guide/jobs.md) and [batch jobs](../guide/batch.md).",
     rows: [
+      [
+        flapping.DEFAULT_BACKOFF.firstMs,
+        'The first pause before Mezzo restarts an instance that keeps failing.',
+      ],
+      [
+        flapping.DEFAULT_BACKOFF.longestMs,
+        'The longest pause before Mezzo restarts such an instance.',
+      ],
       [
         decideBinding.BIND_LIMIT_MS,
         "How long kube-scheduler may take to bind a task's Pod that needs a volume or a device.",
@@ -193,6 +276,18 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'If Kubernetes still reports such a node as ready after this time, Mezzo uses the node as usual.',
       ],
       [failureBook.MEMORY_MS, 'How long Mezzo remembers that a workload has failed on a node.'],
+      [
+        refusals.FRESH_MS,
+        'How long a workload avoids a node whose kubelet has rejected one of its Pods.',
+      ],
+      [
+        daemonBook.DAEMONS_FIRST_MS,
+        'How long Mezzo leaves an empty node to DaemonSets after the node has lost a taint.',
+      ],
+      [
+        daemonBook.REPLACEMENT_MS,
+        "How long Mezzo keeps the capacity of a DaemonSet's ended Pod free for its replacement.",
+      ],
       [pauseBook.FIRST_PAUSE_MS, 'The first quarantine of devices on which tasks fail to start.'],
       [pauseBook.MAX_PAUSE_MS, 'The longest such quarantine.'],
       [
@@ -229,6 +324,14 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       [
         offerBackOffs.MAX_BACK_OFF_MS,
         'The longest back-off of a framework that lets its offers expire.',
+      ],
+      [
+        withheldOffers.QUIET_MS,
+        'A framework in that back-off gets offers only if nobody else has wanted resources for this long.',
+      ],
+      [
+        openRoles.OUTGROWN_MS,
+        "After a task did not fit in a framework's allowance, its offers are charged to the namespace's role for this long.",
       ],
       [frameworkDemand.REQUEST_MS, 'A `REQUEST` expires after this time.'],
       [

@@ -17,11 +17,11 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { decideManagers, MEZZO, managersOf } from './decideManagers.ts';
 
 /** A credit covers a quarter of the wait so far in advance, within these bounds. */
-const AHEAD_MS = { min: 120_000, max: 600_000 };
+export const AHEAD_MS = { min: 120_000, max: 600_000 };
 /** The next credit is due this long before the last one is used up, which outlasts a change of leader. */
 const MARGIN_MS = 90_000;
 /** A deadline is near for this long, which is how long the operator may be down without harm to it. */
-const NEAR_MS = 300_000;
+export const NEAR_MS = 300_000;
 
 const Credit = z.object({
   seconds: z.int().min(0),

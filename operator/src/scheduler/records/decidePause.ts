@@ -18,7 +18,7 @@ export const BLOCKED = 'PreemptionBlocked';
  * with this ending means that a victim is stuck.
  */
 const RELEASED_STUCK_MESSAGE = 'which does not end';
-const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
+export const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
 
 /** Returns the attempt number of a preemption. Its id is `<name of the waiting Pod>.<attempt>`. */
 export const attemptOf = ({ id }: Preemption): number =>

@@ -25,7 +25,7 @@ import type { Registration } from './registration.ts';
  * An offer comes before its task, so only a refused launch shows that the unused allowance is too small.
  * The namespace's role then pays for offers, but only for this long, because it may have no quota.
  */
-const OUTGROWN_MS = 30_000;
+export const OUTGROWN_MS = 30_000;
 
 export interface OpenRolesOptions {
   readonly world: RoleSources & Pick<World, 'pods'>;

@@ -22,7 +22,7 @@ import { REPLACEMENT_FAILED } from './decideMovePause.ts';
 import { hasSpare, isReady, recentMovesOf, whyNoneMayStop } from './gatherMovers.ts';
 
 /** An extra instance must have been ready for this long, so that a crash at its start is seen. */
-const STEADY_MS = 10_000;
+export const STEADY_MS = 10_000;
 
 /** The ways in which a task ends that another replacement would probably repeat. */
 const OWN_FAILURES: ReadonlySet<EndCause | undefined> = new Set([
