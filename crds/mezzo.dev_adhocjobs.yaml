@@ -88,7 +88,7 @@ spec:
       schema:
         openAPIV3Schema:
           description: >-
-            Runs a number of instances of one task to completion, retries those that fail, and reports the
+            A batch job. Runs a number of instances to completion, retries those that fail, and reports the
             result.
           type: object
           x-kubernetes-validations:
@@ -141,8 +141,8 @@ spec:
               properties:
                 role:
                   description: >-
-                    Role whose quota and share the job uses. The role * stands for the role of the namespace,
-                    if it has one.
+                    Role to which the job is charged. With *, the job uses the role of its namespace, if the
+                    namespace has one.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -160,10 +160,10 @@ spec:
                   maximum: 100000
                 perAgent:
                   description: >-
-                    If true, one instance runs to completion on each agent that matches the constraints and
-                    the node selector, required node affinity and tolerations of the template when the job
-                    starts. Agents that are closed or gone are skipped. The job waits for room for
-                    maxRunSeconds, or else for an hour.
+                    If true, one instance runs to completion on each node that matches when the job starts. A
+                    node must match the constraints, and the template's node selector, required node affinity
+                    and tolerations. Unschedulable and deleted nodes are skipped. The job waits for capacity
+                    for maxRunSeconds, or for an hour if that is omitted.
                   type: boolean
                 parallelism:
                   description: Maximum number of instances that run at the same time. Defaults to all instances.
@@ -172,8 +172,9 @@ spec:
                   maximum: 100000
                 tier:
                   description: >-
-                    production may preempt tasks of the other tiers; preemptible may be preempted; revocable
-                    runs on CPU that is allocated to others but idle, and is preempted first.
+                    What a task can be evicted for. A production task may preempt tasks of the other tiers. A
+                    preemptible task may be preempted. A revocable task runs on CPU that other Pods have
+                    requested but leave idle, and is evicted first.
                   type: string
                   default: preemptible
                   enum:
@@ -226,7 +227,7 @@ spec:
                     processes:
                       description: >-
                         Processes that share the container, instead of command and args. Their runner adds
-                        64Mi to mem and 160Mi to disk, where resources names them.
+                        64Mi to mem and 160Mi to disk, if resources sets these amounts.
                       type: array
                       minItems: 1
                       maxItems: 32
@@ -281,8 +282,8 @@ spec:
                             default: false
                           maxFailures:
                             description: >-
-                              Number of failed runs with which the process fails; 0 for no limit. A success
-                              does not reset the count.
+                              The process counts as failed after this many failed runs; 0 for no limit. A
+                              success does not reset the count.
                             type: integer
                             default: 1
                             minimum: 0
@@ -365,7 +366,7 @@ spec:
                       type: object
                       properties:
                         maxFailures:
-                          description: Number of failed processes with which the task fails; 0 for no limit.
+                          description: The task fails when this many processes have failed; 0 for no limit.
                           type: integer
                           default: 1
                           minimum: 0
@@ -440,7 +441,7 @@ spec:
                     fetch:
                       description: >-
                         Files that each task downloads into its sandbox before it starts. The sandbox is
-                        /mnt/mesos/sandbox, which the variable MESOS_SANDBOX names.
+                        /mnt/mesos/sandbox, and the variable MESOS_SANDBOX has that path.
                       type: array
                       maxItems: 64
                       items:
@@ -473,7 +474,7 @@ spec:
                           checksum:
                             description: >-
                               Digest of the download, as sha256:HEX or md5:HEX. The task fails if the file has
-                              another.
+                              another digest.
                             type: string
                             minLength: 1
                             maxLength: 71
@@ -738,9 +739,9 @@ spec:
                           message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     borrowsMemory:
                       description: >-
-                        If true, memory is borrowed too. It counts only against the quota limit of the
-                        revocable tier, and the task has 2 seconds to end when its node runs short of memory.
-                        It starts only where agents lend memory.
+                        If true, a revocable task also runs on oversubscribed memory. That memory counts only
+                        against the quota limit of the revocable tier. The task starts only on nodes that
+                        oversubscribe memory, and has 2 seconds to end if its node runs short of memory.
                       type: boolean
                     labels:
                       description: Labels of the Pods of the job.
@@ -849,8 +850,8 @@ spec:
                         properties:
                           name:
                             description: >-
-                              Name of the volume. With the name of one of the volumeClaimTemplates of a
-                              ServiceJob, it needs no source.
+                              Name of the volume. If it is the name of one of the ServiceJob's
+                              volumeClaimTemplates, the volume needs no source.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -1073,7 +1074,7 @@ spec:
                         - IfNotPresent
                         - Never
                     imagePullSecrets:
-                      description: Secrets with which the agents fetch the image.
+                      description: Secrets with which the nodes fetch the image.
                       type: array
                       maxItems: 16
                       items:
@@ -1457,7 +1458,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                         nodeName:
-                          description: 'Must be left out: Mezzo chooses the agent.'
+                          description: 'Must be left out: Mezzo chooses the node.'
                           type: string
                           nullable: true
                           maxLength: 253
@@ -1509,8 +1510,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 after:
                   description: >-
-                    Jobs to wait for. The job holds no resources while it waits, and is skipped if one of them
-                    fails.
+                    Jobs to wait for. This job holds no resources while it waits, and is skipped if one of
+                    those jobs fails.
                   type: array
                   maxItems: 64
                   items:
@@ -1537,9 +1538,10 @@ spec:
                           - CronJob
                       until:
                         description: >-
-                          What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run
-                          then follows each retry too), or is Ready with at least one healthy instance.
-                          Defaults to Ready for a ServiceJob, and to Succeeded otherwise.
+                          What to wait for. Succeeded: the parent has succeeded. Ended: it has ended in any
+                          way, and an AdhocJob or run also runs again after each retry of the parent. Ready:
+                          it has a healthy instance. Defaults to Ready if the parent is a ServiceJob, and to
+                          Succeeded otherwise.
                         type: string
                         enum:
                           - Succeeded
@@ -1571,7 +1573,7 @@ spec:
                   type: array
                   maxItems: 32
                   items:
-                    description: A rule that an agent must meet to run an instance.
+                    description: A rule that a node must meet to run an instance.
                     type: object
                     required:
                       - attribute
@@ -1579,15 +1581,15 @@ spec:
                     properties:
                       attribute:
                         description: >-
-                          Agent attribute or node label, such as topology.kubernetes.io/zone. The attribute
-                          hostname is the name of the agent.
+                          Node label or attribute of the Agent, such as topology.kubernetes.io/zone. The
+                          attribute hostname is the name of the node.
                         type: string
                         minLength: 1
                         maxLength: 317
                       operator:
                         description: >-
-                          In and NotIn compare with values; MaxPerValue places at most limit instances per
-                          value.
+                          In and NotIn compare the attribute with values. MaxPerValue places at most limit
+                          instances for each value of the attribute.
                         type: string
                         enum:
                           - In
@@ -1606,7 +1608,7 @@ spec:
                         x-kubernetes-list-type: set
                       limit:
                         description: >-
-                          For MaxPerValue: maximum number of instances of the job on agents with the same
+                          For MaxPerValue: maximum number of instances of the job on nodes with the same
                           attribute value.
                         type: integer
                         minimum: 1
@@ -1621,8 +1623,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 pools:
                   description: >-
-                    The only pools in which new tasks start, in the order in which they try them. If omitted,
-                    they may use every pool, the lowest order first.
+                    Pools in which new tasks may start, in order of preference. If omitted, tasks may use
+                    every pool, and try the pool with the lowest order first.
                   type: array
                   minItems: 1
                   maxItems: 64
@@ -1641,10 +1643,10 @@ spec:
                   x-kubernetes-list-type: atomic
                 movable:
                   description: >-
-                    Whether tasks may be moved to other agents to make room, if the operator has moves on.
-                    Unset: only a service without claims or a gang moves, and its new instance is ready before
-                    the old one stops. True: batch tasks, members of a gang and tasks with claims move too,
-                    and may stop first. False: no task moves.
+                    Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are on. If
+                    omitted, only a service without claims or a gang is migrated, and its new instance is
+                    ready before the old one stops. If true, batch tasks, gang members and tasks with claims
+                    are migrated too, and may stop first. If false, no task is migrated.
                   type: boolean
                 gang:
                   description: Runs at least minCount instances together, or none.
@@ -1654,15 +1656,15 @@ spec:
                   properties:
                     minCount:
                       description: >-
-                        Number of instances that must run together. None starts until there is room for this
-                        many. Finished instances count.
+                        Number of instances that must run together. No instance starts until there is capacity
+                        for this many. Finished instances count.
                       type: integer
                       minimum: 1
                       maximum: 5000
                     topologyKey:
                       description: >-
                         Attribute or node label, such as topology.kubernetes.io/zone. All instances run on
-                        agents that have the same value of it.
+                        nodes that have the same value of it.
                       type: string
                       minLength: 1
                       maxLength: 317
@@ -1705,11 +1707,12 @@ spec:
                 notify:
                   description: >-
                     Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long
-                    waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                    waits. The webhooks of a CronJob cover its runs. Those of a Role cover the workloads of
+                    the role and its sub-roles.
                   type: array
                   maxItems: 4
                   items:
-                    description: A webhook that receives notices.
+                    description: A webhook that receives notifications.
                     type: object
                     required:
                       - name
@@ -1724,8 +1727,8 @@ spec:
                             message: must be lower-case letters, digits and -, such as team-chat
                       url:
                         description: >-
-                          Address that notices are posted to. The platform must allow it
-                          (operator.noticeWebhooks).
+                          URL that notifications are posted to. The chart value operator.noticeWebhooks must
+                          allow it.
                         type: string
                         minLength: 1
                         maxLength: 1024
@@ -1736,9 +1739,9 @@ spec:
                               password
                       secretName:
                         description: >-
-                          Secret of type mezzo.dev/webhook with the address in its key url, and optionally a
-                          token, or a username and a password. It is in the namespace of the job; for a Role,
-                          in the operator's.
+                          Secret of type mezzo.dev/webhook that has the URL in its key url, and optionally a
+                          token, or a username and a password. For a job, the Secret is in the job's
+                          namespace. For a Role, it is in the operator's namespace.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -1824,8 +1827,8 @@ spec:
                 maxRunSeconds:
                   description: >-
                     Time limit after which the job fails. It is measured from the start of the program. If the
-                    program has not started yet, it is measured from placement on an agent. Time in which no
-                    instance is on an agent does not count. If omitted, there is no limit.
+                    program has not started yet, it is measured from placement on a node. Time in which no
+                    instance is on a node does not count. If omitted, there is no limit.
                   type: integer
                   minimum: 1
                   maximum: 31536000
@@ -1968,7 +1971,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 role:
-                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  description: Role of new tasks, if the spec has the role * and the namespace has a role.
                   type: string
                   maxLength: 253
                 counts:
@@ -1981,12 +1984,12 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     pending:
-                      description: Instances that wait for an agent.
+                      description: Instances that wait for a node.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     assigned:
-                      description: Instances placed on an agent that has not started them yet.
+                      description: Instances placed on a node that has not started them yet.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -2026,29 +2029,29 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                 agents:
-                  description: The agents of a job with perAgent.
+                  description: The nodes of a job with perAgent.
                   type: object
                   required:
                     - list
                     - since
                   properties:
                     list:
-                      description: Name of the ControllerRevision that lists the agent of each instance, in order.
+                      description: Name of the ControllerRevision that lists the node of each instance, in order.
                       type: string
                       maxLength: 253
                     since:
-                      description: When the agents were chosen.
+                      description: When the nodes were chosen.
                       type: string
                       maxLength: 64
                     failed:
-                      description: Agents on which the task failed permanently.
+                      description: Nodes on which the task failed permanently.
                       type: object
                       required:
                         - count
                         - names
                       properties:
                         count:
-                          description: Number of these agents.
+                          description: Number of these nodes.
                           type: integer
                           minimum: 0
                           maximum: 2147483647
@@ -2057,19 +2060,19 @@ spec:
                           type: array
                           maxItems: 50
                           items:
-                            description: Name of an agent.
+                            description: Name of a node.
                             type: string
                             maxLength: 253
                           x-kubernetes-list-type: atomic
                     waiting:
-                      description: Agents on which the task waits to start, or still waited when the job ended.
+                      description: Nodes on which the task waits to start, or still waited when the job ended.
                       type: object
                       required:
                         - count
                         - names
                       properties:
                         count:
-                          description: Number of these agents.
+                          description: Number of these nodes.
                           type: integer
                           minimum: 0
                           maximum: 2147483647
@@ -2078,19 +2081,19 @@ spec:
                           type: array
                           maxItems: 50
                           items:
-                            description: Name of an agent.
+                            description: Name of a node.
                             type: string
                             maxLength: 253
                           x-kubernetes-list-type: atomic
                     skipped:
-                      description: Agents that are closed or gone, or no longer match.
+                      description: Nodes that are unschedulable, were deleted, or no longer match.
                       type: object
                       required:
                         - count
                         - names
                       properties:
                         count:
-                          description: Number of these agents.
+                          description: Number of these nodes.
                           type: integer
                           minimum: 0
                           maximum: 2147483647
@@ -2099,14 +2102,14 @@ spec:
                           type: array
                           maxItems: 50
                           items:
-                            description: Name of an agent.
+                            description: Name of a node.
                             type: string
                             maxLength: 253
                           x-kubernetes-list-type: atomic
                     failedBefore:
                       description: >-
                         Unfinished instances that have failed at least once, as ranges. The job cannot succeed
-                        by skipping their agents.
+                        by skipping their nodes.
                       type: string
                       maxLength: 65536
                 finished:
@@ -2123,7 +2126,9 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 retrying:
-                  description: How often instances have failed, so that deleting their Pods renews no retries.
+                  description: >-
+                    How often instances have failed. It is recorded so that deleting their Pods does not reset
+                    their retries.
                   type: array
                   maxItems: 1000
                   items:
@@ -2144,13 +2149,13 @@ spec:
                   x-kubernetes-list-type: atomic
                 settledFailures:
                   description: >-
-                    Failed attempts of the instances listed in the finished and failed fields, and all from
-                    before a retry of the job.
+                    Failed attempts of the instances in the fields finished and failed, plus all failed
+                    attempts from before the job was retried.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 placedAt:
-                  description: When the first instance was placed on an agent.
+                  description: When the first instance was placed on a node.
                   type: string
                   maxLength: 64
                 startedAt:
@@ -2159,15 +2164,15 @@ spec:
                   maxLength: 64
                 waitedSeconds:
                   description: >-
-                    Total length of the past periods in which no instance was on an agent, since startedAt or
-                    else placedAt. It does not count towards maxRunSeconds.
+                    Total time in which no instance was on a node, counted from startedAt or else placedAt,
+                    without the current wait. It does not count towards maxRunSeconds.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 waitingSince:
                   description: >-
-                    When the last instance left its agent, if no instance is on an agent now and the job has
-                    not ended.
+                    When the last instance left its node. Set only while no instance is on a node and the job
+                    has not ended.
                   type: string
                   maxLength: 64
                 finishedAt:
@@ -2175,7 +2180,9 @@ spec:
                   type: string
                   maxLength: 64
                 result:
-                  description: How the job ended. A skipped job has Failed, and its condition has the reason Skipped.
+                  description: >-
+                    How the job ended. A skipped job has the result Failed, and its condition has the reason
+                    Skipped.
                   type: string
                   enum:
                     - Succeeded
@@ -2189,7 +2196,9 @@ spec:
                     - parents
                   properties:
                     state:
-                      description: 'After Met the parents have no further effect, unless one with until: Ended runs again.'
+                      description: >-
+                        Once the state is Met, the parents have no further effect, unless a parent with until:
+                        Ended runs again.
                       type: string
                       enum:
                         - Waiting
@@ -2200,7 +2209,7 @@ spec:
                       type: string
                       maxLength: 64
                     cause:
-                      description: The first cause of a skip, which may be several jobs away.
+                      description: The original cause of a skip. It may be a job further up the chain of dependencies.
                       type: string
                       maxLength: 1024
                     runsAgain:
@@ -2223,7 +2232,9 @@ spec:
                             type: string
                             maxLength: 40
                           state:
-                            description: Succeeded and Failed still count after the parent has been deleted.
+                            description: >-
+                              State of the parent. Succeeded and Failed still count after the parent has been
+                              deleted.
                             type: string
                             enum:
                               - Waiting
@@ -2239,8 +2250,8 @@ spec:
                             maxLength: 16
                           before:
                             description: >-
-                              The jobs before the parent. A clean-up follows them too, and any job waits for
-                              them if the parent is deleted.
+                              The jobs that the parent depends on. An exit handler waits for them too. If the
+                              parent is deleted, any job waits for them.
                             type: array
                             maxItems: 64
                             items:
@@ -2250,7 +2261,7 @@ spec:
                             x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                 retry:
-                  description: Set once the job has been run again, with mezzo job retry or as a clean-up.
+                  description: Set once the job has been run again, with mezzo job retry or as an exit handler.
                   type: object
                   required:
                     - count
@@ -2267,17 +2278,19 @@ spec:
                       type: string
                       maxLength: 64
                     of:
-                      description: The finishedAt of the attempt before.
+                      description: The finishedAt of the previous attempt.
                       type: string
                       maxLength: 64
                 handledStop:
-                  description: The last value of the annotation mezzo.dev/stop that has no further effect.
+                  description: >-
+                    The last value of the annotation mezzo.dev/stop that Mezzo has handled. That value has no
+                    further effect.
                   type: string
                   maxLength: 256
                 followedBy:
                   description: >-
-                    For a run of a CronJob: the CronJobs that have created their run after it, and create no
-                    second one.
+                    For a run of a CronJob: the dependent CronJobs that have already created their run after
+                    this one, and so create no second run.
                   type: array
                   maxItems: 1000
                   items:
@@ -2286,7 +2299,7 @@ spec:
                     maxLength: 40
                   x-kubernetes-list-type: atomic
                 preemptions:
-                  description: The open preemptions that make room for this job, and the latest finished ones.
+                  description: The open preemptions that free capacity for this job, and the latest finished ones.
                   type: array
                   maxItems: 100
                   items:
@@ -2304,13 +2317,13 @@ spec:
                       - startedAt
                     properties:
                       id:
-                        description: Id of the preemption; the victims carry it as an annotation.
+                        description: Id of the preemption. The evicted Pods carry it as an annotation.
                         type: string
                         maxLength: 253
                       phase:
                         description: >-
                           Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
-                          capacity is kept for the preempting instance.
+                          capacity is reserved for the preempting instance.
                         type: string
                         enum:
                           - Intended
@@ -2332,11 +2345,11 @@ spec:
                         type: string
                         maxLength: 128
                       agent:
-                        description: Agent on which the instance will run.
+                        description: Node on which the instance will run.
                         type: string
                         maxLength: 253
                       victims:
-                        description: Pods that are evicted. They may be on other agents.
+                        description: Pods that are evicted. They may be on other nodes.
                         type: array
                         maxItems: 128
                         items:
@@ -2365,7 +2378,7 @@ spec:
                               maxLength: 253
                         x-kubernetes-list-type: atomic
                       moves:
-                        description: 'Under the rule Move: the tasks that move.'
+                        description: 'For the rule Move: the tasks that are migrated.'
                         type: array
                         maxItems: 8
                         items:
@@ -2383,26 +2396,26 @@ spec:
                             - order
                           properties:
                             pod:
-                              description: 'Pod that moves: namespace/name.'
+                              description: 'Pod that is migrated: namespace/name.'
                               type: string
                               maxLength: 512
                             from:
-                              description: Agent of that Pod.
+                              description: Node of that Pod.
                               type: string
                               maxLength: 253
                             to:
-                              description: Agent on which room is held for its replacement.
+                              description: Node on which capacity is reserved for the replacement Pod.
                               type: string
                               maxLength: 253
                             instance:
                               description: >-
-                                Instance number of the replacement. For a PodSet it only identifies the held
-                                room.
+                                Instance number of the replacement. For a PodSet it only identifies the
+                                reserved capacity.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
                             uid:
-                              description: Uid of the Pod that moves.
+                              description: Uid of the Pod that is migrated.
                               type: string
                               maxLength: 64
                             job:
@@ -2414,12 +2427,12 @@ spec:
                               type: string
                               maxLength: 253
                             generation:
-                              description: Ended tasks of a lower generation are no replacement.
+                              description: An ended task of a lower generation does not count as the replacement.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
                             resources:
-                              description: Capacity that is held for the replacement.
+                              description: Capacity that is reserved for the replacement.
                               type: object
                               maxProperties: 32
                               additionalProperties:
@@ -2427,7 +2440,7 @@ spec:
                                 type: string
                                 maxLength: 32
                             revocable:
-                              description: Revocable capacity that is held for it.
+                              description: Revocable capacity that is reserved for the replacement.
                               type: object
                               maxProperties: 32
                               additionalProperties:
@@ -2435,12 +2448,13 @@ spec:
                                 type: string
                                 maxLength: 32
                             holdEnded:
-                              description: True once that capacity is no longer held.
+                              description: True once that capacity is no longer reserved.
                               type: boolean
                             order:
                               description: >-
-                                StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
-                                first, while all other Pods of its owner are ready. StopFirst: it stops first.
+                                StartFirst: the Pod stops once its replacement is ready. OneByOne: the Pod
+                                stops before it is replaced, but only while all other Pods of its owner are
+                                ready. StopFirst: the Pod stops before it is replaced.
                               type: string
                               enum:
                                 - StartFirst
@@ -2448,11 +2462,11 @@ spec:
                                 - StopFirst
                         x-kubernetes-list-type: atomic
                       readyBy:
-                        description: When a move is abandoned, unless all its tasks are being stopped.
+                        description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
                         type: string
                         maxLength: 64
                       resources:
-                        description: Capacity that is freed and held.
+                        description: Capacity that is freed and reserved.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -2460,16 +2474,18 @@ spec:
                           type: string
                           maxLength: 32
                       holdEnded:
-                        description: True if a move is still open, but that capacity is no longer held.
+                        description: True if a migration is still open, but its capacity is no longer reserved.
                         type: boolean
                       quotaRole:
                         description: >-
-                          Set if the instance needs the last of a quota. Until the instance is placed, no task
-                          that it could preempt starts in this role or below.
+                          Set if the instance needs the rest of this role's quota. Until the instance is
+                          placed, no task that it could preempt starts in this role or its sub-roles.
                         type: string
                         maxLength: 253
                       graceDeadline:
-                        description: When the grace period ends of the last task that the instance waits for.
+                        description: >-
+                          When the last of the grace periods ends, among the tasks that the instance waits
+                          for.
                         type: string
                         maxLength: 64
                       startedAt:
@@ -2492,7 +2508,7 @@ spec:
                         description: >-
                           VictimStuck if the preemption was abandoned because a victim does not terminate.
                           PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if
-                          a move was abandoned because a task could not be replaced. Otherwise unset.
+                          a migration was abandoned because a task could not be replaced. Otherwise unset.
                         type: string
                         maxLength: 64
                       message:
@@ -2502,8 +2518,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 burst:
                   description: >-
-                    A time in which work that is larger than its role's share keeps its room against the fair
-                    shares of the roles that were ahead.
+                    A temporary excess: a period in which a workload larger than its role's fair share is not
+                    evicted for the fair shares of the roles that had used more.
                   type: object
                   required:
                     - phase
@@ -2514,21 +2530,25 @@ spec:
                     - until
                   properties:
                     phase:
-                      description: 'Gathering: the work waits for other tasks to end. Running: it has started.'
+                      description: >-
+                        Gathering: the workload waits for other tasks to end. Running: the workload has
+                        started.
                       type: string
                       enum:
                         - Gathering
                         - Running
                     role:
-                      description: Role that exceeds its share.
+                      description: Role that exceeds its fair share.
                       type: string
                       maxLength: 253
                     pool:
-                      description: 'Pool of the share. Default: all pools that the work can use.'
+                      description: >-
+                        Pool in which the fair share is exceeded. Default: all pools that the workload can
+                        use.
                       type: string
                       maxLength: 253
                     resources:
-                      description: Resources of the task, or of the minimum of the gang.
+                      description: Resources of the task, or of the gang's minimum number of members.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2545,14 +2565,14 @@ spec:
                       type: string
                       maxLength: 64
                     until:
-                      description: When the burst ends, unless the work starts or ends before.
+                      description: When the temporary excess ends, unless the workload starts or ends before then.
                       type: string
                       maxLength: 64
                     against:
                       description: >-
-                        Roles that were ahead, and whose fair shares must wait. Each includes its sub-roles,
-                        unless it is a parent of the role with the burst. Others take the room if they find no
-                        other. Default: all roles.
+                        Roles that had used more, and must wait for their fair shares. Each entry includes its
+                        sub-roles, unless it is a parent of the exceeding role. Other roles take the capacity
+                        only if they find no other. Default: all roles.
                       type: array
                       maxItems: 1000
                       items:
@@ -2561,11 +2581,13 @@ spec:
                         maxLength: 255
                       x-kubernetes-list-type: atomic
                     follows:
-                      description: Workload of the same role whose room this one will take over.
+                      description: Workload of the same role whose capacity this workload will take over.
                       type: string
                       maxLength: 1024
                 gathering:
-                  description: Room that is held for large instances or for a gang.
+                  description: >-
+                    Capacity that Mezzo reserves for large pending instances or for a gang, as other tasks
+                    end.
                   type: object
                   required:
                     - phase
@@ -2576,14 +2598,14 @@ spec:
                   properties:
                     phase:
                       description: >-
-                        Gathering: the room grows as other tasks end. Starting: a gang has room for all of
-                        minCount, once the tasks that are being stopped have ended.
+                        Gathering: the reserved capacity grows as other tasks end. Starting: the gang will
+                        have capacity for minCount instances once the tasks that are being stopped have ended.
                       type: string
                       enum:
                         - Gathering
                         - Starting
                     places:
-                      description: Where room is held.
+                      description: The nodes on which capacity is reserved.
                       type: array
                       maxItems: 5000
                       items:
@@ -2593,7 +2615,7 @@ spec:
                           - instances
                         properties:
                           agent:
-                            description: Agent on which room is held.
+                            description: Node on which capacity is reserved.
                             type: string
                             maxLength: 253
                           instances:
@@ -2605,7 +2627,9 @@ spec:
                             type: string
                             maxLength: 253
                           resources:
-                            description: 'Resources that each of these instances needs. Default: those of the record.'
+                            description: >-
+                              Resources that each of these instances needs. Defaults to the resources of the
+                              whole record.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2622,7 +2646,7 @@ spec:
                         type: string
                         maxLength: 32
                     baseline:
-                      description: Resources that were held when until was set. Growth is measured against them.
+                      description: Resources that were reserved when until was set. Growth is measured against them.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2630,17 +2654,19 @@ spec:
                         type: string
                         maxLength: 32
                     since:
-                      description: When the places were chosen.
+                      description: When the nodes were chosen.
                       type: string
                       maxLength: 64
                     until:
-                      description: When the places are given up, unless the room has grown or startsBy is set.
+                      description: >-
+                        When Mezzo gives up these nodes, unless the reserved capacity has grown or startsBy is
+                        set.
                       type: string
                       maxLength: 64
                     startsBy:
                       description: >-
-                        When the instances start at the latest, unless more important work takes the room. Set
-                        if all awaited tasks have a limited run time.
+                        Latest start of the instances, unless a more important workload takes the capacity.
+                        Set if all the tasks that they wait for have a limited run time.
                       type: string
                       maxLength: 64
                 preempted:
@@ -2677,7 +2703,7 @@ spec:
                         type: string
                         maxLength: 64
                       number:
-                        description: Counts the evicted Pods of the workload, from 1.
+                        description: Sequence number among the evicted Pods of the workload, from 1.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -2691,8 +2717,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 moves:
                   description: >-
-                    The latest moves of its tasks, including abandoned ones. Such a task does not move again
-                    for an hour.
+                    The latest migrations of the workload's tasks, including abandoned ones. Such a task is
+                    not migrated again for an hour.
                   type: array
                   maxItems: 64
                   items:
@@ -2707,19 +2733,21 @@ spec:
                       - at
                     properties:
                       pod:
-                        description: 'Pod that moves: namespace/name.'
+                        description: 'Pod that is migrated: namespace/name.'
                         type: string
                         maxLength: 512
                       from:
-                        description: Agent of that Pod.
+                        description: Node of that Pod.
                         type: string
                         maxLength: 253
                       to:
-                        description: Agent on which room is held for its replacement.
+                        description: Node on which capacity is reserved for the replacement Pod.
                         type: string
                         maxLength: 253
                       instance:
-                        description: Instance number of the replacement. For a PodSet it only identifies the held room.
+                        description: >-
+                          Instance number of the replacement. For a PodSet it only identifies the reserved
+                          capacity.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -2728,11 +2756,11 @@ spec:
                         type: string
                         maxLength: 253
                       by:
-                        description: 'Job for which the Pod moves: kind/namespace/name.'
+                        description: 'Job for which the Pod is migrated: kind/namespace/name.'
                         type: string
                         maxLength: 512
                       at:
-                        description: When the move began.
+                        description: When the migration began.
                         type: string
                         maxLength: 64
                   x-kubernetes-list-type: atomic
@@ -2754,7 +2782,7 @@ spec:
                         type: string
                         maxLength: 253
                       agent:
-                        description: Agent it ran on.
+                        description: Node it ran on.
                         type: string
                         maxLength: 253
                       at:
@@ -2793,12 +2821,12 @@ spec:
                         - TimedOut
                         - Preempted
                     timeouts:
-                      description: Consecutive time-outs. Each one doubles the back-off.
+                      description: Consecutive timeouts. Each one doubles the back-off.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     retryAt:
-                      description: When the back-off after a time-out ends.
+                      description: When the back-off after a timeout ends.
                       type: string
                       maxLength: 64
                     message:
@@ -2823,8 +2851,8 @@ spec:
                       maxLength: 64
                     position:
                       description: >-
-                        Place of the job in the queue of its role, from 1. Above 10 it is an upper bound: 100,
-                        1000 and so on.
+                        Position of the job in its role's queue, from 1. A position above 10 is rounded up to
+                        100, 1000 and so on.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -2834,7 +2862,7 @@ spec:
                       maxLength: 2048
                     heldBack:
                       description: >-
-                        Agents that cannot run an instance, grouped by the first check that failed and its
+                        Nodes that cannot run an instance, grouped by the first check that failed and its
                         cause.
                       type: array
                       maxItems: 16
@@ -2850,21 +2878,22 @@ spec:
                             maxLength: 64
                           cause:
                             description: >-
-                              What takes the missing resources, unless running tasks do: ForeignPods,
-                              ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.
+                              What occupies the missing resources, if running tasks are not the cause:
+                              ForeignPods, ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or
+                              StuckTerminating.
                             type: string
                             maxLength: 64
                           agents:
-                            description: Number of agents that failed this check.
+                            description: Number of nodes that failed this check.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
                           nearestAgent:
-                            description: Agent with the smallest shortfall.
+                            description: Node with the smallest shortfall.
                             type: string
                             maxLength: 253
                           shortfall:
-                            description: Resources that this agent lacks.
+                            description: Resources that this node lacks.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2891,7 +2920,7 @@ spec:
                         type: string
                         maxLength: 64
                       deliveredAt:
-                        description: When it last accepted notices.
+                        description: When it last accepted notifications.
                         type: string
                         maxLength: 64
                       problem:
@@ -2899,7 +2928,7 @@ spec:
                         type: string
                         maxLength: 2048
                       dropped:
-                        description: Notices that it will never get.
+                        description: Notifications that it will never get.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -2907,11 +2936,13 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 notices:
-                  description: Notices about this object. Set only if it, its CronJob or a role has a receiver.
+                  description: >-
+                    Notifications about this object. Set only if the object, its CronJob or a role has a
+                    receiver.
                   type: object
                   properties:
                     unsent:
-                      description: Notices to deliver, oldest first.
+                      description: Notifications to deliver, oldest first.
                       type: array
                       maxItems: 20
                       items:
@@ -2924,7 +2955,7 @@ spec:
                           - to
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -2961,7 +2992,7 @@ spec:
                             x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                     firing:
-                      description: Notices that are repeated for Alertmanager.
+                      description: Notifications that are repeated for Alertmanager.
                       type: array
                       maxItems: 20
                       items:
@@ -2975,7 +3006,7 @@ spec:
                           - endsAt
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -3016,7 +3047,7 @@ spec:
                             maxLength: 64
                       x-kubernetes-list-type: atomic
                     dropped:
-                      description: Notices that were given up, counted once for each receiver.
+                      description: Notifications that were given up, counted once for each receiver.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -3034,7 +3065,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     preemptedAt:
-                      description: When preemptions last became a notice.
+                      description: When preemptions last became a notification.
                       type: string
                       maxLength: 64
                     skipped:
@@ -3043,7 +3074,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     skippedAt:
-                      description: When skipped times last became a notice.
+                      description: When skipped times last became a notification.
                       type: string
                       maxLength: 64
                     blockedSince:
@@ -3055,7 +3086,7 @@ spec:
                       type: string
                       maxLength: 64
                     waitTo:
-                      description: Receivers for which that wait became a notice.
+                      description: Receivers for which that wait became a notification.
                       type: array
                       maxItems: 72
                       items:

@@ -106,15 +106,15 @@ spec:
             metadata:
               type: object
             spec:
-              description: Trigger and job.
+              description: When runs start, and what they run.
               type: object
               required:
                 - jobTemplate
               properties:
                 schedule:
                   description: >-
-                    When runs start: minute, hour, day of the month, month, day of the week, in timeZone. If
-                    neither day field is * or */1, a day must match only one of them.
+                    When runs start, in timeZone: minute, hour, day of the month, month, day of the week. If
+                    neither day field is * or */1, it is enough that a day matches one of the two.
                   type: string
                   minLength: 1
                   maxLength: 256
@@ -162,8 +162,8 @@ spec:
                         range, a step such as */5, or a list of these
                 after:
                   description: >-
-                    CronJobs to follow, instead of a schedule. A run starts when their runs of one scheduled
-                    time have ended.
+                    CronJobs to wait for, instead of a schedule. A run starts when their runs for the same
+                    scheduled time have ended.
                   type: array
                   maxItems: 64
                   items:
@@ -190,9 +190,10 @@ spec:
                           - CronJob
                       until:
                         description: >-
-                          What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run
-                          then follows each retry too), or is Ready with at least one healthy instance.
-                          Defaults to Ready for a ServiceJob, and to Succeeded otherwise.
+                          What to wait for. Succeeded: the parent has succeeded. Ended: it has ended in any
+                          way, and an AdhocJob or run also runs again after each retry of the parent. Ready:
+                          it has a healthy instance. Defaults to Ready if the parent is a ServiceJob, and to
+                          Succeeded otherwise.
                         type: string
                         enum:
                           - Succeeded
@@ -244,11 +245,13 @@ spec:
                               must be letters, digits and _, not starting with a digit, as it becomes an
                               environment variable
                       description:
-                        description: What the parameter means, for whoever starts a run.
+                        description: Explanation of the parameter for the person who starts a run.
                         type: string
                         maxLength: 1024
                       default:
-                        description: Value for a run that sets none. Without it the parameter is required.
+                        description: >-
+                          Value for a run that does not set the parameter. Without a default, the parameter is
+                          required.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -296,8 +299,8 @@ spec:
                   maximum: 100
                 suspend:
                   description: >-
-                    If true, the trigger starts no new runs, and requests for a job with onDemand are refused.
-                    Active runs continue.
+                    If true, no new runs start automatically. A job with onDemand also refuses requests for
+                    runs. Active runs continue.
                   type: boolean
                   default: false
                 historyLimits:
@@ -322,11 +325,12 @@ spec:
                 notify:
                   description: >-
                     Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long
-                    waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                    waits. The webhooks of a CronJob cover its runs. Those of a Role cover the workloads of
+                    the role and its sub-roles.
                   type: array
                   maxItems: 4
                   items:
-                    description: A webhook that receives notices.
+                    description: A webhook that receives notifications.
                     type: object
                     required:
                       - name
@@ -341,8 +345,8 @@ spec:
                             message: must be lower-case letters, digits and -, such as team-chat
                       url:
                         description: >-
-                          Address that notices are posted to. The platform must allow it
-                          (operator.noticeWebhooks).
+                          URL that notifications are posted to. The chart value operator.noticeWebhooks must
+                          allow it.
                         type: string
                         minLength: 1
                         maxLength: 1024
@@ -353,9 +357,9 @@ spec:
                               password
                       secretName:
                         description: >-
-                          Secret of type mezzo.dev/webhook with the address in its key url, and optionally a
-                          token, or a username and a password. It is in the namespace of the job; for a Role,
-                          in the operator's.
+                          Secret of type mezzo.dev/webhook that has the URL in its key url, and optionally a
+                          token, or a username and a password. For a job, the Secret is in the job's
+                          namespace. For a Role, it is in the operator's namespace.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -435,8 +439,8 @@ spec:
                       properties:
                         role:
                           description: >-
-                            Role whose quota and share the job uses. The role * stands for the role of the
-                            namespace, if it has one.
+                            Role to which the job is charged. With *, the job uses the role of its namespace,
+                            if the namespace has one.
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -454,10 +458,11 @@ spec:
                           maximum: 100000
                         perAgent:
                           description: >-
-                            If true, one instance runs to completion on each agent that matches the
-                            constraints and the node selector, required node affinity and tolerations of the
-                            template when the job starts. Agents that are closed or gone are skipped. The job
-                            waits for room for maxRunSeconds, or else for an hour.
+                            If true, one instance runs to completion on each node that matches when the job
+                            starts. A node must match the constraints, and the template's node selector,
+                            required node affinity and tolerations. Unschedulable and deleted nodes are
+                            skipped. The job waits for capacity for maxRunSeconds, or for an hour if that is
+                            omitted.
                           type: boolean
                         parallelism:
                           description: Maximum number of instances that run at the same time. Defaults to all instances.
@@ -466,9 +471,9 @@ spec:
                           maximum: 100000
                         tier:
                           description: >-
-                            production may preempt tasks of the other tiers; preemptible may be preempted;
-                            revocable runs on CPU that is allocated to others but idle, and is preempted
-                            first.
+                            What a task can be evicted for. A production task may preempt tasks of the other
+                            tiers. A preemptible task may be preempted. A revocable task runs on CPU that
+                            other Pods have requested but leave idle, and is evicted first.
                           type: string
                           default: preemptible
                           enum:
@@ -521,7 +526,7 @@ spec:
                             processes:
                               description: >-
                                 Processes that share the container, instead of command and args. Their runner
-                                adds 64Mi to mem and 160Mi to disk, where resources names them.
+                                adds 64Mi to mem and 160Mi to disk, if resources sets these amounts.
                               type: array
                               minItems: 1
                               maxItems: 32
@@ -578,8 +583,8 @@ spec:
                                     default: false
                                   maxFailures:
                                     description: >-
-                                      Number of failed runs with which the process fails; 0 for no limit. A
-                                      success does not reset the count.
+                                      The process counts as failed after this many failed runs; 0 for no
+                                      limit. A success does not reset the count.
                                     type: integer
                                     default: 1
                                     minimum: 0
@@ -673,7 +678,7 @@ spec:
                               type: object
                               properties:
                                 maxFailures:
-                                  description: Number of failed processes with which the task fails; 0 for no limit.
+                                  description: The task fails when this many processes have failed; 0 for no limit.
                                   type: integer
                                   default: 1
                                   minimum: 0
@@ -750,7 +755,7 @@ spec:
                             fetch:
                               description: >-
                                 Files that each task downloads into its sandbox before it starts. The sandbox
-                                is /mnt/mesos/sandbox, which the variable MESOS_SANDBOX names.
+                                is /mnt/mesos/sandbox, and the variable MESOS_SANDBOX has that path.
                               type: array
                               maxItems: 64
                               items:
@@ -783,7 +788,7 @@ spec:
                                   checksum:
                                     description: >-
                                       Digest of the download, as sha256:HEX or md5:HEX. The task fails if the
-                                      file has another.
+                                      file has another digest.
                                     type: string
                                     minLength: 1
                                     maxLength: 71
@@ -1053,9 +1058,10 @@ spec:
                                   message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                             borrowsMemory:
                               description: >-
-                                If true, memory is borrowed too. It counts only against the quota limit of the
-                                revocable tier, and the task has 2 seconds to end when its node runs short of
-                                memory. It starts only where agents lend memory.
+                                If true, a revocable task also runs on oversubscribed memory. That memory
+                                counts only against the quota limit of the revocable tier. The task starts
+                                only on nodes that oversubscribe memory, and has 2 seconds to end if its node
+                                runs short of memory.
                               type: boolean
                             labels:
                               description: Labels of the Pods of the job.
@@ -1167,8 +1173,8 @@ spec:
                                 properties:
                                   name:
                                     description: >-
-                                      Name of the volume. With the name of one of the volumeClaimTemplates of
-                                      a ServiceJob, it needs no source.
+                                      Name of the volume. If it is the name of one of the ServiceJob's
+                                      volumeClaimTemplates, the volume needs no source.
                                     type: string
                                     minLength: 1
                                     maxLength: 63
@@ -1402,7 +1408,7 @@ spec:
                                 - IfNotPresent
                                 - Never
                             imagePullSecrets:
-                              description: Secrets with which the agents fetch the image.
+                              description: Secrets with which the nodes fetch the image.
                               type: array
                               maxItems: 16
                               items:
@@ -1786,7 +1792,7 @@ spec:
                                   minimum: 0
                                   maximum: 9007199254740991
                                 nodeName:
-                                  description: 'Must be left out: Mezzo chooses the agent.'
+                                  description: 'Must be left out: Mezzo chooses the node.'
                                   type: string
                                   nullable: true
                                   maxLength: 253
@@ -1842,8 +1848,8 @@ spec:
                           x-kubernetes-preserve-unknown-fields: true
                         after:
                           description: >-
-                            Jobs to wait for. The job holds no resources while it waits, and is skipped if one
-                            of them fails.
+                            Jobs to wait for. This job holds no resources while it waits, and is skipped if
+                            one of those jobs fails.
                           type: array
                           maxItems: 64
                           items:
@@ -1872,10 +1878,10 @@ spec:
                                   - CronJob
                               until:
                                 description: >-
-                                  What to wait for: the parent has Succeeded, has Ended in any way (an
-                                  AdhocJob or run then follows each retry too), or is Ready with at least one
-                                  healthy instance. Defaults to Ready for a ServiceJob, and to Succeeded
-                                  otherwise.
+                                  What to wait for. Succeeded: the parent has succeeded. Ended: it has ended
+                                  in any way, and an AdhocJob or run also runs again after each retry of the
+                                  parent. Ready: it has a healthy instance. Defaults to Ready if the parent is
+                                  a ServiceJob, and to Succeeded otherwise.
                                 type: string
                                 enum:
                                   - Succeeded
@@ -1908,7 +1914,7 @@ spec:
                           type: array
                           maxItems: 32
                           items:
-                            description: A rule that an agent must meet to run an instance.
+                            description: A rule that a node must meet to run an instance.
                             type: object
                             required:
                               - attribute
@@ -1916,15 +1922,15 @@ spec:
                             properties:
                               attribute:
                                 description: >-
-                                  Agent attribute or node label, such as topology.kubernetes.io/zone. The
-                                  attribute hostname is the name of the agent.
+                                  Node label or attribute of the Agent, such as topology.kubernetes.io/zone.
+                                  The attribute hostname is the name of the node.
                                 type: string
                                 minLength: 1
                                 maxLength: 317
                               operator:
                                 description: >-
-                                  In and NotIn compare with values; MaxPerValue places at most limit instances
-                                  per value.
+                                  In and NotIn compare the attribute with values. MaxPerValue places at most
+                                  limit instances for each value of the attribute.
                                 type: string
                                 enum:
                                   - In
@@ -1943,7 +1949,7 @@ spec:
                                 x-kubernetes-list-type: set
                               limit:
                                 description: >-
-                                  For MaxPerValue: maximum number of instances of the job on agents with the
+                                  For MaxPerValue: maximum number of instances of the job on nodes with the
                                   same attribute value.
                                 type: integer
                                 minimum: 1
@@ -1962,8 +1968,8 @@ spec:
                           x-kubernetes-list-type: atomic
                         pools:
                           description: >-
-                            The only pools in which new tasks start, in the order in which they try them. If
-                            omitted, they may use every pool, the lowest order first.
+                            Pools in which new tasks may start, in order of preference. If omitted, tasks may
+                            use every pool, and try the pool with the lowest order first.
                           type: array
                           minItems: 1
                           maxItems: 64
@@ -1982,10 +1988,11 @@ spec:
                           x-kubernetes-list-type: atomic
                         movable:
                           description: >-
-                            Whether tasks may be moved to other agents to make room, if the operator has moves
-                            on. Unset: only a service without claims or a gang moves, and its new instance is
-                            ready before the old one stops. True: batch tasks, members of a gang and tasks
-                            with claims move too, and may stop first. False: no task moves.
+                            Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are
+                            on. If omitted, only a service without claims or a gang is migrated, and its new
+                            instance is ready before the old one stops. If true, batch tasks, gang members and
+                            tasks with claims are migrated too, and may stop first. If false, no task is
+                            migrated.
                           type: boolean
                         gang:
                           description: Runs at least minCount instances together, or none.
@@ -1995,15 +2002,15 @@ spec:
                           properties:
                             minCount:
                               description: >-
-                                Number of instances that must run together. None starts until there is room
-                                for this many. Finished instances count.
+                                Number of instances that must run together. No instance starts until there is
+                                capacity for this many. Finished instances count.
                               type: integer
                               minimum: 1
                               maximum: 5000
                             topologyKey:
                               description: >-
                                 Attribute or node label, such as topology.kubernetes.io/zone. All instances
-                                run on agents that have the same value of it.
+                                run on nodes that have the same value of it.
                               type: string
                               minLength: 1
                               maxLength: 317
@@ -2049,12 +2056,12 @@ spec:
                         notify:
                           description: >-
                             Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and
-                            long waits. A CronJob covers its runs, and a Role the workloads of the role and
-                            its sub-roles.
+                            long waits. The webhooks of a CronJob cover its runs. Those of a Role cover the
+                            workloads of the role and its sub-roles.
                           type: array
                           maxItems: 4
                           items:
-                            description: A webhook that receives notices.
+                            description: A webhook that receives notifications.
                             type: object
                             required:
                               - name
@@ -2069,8 +2076,8 @@ spec:
                                     message: must be lower-case letters, digits and -, such as team-chat
                               url:
                                 description: >-
-                                  Address that notices are posted to. The platform must allow it
-                                  (operator.noticeWebhooks).
+                                  URL that notifications are posted to. The chart value
+                                  operator.noticeWebhooks must allow it.
                                 type: string
                                 minLength: 1
                                 maxLength: 1024
@@ -2081,9 +2088,9 @@ spec:
                                       or password
                               secretName:
                                 description: >-
-                                  Secret of type mezzo.dev/webhook with the address in its key url, and
-                                  optionally a token, or a username and a password. It is in the namespace of
-                                  the job; for a Role, in the operator's.
+                                  Secret of type mezzo.dev/webhook that has the URL in its key url, and
+                                  optionally a token, or a username and a password. For a job, the Secret is
+                                  in the job's namespace. For a Role, it is in the operator's namespace.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
@@ -2169,9 +2176,9 @@ spec:
                         maxRunSeconds:
                           description: >-
                             Time limit after which the job fails. It is measured from the start of the
-                            program. If the program has not started yet, it is measured from placement on an
-                            agent. Time in which no instance is on an agent does not count. If omitted, there
-                            is no limit.
+                            program. If the program has not started yet, it is measured from placement on a
+                            node. Time in which no instance is on a node does not count. If omitted, there is
+                            no limit.
                           type: integer
                           minimum: 1
                           maximum: 31536000
@@ -2358,8 +2365,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 lastRun:
                   description: >-
-                    The newest run, also after its deletion. A CronJob that follows this one reads it when
-                    another of its parents is run manually.
+                    The newest run, even if it was deleted. A dependent CronJob reads this field when another
+                    of its parents is run manually.
                   type: object
                   required:
                     - name
@@ -2381,8 +2388,8 @@ spec:
                         - Failed
                 owedRuns:
                   description: >-
-                    Runs that wait for their parents and lead to a clean-up (until: Ended). They are created
-                    even if the runs of the parents are deleted.
+                    Runs that wait for their parents and lead to an exit handler (until: Ended). They are
+                    created even if the runs of the parents are deleted.
                   type: array
                   maxItems: 1000
                   items:
@@ -2402,8 +2409,8 @@ spec:
                         maxLength: 64
                       origin:
                         description: >-
-                          The manual run that it follows, as CRONJOB/RUN/UID, with /timed if its user chose
-                          the time.
+                          The manual run that this run depends on, as CRONJOB/RUN/UID. It ends in /timed if
+                          the user chose the time of that run.
                         type: string
                         maxLength: 600
                       parameters:
@@ -2520,8 +2527,8 @@ spec:
                         properties:
                           used:
                             description: >-
-                              Peak usage of one instance. A peak of memory counts on each day on which its
-                              instance still runs.
+                              Peak usage of one instance. A memory peak counts again on each later day on
+                              which that instance still runs.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2534,8 +2541,8 @@ spec:
                             maxLength: 32
                           sampled:
                             description: >-
-                              True if no node of an instance counted peaks of memory, so that a short one may
-                              be missing.
+                              True if memory was only sampled, because no node of an instance recorded peaks.
+                              A short peak may then be missing.
                             type: boolean
                       x-kubernetes-list-type: atomic
                     starts:
@@ -2585,8 +2592,9 @@ spec:
                         maxLength: 32
                     confidence:
                       description: >-
-                        How sure the suggestion is: Low before a day has been measured, Medium before a week,
-                        and then High. It stays Medium where High would lower memory that was only sampled.
+                        Reliability of the suggestion: Low with less than a day of measurements, Medium with
+                        less than a week, and then High. It stays Medium if a High suggestion would lower
+                        memory that was only sampled.
                       type: string
                       enum:
                         - Low
@@ -2607,13 +2615,13 @@ spec:
                         type: string
                         maxLength: 32
                 role:
-                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  description: Role of new tasks, if the spec has the role * and the namespace has a role.
                   type: string
                   maxLength: 253
                 allowance:
                   description: >-
-                    What it may still run in the role *, after its namespace got a role. Tasks beyond this
-                    start in that role.
+                    Capacity that the workload may keep in the default role *, after its namespace was given a
+                    role. Further tasks start in the namespace's role.
                   type: object
                   required:
                     - since
@@ -2624,12 +2632,14 @@ spec:
                       type: string
                       maxLength: 64
                     tasks:
-                      description: Maximum number of tasks. It is 0 for work that did not run before.
+                      description: >-
+                        Maximum number of tasks. It is 0 for a workload that did not run before the namespace
+                        got its role.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     perAgent:
-                      description: True if it may run one task on each agent instead.
+                      description: True if the workload may instead run one task on each node.
                       type: boolean
                     resources:
                       description: Maximum resources of one task.
@@ -2640,7 +2650,7 @@ spec:
                         type: string
                         maxLength: 32
                     tier:
-                      description: The highest tier.
+                      description: Highest tier that these tasks may have.
                       type: string
                       enum:
                         - production
@@ -2665,7 +2675,7 @@ spec:
                         type: string
                         maxLength: 64
                       deliveredAt:
-                        description: When it last accepted notices.
+                        description: When it last accepted notifications.
                         type: string
                         maxLength: 64
                       problem:
@@ -2673,7 +2683,7 @@ spec:
                         type: string
                         maxLength: 2048
                       dropped:
-                        description: Notices that it will never get.
+                        description: Notifications that it will never get.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -2681,11 +2691,13 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 notices:
-                  description: Notices about this object. Set only if it, its CronJob or a role has a receiver.
+                  description: >-
+                    Notifications about this object. Set only if the object, its CronJob or a role has a
+                    receiver.
                   type: object
                   properties:
                     unsent:
-                      description: Notices to deliver, oldest first.
+                      description: Notifications to deliver, oldest first.
                       type: array
                       maxItems: 20
                       items:
@@ -2698,7 +2710,7 @@ spec:
                           - to
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -2735,7 +2747,7 @@ spec:
                             x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                     firing:
-                      description: Notices that are repeated for Alertmanager.
+                      description: Notifications that are repeated for Alertmanager.
                       type: array
                       maxItems: 20
                       items:
@@ -2749,7 +2761,7 @@ spec:
                           - endsAt
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -2790,7 +2802,7 @@ spec:
                             maxLength: 64
                       x-kubernetes-list-type: atomic
                     dropped:
-                      description: Notices that were given up, counted once for each receiver.
+                      description: Notifications that were given up, counted once for each receiver.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -2808,7 +2820,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     preemptedAt:
-                      description: When preemptions last became a notice.
+                      description: When preemptions last became a notification.
                       type: string
                       maxLength: 64
                     skipped:
@@ -2817,7 +2829,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     skippedAt:
-                      description: When skipped times last became a notice.
+                      description: When skipped times last became a notification.
                       type: string
                       maxLength: 64
                     blockedSince:
@@ -2829,7 +2841,7 @@ spec:
                       type: string
                       maxLength: 64
                     waitTo:
-                      description: Receivers for which that wait became a notice.
+                      description: Receivers for which that wait became a notification.
                       type: array
                       maxItems: 72
                       items:

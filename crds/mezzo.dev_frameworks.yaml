@@ -127,9 +127,9 @@ spec:
                   x-kubernetes-list-type: set
                 failoverTimeoutSeconds:
                   description: >-
-                    How long tasks survive a lost connection; then the framework and its tasks are removed.
-                    The framework sets it when it subscribes; a manual edit applies until the framework sends
-                    another value.
+                    How long the tasks keep running after the scheduler disconnects. Mezzo then removes the
+                    framework and its tasks. The framework sets this value when it subscribes. A manual edit
+                    applies until the framework sends another value.
                   type: integer
                   default: 0
                   minimum: 0
@@ -156,16 +156,16 @@ spec:
                   maxLength: 2048
                 tier:
                   description: >-
-                    Tier of the tasks that are launched from now on; production when left out. Preemptible
-                    tasks may use lent guarantees, and may be preempted or reclaimed.
+                    Tier of newly launched tasks; production when left out. Preemptible tasks may use the
+                    unused guarantees of other roles, and may be evicted by preemption or reclaim.
                   type: string
                   enum:
                     - production
                     - preemptible
                 taskSize:
                   description: >-
-                    Resources of one task, for a program that sends no REQUEST. While it asks for offers,
-                    Mezzo makes room of this size for it, and does not guess.
+                    Resources of one task, for a framework that sends no REQUEST call. While the framework
+                    wants offers, Mezzo frees capacity of this size for it, instead of guessing a size.
                   type: object
                   minProperties: 1
                   maxProperties: 16
@@ -329,7 +329,9 @@ spec:
                           - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                             message: must consist of lower-case letters, digits and dashes
                       default:
-                        description: If true, tasks that name no template and no container of their own get this one.
+                        description: >-
+                          If true, this template is used for tasks that specify neither a template nor a
+                          container.
                         type: boolean
                       podTemplate:
                         description: The Pod, as in a job. The task runs in its only container.
@@ -654,7 +656,7 @@ spec:
                                 minimum: 0
                                 maximum: 9007199254740991
                               nodeName:
-                                description: 'Must be left out: Mezzo chooses the agent.'
+                                description: 'Must be left out: Mezzo chooses the node.'
                                 type: string
                                 nullable: true
                                 maxLength: 253
@@ -798,7 +800,7 @@ spec:
                   description: True once it was torn down; its id is never accepted again.
                   type: boolean
                 askedFailoverTimeoutSeconds:
-                  description: Failover time-out that the framework last sent.
+                  description: Failover timeout that the framework last sent.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
@@ -855,7 +857,7 @@ spec:
                     type: string
                     maxLength: 32
                 reclaim:
-                  description: Room that is made for the waiting tasks of the framework, and held for its offers.
+                  description: Capacity that Mezzo frees for the framework's pending tasks, and reserves for its offers.
                   type: object
                   required:
                     - role
@@ -864,11 +866,11 @@ spec:
                     - backOffs
                   properties:
                     role:
-                      description: Role for which the latest preemption makes room.
+                      description: Role for which the latest preemption frees capacity.
                       type: string
                       maxLength: 253
                     tier:
-                      description: Tier for which the latest preemption makes room.
+                      description: Tier for which the latest preemption frees capacity.
                       type: string
                       enum:
                         - production
@@ -892,13 +894,13 @@ spec:
                           - startedAt
                         properties:
                           id:
-                            description: Id of the preemption; the victims carry it as an annotation.
+                            description: Id of the preemption. The evicted Pods carry it as an annotation.
                             type: string
                             maxLength: 253
                           phase:
                             description: >-
                               Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
-                              capacity is kept for the preempting instance.
+                              capacity is reserved for the preempting instance.
                             type: string
                             enum:
                               - Intended
@@ -920,11 +922,11 @@ spec:
                             type: string
                             maxLength: 128
                           agent:
-                            description: Agent on which the instance will run.
+                            description: Node on which the instance will run.
                             type: string
                             maxLength: 253
                           victims:
-                            description: Pods that are evicted. They may be on other agents.
+                            description: Pods that are evicted. They may be on other nodes.
                             type: array
                             maxItems: 128
                             items:
@@ -953,7 +955,7 @@ spec:
                                   maxLength: 253
                             x-kubernetes-list-type: atomic
                           moves:
-                            description: 'Under the rule Move: the tasks that move.'
+                            description: 'For the rule Move: the tasks that are migrated.'
                             type: array
                             maxItems: 8
                             items:
@@ -971,26 +973,26 @@ spec:
                                 - order
                               properties:
                                 pod:
-                                  description: 'Pod that moves: namespace/name.'
+                                  description: 'Pod that is migrated: namespace/name.'
                                   type: string
                                   maxLength: 512
                                 from:
-                                  description: Agent of that Pod.
+                                  description: Node of that Pod.
                                   type: string
                                   maxLength: 253
                                 to:
-                                  description: Agent on which room is held for its replacement.
+                                  description: Node on which capacity is reserved for the replacement Pod.
                                   type: string
                                   maxLength: 253
                                 instance:
                                   description: >-
                                     Instance number of the replacement. For a PodSet it only identifies the
-                                    held room.
+                                    reserved capacity.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647
                                 uid:
-                                  description: Uid of the Pod that moves.
+                                  description: Uid of the Pod that is migrated.
                                   type: string
                                   maxLength: 64
                                 job:
@@ -1002,12 +1004,12 @@ spec:
                                   type: string
                                   maxLength: 253
                                 generation:
-                                  description: Ended tasks of a lower generation are no replacement.
+                                  description: An ended task of a lower generation does not count as the replacement.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647
                                 resources:
-                                  description: Capacity that is held for the replacement.
+                                  description: Capacity that is reserved for the replacement.
                                   type: object
                                   maxProperties: 32
                                   additionalProperties:
@@ -1015,7 +1017,7 @@ spec:
                                     type: string
                                     maxLength: 32
                                 revocable:
-                                  description: Revocable capacity that is held for it.
+                                  description: Revocable capacity that is reserved for the replacement.
                                   type: object
                                   maxProperties: 32
                                   additionalProperties:
@@ -1023,13 +1025,13 @@ spec:
                                     type: string
                                     maxLength: 32
                                 holdEnded:
-                                  description: True once that capacity is no longer held.
+                                  description: True once that capacity is no longer reserved.
                                   type: boolean
                                 order:
                                   description: >-
-                                    StartFirst: the Pod stops once its replacement is ready. OneByOne: it
-                                    stops first, while all other Pods of its owner are ready. StopFirst: it
-                                    stops first.
+                                    StartFirst: the Pod stops once its replacement is ready. OneByOne: the Pod
+                                    stops before it is replaced, but only while all other Pods of its owner
+                                    are ready. StopFirst: the Pod stops before it is replaced.
                                   type: string
                                   enum:
                                     - StartFirst
@@ -1037,11 +1039,11 @@ spec:
                                     - StopFirst
                             x-kubernetes-list-type: atomic
                           readyBy:
-                            description: When a move is abandoned, unless all its tasks are being stopped.
+                            description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
                             type: string
                             maxLength: 64
                           resources:
-                            description: Capacity that is freed and held.
+                            description: Capacity that is freed and reserved.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -1049,16 +1051,18 @@ spec:
                               type: string
                               maxLength: 32
                           holdEnded:
-                            description: True if a move is still open, but that capacity is no longer held.
+                            description: True if a migration is still open, but its capacity is no longer reserved.
                             type: boolean
                           quotaRole:
                             description: >-
-                              Set if the instance needs the last of a quota. Until the instance is placed, no
-                              task that it could preempt starts in this role or below.
+                              Set if the instance needs the rest of this role's quota. Until the instance is
+                              placed, no task that it could preempt starts in this role or its sub-roles.
                             type: string
                             maxLength: 253
                           graceDeadline:
-                            description: When the grace period ends of the last task that the instance waits for.
+                            description: >-
+                              When the last of the grace periods ends, among the tasks that the instance waits
+                              for.
                             type: string
                             maxLength: 64
                           startedAt:
@@ -1081,8 +1085,8 @@ spec:
                             description: >-
                               VictimStuck if the preemption was abandoned because a victim does not terminate.
                               PreemptionBlocked if a dry run was refused before any eviction.
-                              ReplacementFailed if a move was abandoned because a task could not be replaced.
-                              Otherwise unset.
+                              ReplacementFailed if a migration was abandoned because a task could not be
+                              replaced. Otherwise unset.
                             type: string
                             maxLength: 64
                           message:
@@ -1113,13 +1117,13 @@ spec:
                           - startedAt
                         properties:
                           id:
-                            description: Id of the preemption; the victims carry it as an annotation.
+                            description: Id of the preemption. The evicted Pods carry it as an annotation.
                             type: string
                             maxLength: 253
                           phase:
                             description: >-
                               Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
-                              capacity is kept for the preempting instance.
+                              capacity is reserved for the preempting instance.
                             type: string
                             enum:
                               - Intended
@@ -1141,11 +1145,11 @@ spec:
                             type: string
                             maxLength: 128
                           agent:
-                            description: Agent on which the instance will run.
+                            description: Node on which the instance will run.
                             type: string
                             maxLength: 253
                           victims:
-                            description: Pods that are evicted. They may be on other agents.
+                            description: Pods that are evicted. They may be on other nodes.
                             type: array
                             maxItems: 128
                             items:
@@ -1174,7 +1178,7 @@ spec:
                                   maxLength: 253
                             x-kubernetes-list-type: atomic
                           moves:
-                            description: 'Under the rule Move: the tasks that move.'
+                            description: 'For the rule Move: the tasks that are migrated.'
                             type: array
                             maxItems: 8
                             items:
@@ -1192,26 +1196,26 @@ spec:
                                 - order
                               properties:
                                 pod:
-                                  description: 'Pod that moves: namespace/name.'
+                                  description: 'Pod that is migrated: namespace/name.'
                                   type: string
                                   maxLength: 512
                                 from:
-                                  description: Agent of that Pod.
+                                  description: Node of that Pod.
                                   type: string
                                   maxLength: 253
                                 to:
-                                  description: Agent on which room is held for its replacement.
+                                  description: Node on which capacity is reserved for the replacement Pod.
                                   type: string
                                   maxLength: 253
                                 instance:
                                   description: >-
                                     Instance number of the replacement. For a PodSet it only identifies the
-                                    held room.
+                                    reserved capacity.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647
                                 uid:
-                                  description: Uid of the Pod that moves.
+                                  description: Uid of the Pod that is migrated.
                                   type: string
                                   maxLength: 64
                                 job:
@@ -1223,12 +1227,12 @@ spec:
                                   type: string
                                   maxLength: 253
                                 generation:
-                                  description: Ended tasks of a lower generation are no replacement.
+                                  description: An ended task of a lower generation does not count as the replacement.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647
                                 resources:
-                                  description: Capacity that is held for the replacement.
+                                  description: Capacity that is reserved for the replacement.
                                   type: object
                                   maxProperties: 32
                                   additionalProperties:
@@ -1236,7 +1240,7 @@ spec:
                                     type: string
                                     maxLength: 32
                                 revocable:
-                                  description: Revocable capacity that is held for it.
+                                  description: Revocable capacity that is reserved for the replacement.
                                   type: object
                                   maxProperties: 32
                                   additionalProperties:
@@ -1244,13 +1248,13 @@ spec:
                                     type: string
                                     maxLength: 32
                                 holdEnded:
-                                  description: True once that capacity is no longer held.
+                                  description: True once that capacity is no longer reserved.
                                   type: boolean
                                 order:
                                   description: >-
-                                    StartFirst: the Pod stops once its replacement is ready. OneByOne: it
-                                    stops first, while all other Pods of its owner are ready. StopFirst: it
-                                    stops first.
+                                    StartFirst: the Pod stops once its replacement is ready. OneByOne: the Pod
+                                    stops before it is replaced, but only while all other Pods of its owner
+                                    are ready. StopFirst: the Pod stops before it is replaced.
                                   type: string
                                   enum:
                                     - StartFirst
@@ -1258,11 +1262,11 @@ spec:
                                     - StopFirst
                             x-kubernetes-list-type: atomic
                           readyBy:
-                            description: When a move is abandoned, unless all its tasks are being stopped.
+                            description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
                             type: string
                             maxLength: 64
                           resources:
-                            description: Capacity that is freed and held.
+                            description: Capacity that is freed and reserved.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -1270,16 +1274,18 @@ spec:
                               type: string
                               maxLength: 32
                           holdEnded:
-                            description: True if a move is still open, but that capacity is no longer held.
+                            description: True if a migration is still open, but its capacity is no longer reserved.
                             type: boolean
                           quotaRole:
                             description: >-
-                              Set if the instance needs the last of a quota. Until the instance is placed, no
-                              task that it could preempt starts in this role or below.
+                              Set if the instance needs the rest of this role's quota. Until the instance is
+                              placed, no task that it could preempt starts in this role or its sub-roles.
                             type: string
                             maxLength: 253
                           graceDeadline:
-                            description: When the grace period ends of the last task that the instance waits for.
+                            description: >-
+                              When the last of the grace periods ends, among the tasks that the instance waits
+                              for.
                             type: string
                             maxLength: 64
                           startedAt:
@@ -1302,8 +1308,8 @@ spec:
                             description: >-
                               VictimStuck if the preemption was abandoned because a victim does not terminate.
                               PreemptionBlocked if a dry run was refused before any eviction.
-                              ReplacementFailed if a move was abandoned because a task could not be replaced.
-                              Otherwise unset.
+                              ReplacementFailed if a migration was abandoned because a task could not be
+                              replaced. Otherwise unset.
                             type: string
                             maxLength: 64
                           message:
@@ -1317,8 +1323,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     burst:
                       description: >-
-                        A time in which work that is larger than its role's share keeps its room against the
-                        fair shares of the roles that were ahead.
+                        A temporary excess: a period in which a workload larger than its role's fair share is
+                        not evicted for the fair shares of the roles that had used more.
                       type: object
                       required:
                         - phase
@@ -1329,21 +1335,25 @@ spec:
                         - until
                       properties:
                         phase:
-                          description: 'Gathering: the work waits for other tasks to end. Running: it has started.'
+                          description: >-
+                            Gathering: the workload waits for other tasks to end. Running: the workload has
+                            started.
                           type: string
                           enum:
                             - Gathering
                             - Running
                         role:
-                          description: Role that exceeds its share.
+                          description: Role that exceeds its fair share.
                           type: string
                           maxLength: 253
                         pool:
-                          description: 'Pool of the share. Default: all pools that the work can use.'
+                          description: >-
+                            Pool in which the fair share is exceeded. Default: all pools that the workload can
+                            use.
                           type: string
                           maxLength: 253
                         resources:
-                          description: Resources of the task, or of the minimum of the gang.
+                          description: Resources of the task, or of the gang's minimum number of members.
                           type: object
                           maxProperties: 32
                           additionalProperties:
@@ -1360,14 +1370,14 @@ spec:
                           type: string
                           maxLength: 64
                         until:
-                          description: When the burst ends, unless the work starts or ends before.
+                          description: When the temporary excess ends, unless the workload starts or ends before then.
                           type: string
                           maxLength: 64
                         against:
                           description: >-
-                            Roles that were ahead, and whose fair shares must wait. Each includes its
-                            sub-roles, unless it is a parent of the role with the burst. Others take the room
-                            if they find no other. Default: all roles.
+                            Roles that had used more, and must wait for their fair shares. Each entry includes
+                            its sub-roles, unless it is a parent of the exceeding role. Other roles take the
+                            capacity only if they find no other. Default: all roles.
                           type: array
                           maxItems: 1000
                           items:
@@ -1376,11 +1386,11 @@ spec:
                             maxLength: 255
                           x-kubernetes-list-type: atomic
                         follows:
-                          description: Workload of the same role whose room this one will take over.
+                          description: Workload of the same role whose capacity this workload will take over.
                           type: string
                           maxLength: 1024
                     gathering:
-                      description: Room that is held for waiting tasks while other tasks end.
+                      description: Capacity that is reserved for pending tasks as other tasks end.
                       type: object
                       required:
                         - phase
@@ -1391,14 +1401,15 @@ spec:
                       properties:
                         phase:
                           description: >-
-                            Gathering: the room grows as other tasks end. Starting: a gang has room for all of
-                            minCount, once the tasks that are being stopped have ended.
+                            Gathering: the reserved capacity grows as other tasks end. Starting: the gang will
+                            have capacity for minCount instances once the tasks that are being stopped have
+                            ended.
                           type: string
                           enum:
                             - Gathering
                             - Starting
                         places:
-                          description: Where room is held.
+                          description: The nodes on which capacity is reserved.
                           type: array
                           maxItems: 5000
                           items:
@@ -1408,7 +1419,7 @@ spec:
                               - instances
                             properties:
                               agent:
-                                description: Agent on which room is held.
+                                description: Node on which capacity is reserved.
                                 type: string
                                 maxLength: 253
                               instances:
@@ -1420,7 +1431,9 @@ spec:
                                 type: string
                                 maxLength: 253
                               resources:
-                                description: 'Resources that each of these instances needs. Default: those of the record.'
+                                description: >-
+                                  Resources that each of these instances needs. Defaults to the resources of
+                                  the whole record.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
@@ -1437,7 +1450,7 @@ spec:
                             type: string
                             maxLength: 32
                         baseline:
-                          description: Resources that were held when until was set. Growth is measured against them.
+                          description: Resources that were reserved when until was set. Growth is measured against them.
                           type: object
                           maxProperties: 32
                           additionalProperties:
@@ -1445,17 +1458,19 @@ spec:
                             type: string
                             maxLength: 32
                         since:
-                          description: When the places were chosen.
+                          description: When the nodes were chosen.
                           type: string
                           maxLength: 64
                         until:
-                          description: When the places are given up, unless the room has grown or startsBy is set.
+                          description: >-
+                            When Mezzo gives up these nodes, unless the reserved capacity has grown or
+                            startsBy is set.
                           type: string
                           maxLength: 64
                         startsBy:
                           description: >-
-                            When the instances start at the latest, unless more important work takes the room.
-                            Set if all awaited tasks have a limited run time.
+                            Latest start of the instances, unless a more important workload takes the
+                            capacity. Set if all the tasks that they wait for have a limited run time.
                           type: string
                           maxLength: 64
                         role:
@@ -1463,7 +1478,9 @@ spec:
                           type: string
                           maxLength: 253
                     lastTasks:
-                      description: The last task in each role, by which a new leader sizes room without a REQUEST.
+                      description: >-
+                        The last task in each role. Without a REQUEST, a new leader takes from it how much
+                        capacity to free.
                       type: array
                       maxItems: 64
                       items:
@@ -1486,7 +1503,7 @@ spec:
                               maxLength: 32
                       x-kubernetes-list-type: atomic
                     backOffs:
-                      description: Roles in which the framework left such room unused.
+                      description: Roles in which the framework did not use the capacity that was freed for it.
                       type: array
                       maxItems: 64
                       items:
@@ -1498,11 +1515,11 @@ spec:
                           - until
                         properties:
                           role:
-                            description: Role in which no room is made for the framework.
+                            description: Role in which Mezzo frees no capacity for the framework.
                             type: string
                             maxLength: 253
                           attempts:
-                            description: Consecutive attempts after which most of the room stayed unused.
+                            description: Consecutive attempts after which most of the freed capacity stayed unused.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
@@ -1516,7 +1533,7 @@ spec:
                             maxLength: 64
                           search:
                             description: >-
-                              Set if no REQUEST asked for the room. After the back-off, each size is tried
+                              Set if no REQUEST asked for the capacity. After the back-off, each size is tried
                               only once more, until the framework launches a task or calls REVIVE.
                             type: object
                             required:
@@ -1524,11 +1541,13 @@ spec:
                               - unused
                             properties:
                               frameworkId:
-                                description: Framework that left the room unused. One with a new id starts over.
+                                description: >-
+                                  Framework that left the capacity unused. If the id changes, the search
+                                  starts over.
                                 type: string
                                 maxLength: 255
                               taskSize:
-                                description: Its `spec.taskSize`. A change starts over.
+                                description: The framework's `spec.taskSize`. If it changes, the search starts over.
                                 type: object
                                 maxProperties: 32
                                 additionalProperties:
@@ -1536,7 +1555,9 @@ spec:
                                   type: string
                                   maxLength: 32
                               unused:
-                                description: The largest room in each pool that stayed unused after the back-off.
+                                description: >-
+                                  For each pool, the largest freed capacity that stayed unused after the
+                                  back-off.
                                 type: array
                                 maxItems: 64
                                 items:
@@ -1550,7 +1571,7 @@ spec:
                                       type: string
                                       maxLength: 253
                                     resources:
-                                      description: Size of the room.
+                                      description: Amount of the unused capacity.
                                       type: object
                                       maxProperties: 32
                                       additionalProperties:
@@ -1560,13 +1581,13 @@ spec:
                                 x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                 role:
-                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  description: Role of new tasks, if the spec has the role * and the namespace has a role.
                   type: string
                   maxLength: 253
                 allowance:
                   description: >-
-                    What it may still run in the role *, after its namespace got a role. Tasks beyond this
-                    start in that role.
+                    Capacity that the workload may keep in the default role *, after its namespace was given a
+                    role. Further tasks start in the namespace's role.
                   type: object
                   required:
                     - since
@@ -1577,12 +1598,14 @@ spec:
                       type: string
                       maxLength: 64
                     tasks:
-                      description: Maximum number of tasks. It is 0 for work that did not run before.
+                      description: >-
+                        Maximum number of tasks. It is 0 for a workload that did not run before the namespace
+                        got its role.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     perAgent:
-                      description: True if it may run one task on each agent instead.
+                      description: True if the workload may instead run one task on each node.
                       type: boolean
                     resources:
                       description: Maximum resources of one task.
@@ -1593,7 +1616,7 @@ spec:
                         type: string
                         maxLength: 32
                     tier:
-                      description: The highest tier.
+                      description: Highest tier that these tasks may have.
                       type: string
                       enum:
                         - production
@@ -1619,7 +1642,7 @@ spec:
                         type: string
                         maxLength: 255
                       agent:
-                        description: Agent that the operation targeted.
+                        description: Node that the operation targeted.
                         type: string
                         maxLength: 253
                       message:

@@ -34,7 +34,7 @@ spec:
           jsonPath: .spec.owner.name
         - name: Role
           type: string
-          description: Role that pays for the Pods.
+          description: Role to which the Pods are charged.
           jsonPath: .spec.role
         - name: Tier
           type: string
@@ -71,8 +71,9 @@ spec:
       schema:
         openAPIV3Schema:
           description: >-
-            Why Pods of another controller wait, and their preemptions. The operator creates it when there is
-            something to record, and deletes it afterwards.
+            Records why the Pods of a Deployment, Job or other controller wait, and which of them were
+            preempted. The operator creates a PodSet when there is something to record, and deletes it
+            afterwards.
           type: object
           required:
             - spec
@@ -88,7 +89,9 @@ spec:
             metadata:
               type: object
             spec:
-              description: What the Pods have in common. It is read from the Pods; change it there.
+              description: >-
+                What the Pods have in common. Mezzo reads these values from the Pods, so change them on the
+                Pods.
               type: object
               required:
                 - owner
@@ -112,13 +115,14 @@ spec:
                       type: string
                       maxLength: 253
                 role:
-                  description: Role that pays for the Pods.
+                  description: Role to which the Pods are charged.
                   type: string
                   maxLength: 253
                 tier:
                   description: >-
-                    production may preempt tasks of the other tiers; preemptible may be preempted; revocable
-                    runs on CPU that is allocated to others but idle, and is preempted first.
+                    What a task can be evicted for. A production task may preempt tasks of the other tiers. A
+                    preemptible task may be preempted. A revocable task runs on CPU that other Pods have
+                    requested but leave idle, and is evicted first.
                   type: string
                   enum:
                     - production
@@ -205,8 +209,8 @@ spec:
                       maxLength: 64
                     position:
                       description: >-
-                        Place of the job in the queue of its role, from 1. Above 10 it is an upper bound: 100,
-                        1000 and so on.
+                        Position of the job in its role's queue, from 1. A position above 10 is rounded up to
+                        100, 1000 and so on.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -216,7 +220,7 @@ spec:
                       maxLength: 2048
                     heldBack:
                       description: >-
-                        Agents that cannot run an instance, grouped by the first check that failed and its
+                        Nodes that cannot run an instance, grouped by the first check that failed and its
                         cause.
                       type: array
                       maxItems: 16
@@ -232,21 +236,22 @@ spec:
                             maxLength: 64
                           cause:
                             description: >-
-                              What takes the missing resources, unless running tasks do: ForeignPods,
-                              ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.
+                              What occupies the missing resources, if running tasks are not the cause:
+                              ForeignPods, ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or
+                              StuckTerminating.
                             type: string
                             maxLength: 64
                           agents:
-                            description: Number of agents that failed this check.
+                            description: Number of nodes that failed this check.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
                           nearestAgent:
-                            description: Agent with the smallest shortfall.
+                            description: Node with the smallest shortfall.
                             type: string
                             maxLength: 253
                           shortfall:
-                            description: Resources that this agent lacks.
+                            description: Resources that this node lacks.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -255,7 +260,7 @@ spec:
                               maxLength: 32
                       x-kubernetes-list-type: atomic
                 preemptions:
-                  description: The open preemptions that make room for this job, and the latest finished ones.
+                  description: The open preemptions that free capacity for this job, and the latest finished ones.
                   type: array
                   maxItems: 100
                   items:
@@ -273,13 +278,13 @@ spec:
                       - startedAt
                     properties:
                       id:
-                        description: Id of the preemption; the victims carry it as an annotation.
+                        description: Id of the preemption. The evicted Pods carry it as an annotation.
                         type: string
                         maxLength: 253
                       phase:
                         description: >-
                           Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
-                          capacity is kept for the preempting instance.
+                          capacity is reserved for the preempting instance.
                         type: string
                         enum:
                           - Intended
@@ -301,11 +306,11 @@ spec:
                         type: string
                         maxLength: 128
                       agent:
-                        description: Agent on which the instance will run.
+                        description: Node on which the instance will run.
                         type: string
                         maxLength: 253
                       victims:
-                        description: Pods that are evicted. They may be on other agents.
+                        description: Pods that are evicted. They may be on other nodes.
                         type: array
                         maxItems: 128
                         items:
@@ -334,7 +339,7 @@ spec:
                               maxLength: 253
                         x-kubernetes-list-type: atomic
                       moves:
-                        description: 'Under the rule Move: the tasks that move.'
+                        description: 'For the rule Move: the tasks that are migrated.'
                         type: array
                         maxItems: 8
                         items:
@@ -352,26 +357,26 @@ spec:
                             - order
                           properties:
                             pod:
-                              description: 'Pod that moves: namespace/name.'
+                              description: 'Pod that is migrated: namespace/name.'
                               type: string
                               maxLength: 512
                             from:
-                              description: Agent of that Pod.
+                              description: Node of that Pod.
                               type: string
                               maxLength: 253
                             to:
-                              description: Agent on which room is held for its replacement.
+                              description: Node on which capacity is reserved for the replacement Pod.
                               type: string
                               maxLength: 253
                             instance:
                               description: >-
-                                Instance number of the replacement. For a PodSet it only identifies the held
-                                room.
+                                Instance number of the replacement. For a PodSet it only identifies the
+                                reserved capacity.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
                             uid:
-                              description: Uid of the Pod that moves.
+                              description: Uid of the Pod that is migrated.
                               type: string
                               maxLength: 64
                             job:
@@ -383,12 +388,12 @@ spec:
                               type: string
                               maxLength: 253
                             generation:
-                              description: Ended tasks of a lower generation are no replacement.
+                              description: An ended task of a lower generation does not count as the replacement.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
                             resources:
-                              description: Capacity that is held for the replacement.
+                              description: Capacity that is reserved for the replacement.
                               type: object
                               maxProperties: 32
                               additionalProperties:
@@ -396,7 +401,7 @@ spec:
                                 type: string
                                 maxLength: 32
                             revocable:
-                              description: Revocable capacity that is held for it.
+                              description: Revocable capacity that is reserved for the replacement.
                               type: object
                               maxProperties: 32
                               additionalProperties:
@@ -404,12 +409,13 @@ spec:
                                 type: string
                                 maxLength: 32
                             holdEnded:
-                              description: True once that capacity is no longer held.
+                              description: True once that capacity is no longer reserved.
                               type: boolean
                             order:
                               description: >-
-                                StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
-                                first, while all other Pods of its owner are ready. StopFirst: it stops first.
+                                StartFirst: the Pod stops once its replacement is ready. OneByOne: the Pod
+                                stops before it is replaced, but only while all other Pods of its owner are
+                                ready. StopFirst: the Pod stops before it is replaced.
                               type: string
                               enum:
                                 - StartFirst
@@ -417,11 +423,11 @@ spec:
                                 - StopFirst
                         x-kubernetes-list-type: atomic
                       readyBy:
-                        description: When a move is abandoned, unless all its tasks are being stopped.
+                        description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
                         type: string
                         maxLength: 64
                       resources:
-                        description: Capacity that is freed and held.
+                        description: Capacity that is freed and reserved.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -429,16 +435,18 @@ spec:
                           type: string
                           maxLength: 32
                       holdEnded:
-                        description: True if a move is still open, but that capacity is no longer held.
+                        description: True if a migration is still open, but its capacity is no longer reserved.
                         type: boolean
                       quotaRole:
                         description: >-
-                          Set if the instance needs the last of a quota. Until the instance is placed, no task
-                          that it could preempt starts in this role or below.
+                          Set if the instance needs the rest of this role's quota. Until the instance is
+                          placed, no task that it could preempt starts in this role or its sub-roles.
                         type: string
                         maxLength: 253
                       graceDeadline:
-                        description: When the grace period ends of the last task that the instance waits for.
+                        description: >-
+                          When the last of the grace periods ends, among the tasks that the instance waits
+                          for.
                         type: string
                         maxLength: 64
                       startedAt:
@@ -461,7 +469,7 @@ spec:
                         description: >-
                           VictimStuck if the preemption was abandoned because a victim does not terminate.
                           PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if
-                          a move was abandoned because a task could not be replaced. Otherwise unset.
+                          a migration was abandoned because a task could not be replaced. Otherwise unset.
                         type: string
                         maxLength: 64
                       message:
@@ -503,7 +511,7 @@ spec:
                         type: string
                         maxLength: 64
                       number:
-                        description: Counts the evicted Pods of the workload, from 1.
+                        description: Sequence number among the evicted Pods of the workload, from 1.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -517,8 +525,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 moves:
                   description: >-
-                    The latest moves of its tasks, including abandoned ones. Such a task does not move again
-                    for an hour.
+                    The latest migrations of the workload's tasks, including abandoned ones. Such a task is
+                    not migrated again for an hour.
                   type: array
                   maxItems: 64
                   items:
@@ -533,19 +541,21 @@ spec:
                       - at
                     properties:
                       pod:
-                        description: 'Pod that moves: namespace/name.'
+                        description: 'Pod that is migrated: namespace/name.'
                         type: string
                         maxLength: 512
                       from:
-                        description: Agent of that Pod.
+                        description: Node of that Pod.
                         type: string
                         maxLength: 253
                       to:
-                        description: Agent on which room is held for its replacement.
+                        description: Node on which capacity is reserved for the replacement Pod.
                         type: string
                         maxLength: 253
                       instance:
-                        description: Instance number of the replacement. For a PodSet it only identifies the held room.
+                        description: >-
+                          Instance number of the replacement. For a PodSet it only identifies the reserved
+                          capacity.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -554,20 +564,22 @@ spec:
                         type: string
                         maxLength: 253
                       by:
-                        description: 'Job for which the Pod moves: kind/namespace/name.'
+                        description: 'Job for which the Pod is migrated: kind/namespace/name.'
                         type: string
                         maxLength: 512
                       at:
-                        description: When the move began.
+                        description: When the migration began.
                         type: string
                         maxLength: 64
                   x-kubernetes-list-type: atomic
                 notices:
-                  description: Notices about this object. Set only if it, its CronJob or a role has a receiver.
+                  description: >-
+                    Notifications about this object. Set only if the object, its CronJob or a role has a
+                    receiver.
                   type: object
                   properties:
                     unsent:
-                      description: Notices to deliver, oldest first.
+                      description: Notifications to deliver, oldest first.
                       type: array
                       maxItems: 20
                       items:
@@ -580,7 +592,7 @@ spec:
                           - to
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -617,7 +629,7 @@ spec:
                             x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                     firing:
-                      description: Notices that are repeated for Alertmanager.
+                      description: Notifications that are repeated for Alertmanager.
                       type: array
                       maxItems: 20
                       items:
@@ -631,7 +643,7 @@ spec:
                           - endsAt
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -672,7 +684,7 @@ spec:
                             maxLength: 64
                       x-kubernetes-list-type: atomic
                     dropped:
-                      description: Notices that were given up, counted once for each receiver.
+                      description: Notifications that were given up, counted once for each receiver.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -690,7 +702,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     preemptedAt:
-                      description: When preemptions last became a notice.
+                      description: When preemptions last became a notification.
                       type: string
                       maxLength: 64
                     skipped:
@@ -699,7 +711,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     skippedAt:
-                      description: When skipped times last became a notice.
+                      description: When skipped times last became a notification.
                       type: string
                       maxLength: 64
                     blockedSince:
@@ -711,7 +723,7 @@ spec:
                       type: string
                       maxLength: 64
                     waitTo:
-                      description: Receivers for which that wait became a notice.
+                      description: Receivers for which that wait became a notification.
                       type: array
                       maxItems: 72
                       items:
@@ -721,8 +733,8 @@ spec:
                       x-kubernetes-list-type: atomic
                 burst:
                   description: >-
-                    A time in which work that is larger than its role's share keeps its room against the fair
-                    shares of the roles that were ahead.
+                    A temporary excess: a period in which a workload larger than its role's fair share is not
+                    evicted for the fair shares of the roles that had used more.
                   type: object
                   required:
                     - phase
@@ -733,21 +745,25 @@ spec:
                     - until
                   properties:
                     phase:
-                      description: 'Gathering: the work waits for other tasks to end. Running: it has started.'
+                      description: >-
+                        Gathering: the workload waits for other tasks to end. Running: the workload has
+                        started.
                       type: string
                       enum:
                         - Gathering
                         - Running
                     role:
-                      description: Role that exceeds its share.
+                      description: Role that exceeds its fair share.
                       type: string
                       maxLength: 253
                     pool:
-                      description: 'Pool of the share. Default: all pools that the work can use.'
+                      description: >-
+                        Pool in which the fair share is exceeded. Default: all pools that the workload can
+                        use.
                       type: string
                       maxLength: 253
                     resources:
-                      description: Resources of the task, or of the minimum of the gang.
+                      description: Resources of the task, or of the gang's minimum number of members.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -764,14 +780,14 @@ spec:
                       type: string
                       maxLength: 64
                     until:
-                      description: When the burst ends, unless the work starts or ends before.
+                      description: When the temporary excess ends, unless the workload starts or ends before then.
                       type: string
                       maxLength: 64
                     against:
                       description: >-
-                        Roles that were ahead, and whose fair shares must wait. Each includes its sub-roles,
-                        unless it is a parent of the role with the burst. Others take the room if they find no
-                        other. Default: all roles.
+                        Roles that had used more, and must wait for their fair shares. Each entry includes its
+                        sub-roles, unless it is a parent of the exceeding role. Other roles take the capacity
+                        only if they find no other. Default: all roles.
                       type: array
                       maxItems: 1000
                       items:
@@ -780,13 +796,13 @@ spec:
                         maxLength: 255
                       x-kubernetes-list-type: atomic
                     follows:
-                      description: Workload of the same role whose room this one will take over.
+                      description: Workload of the same role whose capacity this workload will take over.
                       type: string
                       maxLength: 1024
                 gathering:
                   description: >-
-                    Room that is held for large Pods or a gang. Room for expected members ends at the time in
-                    the Ready condition, whatever until says.
+                    Capacity that is reserved for large Pods or a gang. Capacity for gang members that do not
+                    exist yet is released at the time in the Ready condition, regardless of until.
                   type: object
                   required:
                     - phase
@@ -797,14 +813,14 @@ spec:
                   properties:
                     phase:
                       description: >-
-                        Gathering: the room grows as other tasks end. Starting: a gang has room for all of
-                        minCount, once the tasks that are being stopped have ended.
+                        Gathering: the reserved capacity grows as other tasks end. Starting: the gang will
+                        have capacity for minCount instances once the tasks that are being stopped have ended.
                       type: string
                       enum:
                         - Gathering
                         - Starting
                     places:
-                      description: Where room is held.
+                      description: The nodes on which capacity is reserved.
                       type: array
                       maxItems: 5000
                       items:
@@ -814,7 +830,7 @@ spec:
                           - instances
                         properties:
                           agent:
-                            description: Agent on which room is held.
+                            description: Node on which capacity is reserved.
                             type: string
                             maxLength: 253
                           instances:
@@ -826,7 +842,9 @@ spec:
                             type: string
                             maxLength: 253
                           resources:
-                            description: 'Resources that each of these instances needs. Default: those of the record.'
+                            description: >-
+                              Resources that each of these instances needs. Defaults to the resources of the
+                              whole record.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -843,7 +861,7 @@ spec:
                         type: string
                         maxLength: 32
                     baseline:
-                      description: Resources that were held when until was set. Growth is measured against them.
+                      description: Resources that were reserved when until was set. Growth is measured against them.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -851,21 +869,23 @@ spec:
                         type: string
                         maxLength: 32
                     since:
-                      description: When the places were chosen.
+                      description: When the nodes were chosen.
                       type: string
                       maxLength: 64
                     until:
-                      description: When the places are given up, unless the room has grown or startsBy is set.
+                      description: >-
+                        When Mezzo gives up these nodes, unless the reserved capacity has grown or startsBy is
+                        set.
                       type: string
                       maxLength: 64
                     startsBy:
                       description: >-
-                        When the instances start at the latest, unless more important work takes the room. Set
-                        if all awaited tasks have a limited run time.
+                        Latest start of the instances, unless a more important workload takes the capacity.
+                        Set if all the tasks that they wait for have a limited run time.
                       type: string
                       maxLength: 64
                 successors:
-                  description: Room that is held for the successors of Pods that their owner replaces.
+                  description: Capacity that is reserved for replacement Pods while the owner replaces old Pods.
                   type: array
                   maxItems: 100
                   items:
@@ -886,7 +906,9 @@ spec:
                         type: string
                         maxLength: 253
                       instance:
-                        description: Number by which the room is held. In a StatefulSet it is the ordinal of the Pod.
+                        description: >-
+                          Number that identifies the reserved capacity. In a StatefulSet it is the ordinal of
+                          the Pod.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -899,7 +921,7 @@ spec:
                         type: string
                         maxLength: 253
                       agent:
-                        description: Agent on which room is held.
+                        description: Node on which capacity is reserved.
                         type: string
                         maxLength: 253
                       role:
@@ -942,7 +964,7 @@ spec:
                         x-kubernetes-list-type: atomic
                   x-kubernetes-list-type: atomic
                 drained:
-                  description: Uids of the waiting Pods that a drain left without room.
+                  description: Uids of the waiting Pods that a drain left without capacity.
                   type: array
                   maxItems: 100
                   items:
@@ -956,11 +978,11 @@ spec:
                     - incompleteSince
                   properties:
                     incompleteSince:
-                      description: Since when a part of the gang is released while members wait.
+                      description: Since when some members of the gang have been admitted while others wait.
                       type: string
                       maxLength: 64
                 stuck:
-                  description: Set from when a needed member of a gang waits with an error until the gang runs.
+                  description: Set when a required member of a gang is stuck with an error, until the gang runs.
                   type: object
                   required:
                     - message
@@ -971,12 +993,12 @@ spec:
                       type: string
                       maxLength: 1024
                     timeouts:
-                      description: Consecutive time-outs. Each one doubles the back-off.
+                      description: Consecutive timeouts. Each one doubles the back-off.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     since:
-                      description: When the time-out began to run.
+                      description: When the timeout began to run.
                       type: string
                       maxLength: 64
                     clearSince:

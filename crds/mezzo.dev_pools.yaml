@@ -26,7 +26,7 @@ spec:
       additionalPrinterColumns:
         - name: Order
           type: integer
-          description: Work tries the pool with the lowest order first.
+          description: Workloads try the pool with the lowest order first.
           jsonPath: .spec.order
         - name: By label
           type: string
@@ -35,11 +35,11 @@ spec:
           priority: 1
         - name: Agents
           type: integer
-          description: Agents in the pools of this object.
+          description: Nodes in the pools of this object.
           jsonPath: .status.agents
         - name: CPU
           type: string
-          description: CPUs that Mezzo may offer on these agents.
+          description: CPUs that Mezzo may offer on these nodes.
           jsonPath: .status.capacity.cpus
         - name: Allocated CPU
           type: string
@@ -47,7 +47,7 @@ spec:
           jsonPath: .status.allocated.cpus
         - name: GPUs
           type: string
-          description: GPUs that Mezzo may offer on these agents.
+          description: GPUs that Mezzo may offer on these nodes.
           jsonPath: .status.capacity.gpus
         - name: Allocated GPUs
           type: string
@@ -72,7 +72,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A kind of node, such as a GPU model, with its own fair shares and quotas.
+          description: A set of nodes of one kind, such as one GPU model, with its own fair shares and quotas.
           type: object
           x-kubernetes-validations:
             - rule: self.metadata.name != 'default'
@@ -93,7 +93,7 @@ spec:
             metadata:
               type: object
             spec:
-              description: The nodes of the pool, and its place among the pools.
+              description: The nodes of the pool, and its order among the pools.
               type: object
               properties:
                 selector:
@@ -124,13 +124,13 @@ spec:
                       message: must be the key of a label, such as nvidia.com/gpu.product
                 order:
                   description: >-
-                    Work that can run in several pools tries the lowest order first. If omitted it is 0, like
-                    that of the pool default.
+                    A workload that can run in several pools tries the pool with the lowest order first.
+                    Defaults to 0, which is also the order of the pool named default.
                   type: integer
                   minimum: -1000000
                   maximum: 1000000
                 orderByValue:
-                  description: 'With byLabel: the values whose pools have another order.'
+                  description: 'With byLabel: the order of the pools of single label values, where it differs from order.'
                   type: object
                   maxProperties: 64
                   additionalProperties:
@@ -140,8 +140,8 @@ spec:
                     maximum: 1000000
                 fallbackSeconds:
                   description: >-
-                    How long a task waits for this pool, for example for a new node, before it may use a later
-                    pool. If omitted, it does not wait.
+                    How long a task waits for this pool, for example for a new node, before it may use a pool
+                    that comes later in the order. If omitted, the task does not wait.
                   type: integer
                   minimum: 0
                   maximum: 86400
@@ -210,12 +210,12 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 agents:
-                  description: Number of agents in all pools of this object.
+                  description: Number of nodes in all pools of this object.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 capacity:
-                  description: Resources that Mezzo may offer on these agents.
+                  description: Resources that Mezzo may offer on these nodes.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -223,7 +223,7 @@ spec:
                     type: string
                     maxLength: 32
                 allocated:
-                  description: Resources allocated to tasks on these agents.
+                  description: Resources allocated to tasks on these nodes.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -231,7 +231,7 @@ spec:
                     type: string
                     maxLength: 32
                 pools:
-                  description: 'The pools that have agents: one, or with byLabel one for each value.'
+                  description: 'The pools that have nodes: one, or with byLabel one for each value.'
                   type: array
                   maxItems: 65
                   items:
@@ -247,12 +247,12 @@ spec:
                         type: string
                         maxLength: 127
                       agents:
-                        description: Number of agents.
+                        description: Number of nodes.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
                       capacity:
-                        description: Resources that Mezzo may offer on these agents.
+                        description: Resources that Mezzo may offer on these nodes.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -260,7 +260,7 @@ spec:
                           type: string
                           maxLength: 32
                       allocated:
-                        description: Resources allocated to tasks on these agents.
+                        description: Resources allocated to tasks on these nodes.
                         type: object
                         maxProperties: 32
                         additionalProperties:

@@ -70,7 +70,7 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Ready")].status
         - name: OverCommitted
           type: string
-          description: True while consumption exceeds the limit, or guarantees exceed the capacity of the agents.
+          description: True while consumption exceeds the limit, or guarantees exceed the capacity of the nodes.
           jsonPath: .status.conditions[?(@.type=="OverCommitted")].status
         - name: Reason
           type: string
@@ -262,8 +262,9 @@ spec:
                     properties:
                       tier:
                         description: >-
-                          production may preempt tasks of the other tiers; preemptible may be preempted;
-                          revocable runs on CPU that is allocated to others but idle, and is preempted first.
+                          What a task can be evicted for. A production task may preempt tasks of the other
+                          tiers. A preemptible task may be preempted. A revocable task runs on CPU that other
+                          Pods have requested but leave idle, and is evicted first.
                         type: string
                         enum:
                           - production
@@ -273,8 +274,8 @@ spec:
                         description: >-
                           Maximum resources that tasks of this tier may hold in the role and all roles below
                           it. Reserved and revocable amounts count too. The limit is checked when a task is
-                          launched. Offers are not per tier: they are capped at the amount that all tiers
-                          together may still use.
+                          launched. Offers to frameworks have no tier, so they are capped at the amount that
+                          all tiers together may still use.
                         type: object
                         minProperties: 1
                         maxProperties: 16
@@ -342,7 +343,9 @@ spec:
                   x-kubernetes-list-map-keys:
                     - tier
                 pools:
-                  description: Guarantees and limits in single pools. They hold beside those for the whole cluster.
+                  description: >-
+                    Guarantees and limits within single pools. They apply in addition to those for the whole
+                    cluster.
                   type: array
                   minItems: 1
                   maxItems: 64
@@ -543,9 +546,9 @@ spec:
                     - name
                 force:
                   description: >-
-                    If true, the quota is accepted even if its limit is below what the role consumes, or its
-                    guarantees exceed what the agents or the parent role have; the OverCommitted condition
-                    shows the amounts.
+                    If true, the quota is accepted even if its limit is below what the role consumes, or if
+                    its guarantees exceed the capacity of the nodes or the quota of the parent role. The
+                    OverCommitted condition shows the amounts.
                   type: boolean
                   default: false
               x-kubernetes-validations:
@@ -687,9 +690,9 @@ spec:
                         properties:
                           tier:
                             description: >-
-                              production may preempt tasks of the other tiers; preemptible may be preempted;
-                              revocable runs on CPU that is allocated to others but idle, and is preempted
-                              first.
+                              What a task can be evicted for. A production task may preempt tasks of the other
+                              tiers. A preemptible task may be preempted. A revocable task runs on CPU that
+                              other Pods have requested but leave idle, and is evicted first.
                             type: string
                             enum:
                               - production
@@ -750,8 +753,8 @@ spec:
                     maxLength: 32
                 headroom:
                   description: >-
-                    Resources remaining until the limit is reached, less those promised to tasks that will
-                    start.
+                    Resources remaining until the limit is reached, minus the quota that is reserved for tasks
+                    about to start.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -805,8 +808,9 @@ spec:
                     properties:
                       tier:
                         description: >-
-                          production may preempt tasks of the other tiers; preemptible may be preempted;
-                          revocable runs on CPU that is allocated to others but idle, and is preempted first.
+                          What a task can be evicted for. A production task may preempt tasks of the other
+                          tiers. A preemptible task may be preempted. A revocable task runs on CPU that other
+                          Pods have requested but leave idle, and is evicted first.
                         type: string
                         enum:
                           - production

@@ -42,7 +42,7 @@ spec:
           jsonPath: .status.counts.running
         - name: Pending
           type: integer
-          description: Instances waiting for an agent.
+          description: Instances waiting for a node.
           jsonPath: .status.counts.pending
         - name: Updated
           type: integer
@@ -92,7 +92,9 @@ spec:
           labelSelectorPath: .status.selector
       schema:
         openAPIV3Schema:
-          description: Keeps a number of instances of one task running, replaces those that fail, and rolls out changes.
+          description: >-
+            A long-running service. Keeps a number of instances running, replaces those that fail, and rolls
+            out changes.
           type: object
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40 && !self.metadata.name.contains('.')
@@ -127,8 +129,8 @@ spec:
               properties:
                 role:
                   description: >-
-                    Role whose quota and share the job uses. The role * stands for the role of the namespace,
-                    if it has one.
+                    Role to which the job is charged. With *, the job uses the role of its namespace, if the
+                    namespace has one.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -148,20 +150,21 @@ spec:
                   maximum: 100000
                 perAgent:
                   description: >-
-                    If true, one instance runs on each agent that matches the constraints and the node
-                    selector, required node affinity and tolerations of the template. instances, kubectl scale
-                    and update.maxSurge then have no effect.
+                    If true, one instance runs on each node that matches the constraints, and the template's
+                    node selector, required node affinity and tolerations. The fields instances and
+                    update.maxSurge, and kubectl scale, then have no effect.
                   type: boolean
                 strictNumbers:
                   description: >-
-                    If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, for
-                    programs that divide work by number: scaling down then stops the highest numbers. If
-                    false, scaling down stops instances that are not working first, and numbers may have gaps.
+                    If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, and
+                    scaling down stops the highest numbers. Use it for programs that divide work by number. If
+                    false, scaling down first stops instances that are not working, and numbers may have gaps.
                   type: boolean
                 tier:
                   description: >-
-                    production may preempt tasks of the other tiers; preemptible may be preempted; revocable
-                    runs on CPU that is allocated to others but idle, and is preempted first.
+                    What a task can be evicted for. A production task may preempt tasks of the other tiers. A
+                    preemptible task may be preempted. A revocable task runs on CPU that other Pods have
+                    requested but leave idle, and is evicted first.
                   type: string
                   default: preemptible
                   enum:
@@ -214,7 +217,7 @@ spec:
                     processes:
                       description: >-
                         Processes that share the container, instead of command and args. Their runner adds
-                        64Mi to mem and 160Mi to disk, where resources names them.
+                        64Mi to mem and 160Mi to disk, if resources sets these amounts.
                       type: array
                       minItems: 1
                       maxItems: 32
@@ -269,8 +272,8 @@ spec:
                             default: false
                           maxFailures:
                             description: >-
-                              Number of failed runs with which the process fails; 0 for no limit. A success
-                              does not reset the count.
+                              The process counts as failed after this many failed runs; 0 for no limit. A
+                              success does not reset the count.
                             type: integer
                             default: 1
                             minimum: 0
@@ -353,7 +356,7 @@ spec:
                       type: object
                       properties:
                         maxFailures:
-                          description: Number of failed processes with which the task fails; 0 for no limit.
+                          description: The task fails when this many processes have failed; 0 for no limit.
                           type: integer
                           default: 1
                           minimum: 0
@@ -428,7 +431,7 @@ spec:
                     fetch:
                       description: >-
                         Files that each task downloads into its sandbox before it starts. The sandbox is
-                        /mnt/mesos/sandbox, which the variable MESOS_SANDBOX names.
+                        /mnt/mesos/sandbox, and the variable MESOS_SANDBOX has that path.
                       type: array
                       maxItems: 64
                       items:
@@ -461,7 +464,7 @@ spec:
                           checksum:
                             description: >-
                               Digest of the download, as sha256:HEX or md5:HEX. The task fails if the file has
-                              another.
+                              another digest.
                             type: string
                             minLength: 1
                             maxLength: 71
@@ -726,9 +729,9 @@ spec:
                           message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     borrowsMemory:
                       description: >-
-                        If true, memory is borrowed too. It counts only against the quota limit of the
-                        revocable tier, and the task has 2 seconds to end when its node runs short of memory.
-                        It starts only where agents lend memory.
+                        If true, a revocable task also runs on oversubscribed memory. That memory counts only
+                        against the quota limit of the revocable tier. The task starts only on nodes that
+                        oversubscribe memory, and has 2 seconds to end if its node runs short of memory.
                       type: boolean
                     labels:
                       description: Labels of the Pods of the job.
@@ -837,8 +840,8 @@ spec:
                         properties:
                           name:
                             description: >-
-                              Name of the volume. With the name of one of the volumeClaimTemplates of a
-                              ServiceJob, it needs no source.
+                              Name of the volume. If it is the name of one of the ServiceJob's
+                              volumeClaimTemplates, the volume needs no source.
                             type: string
                             minLength: 1
                             maxLength: 63
@@ -1061,7 +1064,7 @@ spec:
                         - IfNotPresent
                         - Never
                     imagePullSecrets:
-                      description: Secrets with which the agents fetch the image.
+                      description: Secrets with which the nodes fetch the image.
                       type: array
                       maxItems: 16
                       items:
@@ -1445,7 +1448,7 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                         nodeName:
-                          description: 'Must be left out: Mezzo chooses the agent.'
+                          description: 'Must be left out: Mezzo chooses the node.'
                           type: string
                           nullable: true
                           maxLength: 253
@@ -1659,7 +1662,7 @@ spec:
                   type: object
                   properties:
                     whenDeleted:
-                      description: Delete deletes the claims, and their data, with the job.
+                      description: With Delete, the claims and their data are deleted when the job is deleted.
                       type: string
                       default: Retain
                       enum:
@@ -1667,8 +1670,8 @@ spec:
                         - Delete
                     whenScaled:
                       description: >-
-                        Delete deletes the claims, and their data, of instance numbers that the job no longer
-                        has.
+                        With Delete, the claims and data of an instance number are deleted when the job is
+                        scaled down and no longer has that number.
                       type: string
                       default: Retain
                       enum:
@@ -1712,9 +1715,10 @@ spec:
                           - CronJob
                       until:
                         description: >-
-                          What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run
-                          then follows each retry too), or is Ready with at least one healthy instance.
-                          Defaults to Ready for a ServiceJob, and to Succeeded otherwise.
+                          What to wait for. Succeeded: the parent has succeeded. Ended: it has ended in any
+                          way, and an AdhocJob or run also runs again after each retry of the parent. Ready:
+                          it has a healthy instance. Defaults to Ready if the parent is a ServiceJob, and to
+                          Succeeded otherwise.
                         type: string
                         enum:
                           - Succeeded
@@ -1746,7 +1750,7 @@ spec:
                   type: array
                   maxItems: 32
                   items:
-                    description: A rule that an agent must meet to run an instance.
+                    description: A rule that a node must meet to run an instance.
                     type: object
                     required:
                       - attribute
@@ -1754,15 +1758,15 @@ spec:
                     properties:
                       attribute:
                         description: >-
-                          Agent attribute or node label, such as topology.kubernetes.io/zone. The attribute
-                          hostname is the name of the agent.
+                          Node label or attribute of the Agent, such as topology.kubernetes.io/zone. The
+                          attribute hostname is the name of the node.
                         type: string
                         minLength: 1
                         maxLength: 317
                       operator:
                         description: >-
-                          In and NotIn compare with values; MaxPerValue places at most limit instances per
-                          value.
+                          In and NotIn compare the attribute with values. MaxPerValue places at most limit
+                          instances for each value of the attribute.
                         type: string
                         enum:
                           - In
@@ -1781,7 +1785,7 @@ spec:
                         x-kubernetes-list-type: set
                       limit:
                         description: >-
-                          For MaxPerValue: maximum number of instances of the job on agents with the same
+                          For MaxPerValue: maximum number of instances of the job on nodes with the same
                           attribute value.
                         type: integer
                         minimum: 1
@@ -1796,8 +1800,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 pools:
                   description: >-
-                    The only pools in which new tasks start, in the order in which they try them. If omitted,
-                    they may use every pool, the lowest order first.
+                    Pools in which new tasks may start, in order of preference. If omitted, tasks may use
+                    every pool, and try the pool with the lowest order first.
                   type: array
                   minItems: 1
                   maxItems: 64
@@ -1816,10 +1820,10 @@ spec:
                   x-kubernetes-list-type: atomic
                 movable:
                   description: >-
-                    Whether tasks may be moved to other agents to make room, if the operator has moves on.
-                    Unset: only a service without claims or a gang moves, and its new instance is ready before
-                    the old one stops. True: batch tasks, members of a gang and tasks with claims move too,
-                    and may stop first. False: no task moves.
+                    Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are on. If
+                    omitted, only a service without claims or a gang is migrated, and its new instance is
+                    ready before the old one stops. If true, batch tasks, gang members and tasks with claims
+                    are migrated too, and may stop first. If false, no task is migrated.
                   type: boolean
                 gang:
                   description: Runs at least minCount instances together, or none.
@@ -1829,15 +1833,15 @@ spec:
                   properties:
                     minCount:
                       description: >-
-                        Number of instances that must run together. None starts until there is room for this
-                        many. Finished instances count.
+                        Number of instances that must run together. No instance starts until there is capacity
+                        for this many. Finished instances count.
                       type: integer
                       minimum: 1
                       maximum: 5000
                     topologyKey:
                       description: >-
                         Attribute or node label, such as topology.kubernetes.io/zone. All instances run on
-                        agents that have the same value of it.
+                        nodes that have the same value of it.
                       type: string
                       minLength: 1
                       maxLength: 317
@@ -1851,9 +1855,9 @@ spec:
                       maximum: 86400
                 spread:
                   description: >-
-                    Spreads instances where possible: first across agents, then across zones. Instances with
-                    GPUs or scarce devices spread over two agents, and are then packed. If false, agents are
-                    filled one at a time, which leaves room for large tasks.
+                    If true, instances are spread where possible: first across nodes, then across zones.
+                    Instances with GPUs or scarce devices spread over two nodes, and are then packed. If
+                    false, nodes are filled one at a time, which leaves capacity for large tasks.
                   type: boolean
                 update:
                   description: How a changed template is rolled out.
@@ -1874,10 +1878,11 @@ spec:
                       type: boolean
                     maxSurge:
                       description: >-
-                        Extra instances during an update, so that new ones are ready before old ones stop; if
-                        no agent has room for them within 30 seconds, old ones stop first. Defaults to 1 with
-                        a podTemplate or if sla.minAvailable allows no instance to stop, and to 0 otherwise. A
-                        drain also starts extra instances if sla.minAvailable allows no instance to stop.
+                        Extra instances during an update, so that new instances are ready before old ones
+                        stop. If no node has capacity for them within 30 seconds, old instances stop first.
+                        Defaults to 1 if the job has a podTemplate or if sla.minAvailable allows no instance
+                        to stop, and to 0 otherwise. A drain also starts extra instances if sla.minAvailable
+                        allows no instance to stop.
                       type: integer
                       minimum: 0
                       maximum: 1000
@@ -1939,8 +1944,8 @@ spec:
                             type: boolean
                           webhook:
                             description: >-
-                              Webhook that decides after the step whether the update continues. The platform
-                              must allow it (operator.updateWebhooks).
+                              Webhook that decides after the step whether the update continues. The chart
+                              value operator.updateWebhooks must allow it.
                             type: string
                             minLength: 1
                             maxLength: 1024
@@ -1965,8 +1970,9 @@ spec:
                       x-kubernetes-list-type: atomic
                     approved:
                       description: >-
-                        Steps that a person has approved: 3/1 is step 1 of revision 3 and those before it,
-                        3/all is every step. status.update.approval has the value that the update waits for.
+                        Steps that a person has approved. 3/1 approves revision 3 up to and including step 1,
+                        and 3/all approves all its steps. status.update.approval has the value that the update
+                        waits for.
                       type: string
                       minLength: 1
                       maxLength: 32
@@ -1992,7 +1998,7 @@ spec:
                     revision:
                       description: >-
                         Earlier revision to run instead of the template; see status.revisions. Mezzo removes
-                        the field when the template changes, unless the applied manifest names it.
+                        the field when the template changes, unless the applied manifest sets it.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
@@ -2010,7 +2016,7 @@ spec:
                     progressDeadlineSeconds:
                       description: >-
                         A replaced instance fails if it is not ready within this time after its first
-                        placement; retries do not renew it. Time spent waiting for capacity does not count.
+                        placement. Retries do not restart this time, and waiting for capacity does not count.
                       type: integer
                       default: 600
                       minimum: 1
@@ -2048,8 +2054,8 @@ spec:
                       type: boolean
                     type:
                       description: >-
-                        Type of the Service; ClusterIP if omitted. The other types need the permission to
-                        create Services.
+                        Type of the Service; ClusterIP if omitted. To choose another type, you need the
+                        permission to create Services.
                       type: string
                       enum:
                         - ClusterIP
@@ -2118,8 +2124,8 @@ spec:
                             of letters, digits, - _ and . that begin and end with a letter or digit
                     annotations:
                       description: >-
-                        Annotations of the Service that is named like the job. They need the permission to
-                        create Services.
+                        Annotations of the Service that is named like the job. To set them, you need the
+                        permission to create Services.
                       type: object
                       maxProperties: 64
                       additionalProperties:
@@ -2134,11 +2140,12 @@ spec:
                 notify:
                   description: >-
                     Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long
-                    waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                    waits. The webhooks of a CronJob cover its runs. Those of a Role cover the workloads of
+                    the role and its sub-roles.
                   type: array
                   maxItems: 4
                   items:
-                    description: A webhook that receives notices.
+                    description: A webhook that receives notifications.
                     type: object
                     required:
                       - name
@@ -2153,8 +2160,8 @@ spec:
                             message: must be lower-case letters, digits and -, such as team-chat
                       url:
                         description: >-
-                          Address that notices are posted to. The platform must allow it
-                          (operator.noticeWebhooks).
+                          URL that notifications are posted to. The chart value operator.noticeWebhooks must
+                          allow it.
                         type: string
                         minLength: 1
                         maxLength: 1024
@@ -2165,9 +2172,9 @@ spec:
                               password
                       secretName:
                         description: >-
-                          Secret of type mezzo.dev/webhook with the address in its key url, and optionally a
-                          token, or a username and a password. It is in the namespace of the job; for a Role,
-                          in the operator's.
+                          Secret of type mezzo.dev/webhook that has the URL in its key url, and optionally a
+                          token, or a username and a password. For a job, the Secret is in the job's
+                          namespace. For a Role, it is in the operator's namespace.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -2397,9 +2404,7 @@ spec:
                       minimum: 1
                       maximum: 9007199254740991
                     holdsBack:
-                      description: >-
-                        True if the template in the spec is still requested, and only this revision keeps it
-                        from being rolled out.
+                      description: True if the template in the spec would be rolled out but for this revision.
                       type: boolean
                 revisions:
                   description: The templates the job had, the newest first.
@@ -2437,7 +2442,7 @@ spec:
                           it.
                         type: boolean
                       worked:
-                        description: True if the revision is or once was the good one.
+                        description: True if the field good is or once was true for this revision.
                         type: boolean
                       ran:
                         description: >-
@@ -2500,7 +2505,9 @@ spec:
                     - parents
                   properties:
                     state:
-                      description: 'After Met the parents have no further effect, unless one with until: Ended runs again.'
+                      description: >-
+                        Once the state is Met, the parents have no further effect, unless a parent with until:
+                        Ended runs again.
                       type: string
                       enum:
                         - Waiting
@@ -2511,7 +2518,7 @@ spec:
                       type: string
                       maxLength: 64
                     cause:
-                      description: The first cause of a skip, which may be several jobs away.
+                      description: The original cause of a skip. It may be a job further up the chain of dependencies.
                       type: string
                       maxLength: 1024
                     runsAgain:
@@ -2534,7 +2541,9 @@ spec:
                             type: string
                             maxLength: 40
                           state:
-                            description: Succeeded and Failed still count after the parent has been deleted.
+                            description: >-
+                              State of the parent. Succeeded and Failed still count after the parent has been
+                              deleted.
                             type: string
                             enum:
                               - Waiting
@@ -2550,8 +2559,8 @@ spec:
                             maxLength: 16
                           before:
                             description: >-
-                              The jobs before the parent. A clean-up follows them too, and any job waits for
-                              them if the parent is deleted.
+                              The jobs that the parent depends on. An exit handler waits for them too. If the
+                              parent is deleted, any job waits for them.
                             type: array
                             maxItems: 64
                             items:
@@ -2570,12 +2579,12 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     pending:
-                      description: Instances that wait for an agent.
+                      description: Instances that wait for a node.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     assigned:
-                      description: Instances placed on an agent that has not started them yet.
+                      description: Instances placed on a node that has not started them yet.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -2692,13 +2701,13 @@ spec:
                     noSurgeFor:
                       description: >-
                         Hash of the template for which the extra instances were stopped, because the other
-                        instances needed their room.
+                        instances needed their capacity.
                       type: string
                       maxLength: 63
                     held:
                       description: >-
                         Resources that the tasks held when the update began. This much of the quota limit of
-                        the role is set aside for a rollback.
+                        the role is reserved for a rollback.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2707,8 +2716,8 @@ spec:
                         maxLength: 32
                     heldInPools:
                       description: >-
-                        The same by pool, for the quotas of pools. Absent if all tasks ran in the default
-                        pool.
+                        The amounts in held, by pool, for the quotas of pools. Absent if all tasks ran in the
+                        default pool.
                       type: array
                       maxItems: 65
                       items:
@@ -2767,7 +2776,9 @@ spec:
                       type: string
                       maxLength: 400000
                     retrying:
-                      description: How often instances have failed, so that deleting their Pods renews no retries.
+                      description: >-
+                        How often instances have failed. It is recorded so that deleting their Pods does not
+                        reset their retries.
                       type: array
                       maxItems: 1000
                       items:
@@ -2808,11 +2819,11 @@ spec:
                       type: string
                       maxLength: 64
                     lostAgents:
-                      description: Agents that stopped responding soon after the new template started there.
+                      description: Nodes that stopped responding soon after the new template started there.
                       type: array
                       maxItems: 50
                       items:
-                        description: Name of the agent.
+                        description: Name of the node.
                         type: string
                         maxLength: 253
                       x-kubernetes-list-type: atomic
@@ -2886,8 +2897,8 @@ spec:
                       x-kubernetes-list-type: atomic
                 localVolumes:
                   description: >-
-                    Instances whose volume only one agent can mount. While such an instance has no task, its
-                    room on that agent is held for it.
+                    Instances whose volume only one node can mount. While such an instance has no task, its
+                    capacity on that node is reserved for it.
                   type: object
                   required:
                     - resources
@@ -2902,7 +2913,7 @@ spec:
                         type: string
                         maxLength: 32
                     agents:
-                      description: The first 500 such agents.
+                      description: The first 500 such nodes.
                       type: array
                       maxItems: 500
                       items:
@@ -2912,7 +2923,7 @@ spec:
                           - instances
                         properties:
                           name:
-                            description: Name of the agent.
+                            description: Name of the node.
                             type: string
                             maxLength: 253
                           instances:
@@ -2921,7 +2932,7 @@ spec:
                             maxLength: 400000
                       x-kubernetes-list-type: atomic
                 preemptions:
-                  description: The open preemptions that make room for this job, and the latest finished ones.
+                  description: The open preemptions that free capacity for this job, and the latest finished ones.
                   type: array
                   maxItems: 100
                   items:
@@ -2939,13 +2950,13 @@ spec:
                       - startedAt
                     properties:
                       id:
-                        description: Id of the preemption; the victims carry it as an annotation.
+                        description: Id of the preemption. The evicted Pods carry it as an annotation.
                         type: string
                         maxLength: 253
                       phase:
                         description: >-
                           Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
-                          capacity is kept for the preempting instance.
+                          capacity is reserved for the preempting instance.
                         type: string
                         enum:
                           - Intended
@@ -2967,11 +2978,11 @@ spec:
                         type: string
                         maxLength: 128
                       agent:
-                        description: Agent on which the instance will run.
+                        description: Node on which the instance will run.
                         type: string
                         maxLength: 253
                       victims:
-                        description: Pods that are evicted. They may be on other agents.
+                        description: Pods that are evicted. They may be on other nodes.
                         type: array
                         maxItems: 128
                         items:
@@ -3000,7 +3011,7 @@ spec:
                               maxLength: 253
                         x-kubernetes-list-type: atomic
                       moves:
-                        description: 'Under the rule Move: the tasks that move.'
+                        description: 'For the rule Move: the tasks that are migrated.'
                         type: array
                         maxItems: 8
                         items:
@@ -3018,26 +3029,26 @@ spec:
                             - order
                           properties:
                             pod:
-                              description: 'Pod that moves: namespace/name.'
+                              description: 'Pod that is migrated: namespace/name.'
                               type: string
                               maxLength: 512
                             from:
-                              description: Agent of that Pod.
+                              description: Node of that Pod.
                               type: string
                               maxLength: 253
                             to:
-                              description: Agent on which room is held for its replacement.
+                              description: Node on which capacity is reserved for the replacement Pod.
                               type: string
                               maxLength: 253
                             instance:
                               description: >-
-                                Instance number of the replacement. For a PodSet it only identifies the held
-                                room.
+                                Instance number of the replacement. For a PodSet it only identifies the
+                                reserved capacity.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
                             uid:
-                              description: Uid of the Pod that moves.
+                              description: Uid of the Pod that is migrated.
                               type: string
                               maxLength: 64
                             job:
@@ -3049,12 +3060,12 @@ spec:
                               type: string
                               maxLength: 253
                             generation:
-                              description: Ended tasks of a lower generation are no replacement.
+                              description: An ended task of a lower generation does not count as the replacement.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
                             resources:
-                              description: Capacity that is held for the replacement.
+                              description: Capacity that is reserved for the replacement.
                               type: object
                               maxProperties: 32
                               additionalProperties:
@@ -3062,7 +3073,7 @@ spec:
                                 type: string
                                 maxLength: 32
                             revocable:
-                              description: Revocable capacity that is held for it.
+                              description: Revocable capacity that is reserved for the replacement.
                               type: object
                               maxProperties: 32
                               additionalProperties:
@@ -3070,12 +3081,13 @@ spec:
                                 type: string
                                 maxLength: 32
                             holdEnded:
-                              description: True once that capacity is no longer held.
+                              description: True once that capacity is no longer reserved.
                               type: boolean
                             order:
                               description: >-
-                                StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
-                                first, while all other Pods of its owner are ready. StopFirst: it stops first.
+                                StartFirst: the Pod stops once its replacement is ready. OneByOne: the Pod
+                                stops before it is replaced, but only while all other Pods of its owner are
+                                ready. StopFirst: the Pod stops before it is replaced.
                               type: string
                               enum:
                                 - StartFirst
@@ -3083,11 +3095,11 @@ spec:
                                 - StopFirst
                         x-kubernetes-list-type: atomic
                       readyBy:
-                        description: When a move is abandoned, unless all its tasks are being stopped.
+                        description: When Mezzo abandons a migration, unless all its tasks are being stopped by then.
                         type: string
                         maxLength: 64
                       resources:
-                        description: Capacity that is freed and held.
+                        description: Capacity that is freed and reserved.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -3095,16 +3107,18 @@ spec:
                           type: string
                           maxLength: 32
                       holdEnded:
-                        description: True if a move is still open, but that capacity is no longer held.
+                        description: True if a migration is still open, but its capacity is no longer reserved.
                         type: boolean
                       quotaRole:
                         description: >-
-                          Set if the instance needs the last of a quota. Until the instance is placed, no task
-                          that it could preempt starts in this role or below.
+                          Set if the instance needs the rest of this role's quota. Until the instance is
+                          placed, no task that it could preempt starts in this role or its sub-roles.
                         type: string
                         maxLength: 253
                       graceDeadline:
-                        description: When the grace period ends of the last task that the instance waits for.
+                        description: >-
+                          When the last of the grace periods ends, among the tasks that the instance waits
+                          for.
                         type: string
                         maxLength: 64
                       startedAt:
@@ -3127,7 +3141,7 @@ spec:
                         description: >-
                           VictimStuck if the preemption was abandoned because a victim does not terminate.
                           PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if
-                          a move was abandoned because a task could not be replaced. Otherwise unset.
+                          a migration was abandoned because a task could not be replaced. Otherwise unset.
                         type: string
                         maxLength: 64
                       message:
@@ -3137,8 +3151,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 burst:
                   description: >-
-                    A time in which work that is larger than its role's share keeps its room against the fair
-                    shares of the roles that were ahead.
+                    A temporary excess: a period in which a workload larger than its role's fair share is not
+                    evicted for the fair shares of the roles that had used more.
                   type: object
                   required:
                     - phase
@@ -3149,21 +3163,25 @@ spec:
                     - until
                   properties:
                     phase:
-                      description: 'Gathering: the work waits for other tasks to end. Running: it has started.'
+                      description: >-
+                        Gathering: the workload waits for other tasks to end. Running: the workload has
+                        started.
                       type: string
                       enum:
                         - Gathering
                         - Running
                     role:
-                      description: Role that exceeds its share.
+                      description: Role that exceeds its fair share.
                       type: string
                       maxLength: 253
                     pool:
-                      description: 'Pool of the share. Default: all pools that the work can use.'
+                      description: >-
+                        Pool in which the fair share is exceeded. Default: all pools that the workload can
+                        use.
                       type: string
                       maxLength: 253
                     resources:
-                      description: Resources of the task, or of the minimum of the gang.
+                      description: Resources of the task, or of the gang's minimum number of members.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -3180,14 +3198,14 @@ spec:
                       type: string
                       maxLength: 64
                     until:
-                      description: When the burst ends, unless the work starts or ends before.
+                      description: When the temporary excess ends, unless the workload starts or ends before then.
                       type: string
                       maxLength: 64
                     against:
                       description: >-
-                        Roles that were ahead, and whose fair shares must wait. Each includes its sub-roles,
-                        unless it is a parent of the role with the burst. Others take the room if they find no
-                        other. Default: all roles.
+                        Roles that had used more, and must wait for their fair shares. Each entry includes its
+                        sub-roles, unless it is a parent of the exceeding role. Other roles take the capacity
+                        only if they find no other. Default: all roles.
                       type: array
                       maxItems: 1000
                       items:
@@ -3196,11 +3214,13 @@ spec:
                         maxLength: 255
                       x-kubernetes-list-type: atomic
                     follows:
-                      description: Workload of the same role whose room this one will take over.
+                      description: Workload of the same role whose capacity this workload will take over.
                       type: string
                       maxLength: 1024
                 gathering:
-                  description: Room that is held for large instances or for a gang.
+                  description: >-
+                    Capacity that Mezzo reserves for large pending instances or for a gang, as other tasks
+                    end.
                   type: object
                   required:
                     - phase
@@ -3211,14 +3231,14 @@ spec:
                   properties:
                     phase:
                       description: >-
-                        Gathering: the room grows as other tasks end. Starting: a gang has room for all of
-                        minCount, once the tasks that are being stopped have ended.
+                        Gathering: the reserved capacity grows as other tasks end. Starting: the gang will
+                        have capacity for minCount instances once the tasks that are being stopped have ended.
                       type: string
                       enum:
                         - Gathering
                         - Starting
                     places:
-                      description: Where room is held.
+                      description: The nodes on which capacity is reserved.
                       type: array
                       maxItems: 5000
                       items:
@@ -3228,7 +3248,7 @@ spec:
                           - instances
                         properties:
                           agent:
-                            description: Agent on which room is held.
+                            description: Node on which capacity is reserved.
                             type: string
                             maxLength: 253
                           instances:
@@ -3240,7 +3260,9 @@ spec:
                             type: string
                             maxLength: 253
                           resources:
-                            description: 'Resources that each of these instances needs. Default: those of the record.'
+                            description: >-
+                              Resources that each of these instances needs. Defaults to the resources of the
+                              whole record.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -3257,7 +3279,7 @@ spec:
                         type: string
                         maxLength: 32
                     baseline:
-                      description: Resources that were held when until was set. Growth is measured against them.
+                      description: Resources that were reserved when until was set. Growth is measured against them.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -3265,17 +3287,19 @@ spec:
                         type: string
                         maxLength: 32
                     since:
-                      description: When the places were chosen.
+                      description: When the nodes were chosen.
                       type: string
                       maxLength: 64
                     until:
-                      description: When the places are given up, unless the room has grown or startsBy is set.
+                      description: >-
+                        When Mezzo gives up these nodes, unless the reserved capacity has grown or startsBy is
+                        set.
                       type: string
                       maxLength: 64
                     startsBy:
                       description: >-
-                        When the instances start at the latest, unless more important work takes the room. Set
-                        if all awaited tasks have a limited run time.
+                        Latest start of the instances, unless a more important workload takes the capacity.
+                        Set if all the tasks that they wait for have a limited run time.
                       type: string
                       maxLength: 64
                 preempted:
@@ -3312,7 +3336,7 @@ spec:
                         type: string
                         maxLength: 64
                       number:
-                        description: Counts the evicted Pods of the workload, from 1.
+                        description: Sequence number among the evicted Pods of the workload, from 1.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -3326,8 +3350,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 moves:
                   description: >-
-                    The latest moves of its tasks, including abandoned ones. Such a task does not move again
-                    for an hour.
+                    The latest migrations of the workload's tasks, including abandoned ones. Such a task is
+                    not migrated again for an hour.
                   type: array
                   maxItems: 64
                   items:
@@ -3342,19 +3366,21 @@ spec:
                       - at
                     properties:
                       pod:
-                        description: 'Pod that moves: namespace/name.'
+                        description: 'Pod that is migrated: namespace/name.'
                         type: string
                         maxLength: 512
                       from:
-                        description: Agent of that Pod.
+                        description: Node of that Pod.
                         type: string
                         maxLength: 253
                       to:
-                        description: Agent on which room is held for its replacement.
+                        description: Node on which capacity is reserved for the replacement Pod.
                         type: string
                         maxLength: 253
                       instance:
-                        description: Instance number of the replacement. For a PodSet it only identifies the held room.
+                        description: >-
+                          Instance number of the replacement. For a PodSet it only identifies the reserved
+                          capacity.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -3363,11 +3389,11 @@ spec:
                         type: string
                         maxLength: 253
                       by:
-                        description: 'Job for which the Pod moves: kind/namespace/name.'
+                        description: 'Job for which the Pod is migrated: kind/namespace/name.'
                         type: string
                         maxLength: 512
                       at:
-                        description: When the move began.
+                        description: When the migration began.
                         type: string
                         maxLength: 64
                   x-kubernetes-list-type: atomic
@@ -3389,7 +3415,7 @@ spec:
                         type: string
                         maxLength: 253
                       agent:
-                        description: Agent it ran on.
+                        description: Node it ran on.
                         type: string
                         maxLength: 253
                       at:
@@ -3428,12 +3454,12 @@ spec:
                         - TimedOut
                         - Preempted
                     timeouts:
-                      description: Consecutive time-outs. Each one doubles the back-off.
+                      description: Consecutive timeouts. Each one doubles the back-off.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     retryAt:
-                      description: When the back-off after a time-out ends.
+                      description: When the back-off after a timeout ends.
                       type: string
                       maxLength: 64
                     message:
@@ -3458,8 +3484,8 @@ spec:
                       maxLength: 64
                     position:
                       description: >-
-                        Place of the job in the queue of its role, from 1. Above 10 it is an upper bound: 100,
-                        1000 and so on.
+                        Position of the job in its role's queue, from 1. A position above 10 is rounded up to
+                        100, 1000 and so on.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -3469,7 +3495,7 @@ spec:
                       maxLength: 2048
                     heldBack:
                       description: >-
-                        Agents that cannot run an instance, grouped by the first check that failed and its
+                        Nodes that cannot run an instance, grouped by the first check that failed and its
                         cause.
                       type: array
                       maxItems: 16
@@ -3485,21 +3511,22 @@ spec:
                             maxLength: 64
                           cause:
                             description: >-
-                              What takes the missing resources, unless running tasks do: ForeignPods,
-                              ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.
+                              What occupies the missing resources, if running tasks are not the cause:
+                              ForeignPods, ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or
+                              StuckTerminating.
                             type: string
                             maxLength: 64
                           agents:
-                            description: Number of agents that failed this check.
+                            description: Number of nodes that failed this check.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
                           nearestAgent:
-                            description: Agent with the smallest shortfall.
+                            description: Node with the smallest shortfall.
                             type: string
                             maxLength: 253
                           shortfall:
-                            description: Resources that this agent lacks.
+                            description: Resources that this node lacks.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -3508,7 +3535,7 @@ spec:
                               maxLength: 32
                       x-kubernetes-list-type: atomic
                 drained:
-                  description: Pending instances that a drain left without room, as ranges.
+                  description: Pending instances that a drain left without capacity, as ranges.
                   type: string
                   maxLength: 400000
                 receivers:
@@ -3530,7 +3557,7 @@ spec:
                         type: string
                         maxLength: 64
                       deliveredAt:
-                        description: When it last accepted notices.
+                        description: When it last accepted notifications.
                         type: string
                         maxLength: 64
                       problem:
@@ -3538,7 +3565,7 @@ spec:
                         type: string
                         maxLength: 2048
                       dropped:
-                        description: Notices that it will never get.
+                        description: Notifications that it will never get.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -3546,11 +3573,13 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 notices:
-                  description: Notices about this object. Set only if it, its CronJob or a role has a receiver.
+                  description: >-
+                    Notifications about this object. Set only if the object, its CronJob or a role has a
+                    receiver.
                   type: object
                   properties:
                     unsent:
-                      description: Notices to deliver, oldest first.
+                      description: Notifications to deliver, oldest first.
                       type: array
                       maxItems: 20
                       items:
@@ -3563,7 +3592,7 @@ spec:
                           - to
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -3600,7 +3629,7 @@ spec:
                             x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                     firing:
-                      description: Notices that are repeated for Alertmanager.
+                      description: Notifications that are repeated for Alertmanager.
                       type: array
                       maxItems: 20
                       items:
@@ -3614,7 +3643,7 @@ spec:
                           - endsAt
                         properties:
                           id:
-                            description: Id of the notice, the same in every request.
+                            description: Id of the notification, the same in every request.
                             type: string
                             maxLength: 128
                           event:
@@ -3655,7 +3684,7 @@ spec:
                             maxLength: 64
                       x-kubernetes-list-type: atomic
                     dropped:
-                      description: Notices that were given up, counted once for each receiver.
+                      description: Notifications that were given up, counted once for each receiver.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -3673,7 +3702,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     preemptedAt:
-                      description: When preemptions last became a notice.
+                      description: When preemptions last became a notification.
                       type: string
                       maxLength: 64
                     skipped:
@@ -3682,7 +3711,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     skippedAt:
-                      description: When skipped times last became a notice.
+                      description: When skipped times last became a notification.
                       type: string
                       maxLength: 64
                     blockedSince:
@@ -3694,7 +3723,7 @@ spec:
                       type: string
                       maxLength: 64
                     waitTo:
-                      description: Receivers for which that wait became a notice.
+                      description: Receivers for which that wait became a notification.
                       type: array
                       maxItems: 72
                       items:
@@ -3730,8 +3759,8 @@ spec:
                         properties:
                           used:
                             description: >-
-                              Peak usage of one instance. A peak of memory counts on each day on which its
-                              instance still runs.
+                              Peak usage of one instance. A memory peak counts again on each later day on
+                              which that instance still runs.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -3744,8 +3773,8 @@ spec:
                             maxLength: 32
                           sampled:
                             description: >-
-                              True if no node of an instance counted peaks of memory, so that a short one may
-                              be missing.
+                              True if memory was only sampled, because no node of an instance recorded peaks.
+                              A short peak may then be missing.
                             type: boolean
                       x-kubernetes-list-type: atomic
                     starts:
@@ -3795,8 +3824,9 @@ spec:
                         maxLength: 32
                     confidence:
                       description: >-
-                        How sure the suggestion is: Low before a day has been measured, Medium before a week,
-                        and then High. It stays Medium where High would lower memory that was only sampled.
+                        Reliability of the suggestion: Low with less than a day of measurements, Medium with
+                        less than a week, and then High. It stays Medium if a High suggestion would lower
+                        memory that was only sampled.
                       type: string
                       enum:
                         - Low
@@ -3817,13 +3847,13 @@ spec:
                         type: string
                         maxLength: 32
                 role:
-                  description: Role of new tasks, if the spec names * and the namespace has a role.
+                  description: Role of new tasks, if the spec has the role * and the namespace has a role.
                   type: string
                   maxLength: 253
                 allowance:
                   description: >-
-                    What it may still run in the role *, after its namespace got a role. Tasks beyond this
-                    start in that role.
+                    Capacity that the workload may keep in the default role *, after its namespace was given a
+                    role. Further tasks start in the namespace's role.
                   type: object
                   required:
                     - since
@@ -3834,12 +3864,14 @@ spec:
                       type: string
                       maxLength: 64
                     tasks:
-                      description: Maximum number of tasks. It is 0 for work that did not run before.
+                      description: >-
+                        Maximum number of tasks. It is 0 for a workload that did not run before the namespace
+                        got its role.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     perAgent:
-                      description: True if it may run one task on each agent instead.
+                      description: True if the workload may instead run one task on each node.
                       type: boolean
                     resources:
                       description: Maximum resources of one task.
@@ -3850,7 +3882,7 @@ spec:
                         type: string
                         maxLength: 32
                     tier:
-                      description: The highest tier.
+                      description: Highest tier that these tasks may have.
                       type: string
                       enum:
                         - production

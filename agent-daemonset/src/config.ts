@@ -119,22 +119,22 @@ const FLAGS = {
   'executor-advertise': {
     type: text('HOST'),
     fallback: '--executor-host',
-    help: "Host or host:port at which this node's Pods reach the executor API. It must stay valid when the agent's Pod is replaced.",
+    help: "Host or host:port at which this node's Pods reach the executor API. It must stay valid when the node agent's Pod is replaced.",
   },
 
   'lending-file': {
     type: ABSOLUTE_PATH,
-    help: 'File in which the actuator reports whether CPU may be lent. Nothing is lent while the file is missing or stale.',
+    help: 'File in which the actuator reports whether CPU may be oversubscribed. Nothing is oversubscribed while the file is missing or stale.',
   },
   'warmup-samples': {
     type: integer(1, 60),
     default: ESTIMATOR.warmupSamples,
-    help: 'Samples to take before any CPU is lent.',
+    help: 'Samples to take before any CPU is oversubscribed.',
   },
   sigmas: {
     type: integer(0, 10),
     default: ESTIMATOR.sigmas,
-    help: "Headroom for a rise in the owners' CPU usage, in standard deviations of earlier rises.",
+    help: 'Headroom for a rise in the CPU usage of non-revocable Pods, in standard deviations of earlier rises.',
   },
   'room-percent': {
     type: PERCENT,
@@ -149,42 +149,42 @@ const FLAGS = {
   'reserve-percent': {
     type: PERCENT,
     default: ESTIMATOR.reservePercent,
-    help: 'Percentage of the CPUs that is never lent.',
+    help: 'Percentage of the CPUs that is never oversubscribed.',
   },
   'max-revocable-percent': {
     type: PERCENT,
     default: ESTIMATOR.maxPercent,
-    help: 'Maximum percentage of the CPUs that is lent. 0 turns lending off.',
+    help: 'Maximum percentage of the CPUs that revocable Pods may use. 0 turns oversubscription off.',
   },
   'grow-percent': {
     type: integer(1, 100),
     default: ESTIMATOR.growPercent,
-    help: 'How much the lent amount grows in one step, in percent of the CPUs.',
+    help: 'How much the revocable capacity grows in one step, in percent of the CPUs.',
   },
   'calm-samples': {
     type: integer(1, 1000),
     default: ESTIMATOR.calmSamples,
-    help: 'Number of samples that must show spare capacity before the lent amount grows by one step.',
+    help: 'Number of samples that must show idle capacity before the revocable capacity grows by one step.',
   },
   'lend-guaranteed': {
     type: BOOLEAN,
     default: ESTIMATOR.lendGuaranteed,
-    help: 'Lend the unused CPU of Guaranteed Pods. CPUs that the static CPU manager pins are never lent.',
+    help: 'Oversubscribe the unused CPU of Guaranteed Pods. CPUs that the static CPU manager pins are never oversubscribed.',
   },
   'lend-memory': {
     type: BOOLEAN,
     default: false,
-    help: 'Lend memory too, if the Agent object allows it (spec.overcommit.revocableMemory).',
+    help: 'Oversubscribe memory too, if the Agent object allows it (spec.overcommit.revocableMemory).',
   },
   'memory-margin-percent': {
     type: integer(0, 1000),
     default: MEMORY.marginPercent,
-    help: "Margin above the owners' peak memory usage, in percent of that peak.",
+    help: 'Margin above the peak memory usage of non-revocable Pods, in percent of that peak.',
   },
   'memory-reserve-percent': {
     type: PERCENT,
     default: MEMORY.reservePercent,
-    help: 'Percentage of the memory that stays available even if all lent memory is in use.',
+    help: 'Percentage of the memory that stays available even if all revocable memory is in use.',
   },
 } as const;
 
@@ -192,7 +192,7 @@ export const AGENT_COMMAND: Command<typeof FLAGS> = {
   ...NODE_COMMAND,
   name: 'mezzo-agent',
   description:
-    'Reports the hardware and usage of a node, and estimates how much of it can be lent.',
+    'Reports the hardware and usage of a node, and estimates how much of it can be oversubscribed.',
   flags: FLAGS,
 };
 

@@ -120,7 +120,7 @@ const activate: CommandEntry['run'] = async (call) => {
 export const AGENT_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'agent list',
-    does: 'lists agents with their capacity and allocated resources',
+    does: 'lists nodes with their capacity and allocated resources',
     ...listing([], async ({ cluster, options }) => {
       const objects = await cluster.list<AgentObject>(AGENTS, ...inScope(options));
       const windows = await cluster.list<WindowObject>(WINDOWS);
@@ -129,7 +129,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'agent freeze <agent>',
-    does: 'stops new tasks from starting on the agent; running tasks continue (spec.freeze)',
+    does: 'stops new tasks from starting on the node; running tasks continue (spec.freeze)',
     options: [MESSAGE_OPTION],
     run: async (call) => {
       const name = withoutKind('Agent', call.args[0] ?? '');
@@ -139,7 +139,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'agent drain <agent>',
-    does: 'moves the tasks of jobs and frameworks off the agent (creates a MaintenanceWindow); for other Pods use kubectl drain',
+    does: 'moves the tasks of jobs and frameworks off the node (creates a MaintenanceWindow); for other Pods use kubectl drain',
     options: [
       ['--force', 'drain even if service jobs drop below sla.minAvailable'],
       MESSAGE_OPTION,
@@ -159,7 +159,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'agent activate <agent>',
-    does: 'ends a drain and a freeze, also those from the console; planned maintenance stays',
+    does: 'ends a drain and a freeze of the node, including those started in the console; planned maintenance stays',
     options: [MESSAGE_OPTION],
     run: activate,
   },

@@ -24,7 +24,7 @@ export const GROUPS: { readonly [word: string]: string } = {
   'job set': 'changes a part of the template of a job',
   task: 'tasks of jobs',
   cron: 'cron jobs',
-  stage: 'environments that override some services of a base',
+  stage: 'preview environments that override some services of a base',
   role: 'the tree of roles',
   quota: 'limits and guarantees',
   agent: 'nodes managed by Mezzo',

@@ -41,7 +41,7 @@ export const FRAMEWORK_COMMANDS: readonly CommandEntry[] = [
   BUILD_DRIVER_COMMAND,
   {
     usage: 'offers',
-    does: 'shows the resources in outstanding offers, by agent',
+    does: 'shows the resources in outstanding offers, by node',
     ...listing([], async ({ cluster, options }) => {
       const agents = await cluster.list<AgentObject>('agents.mezzo.dev', ...inScope(options));
       const offered = agents.filter(({ status }) =>

@@ -27,7 +27,7 @@ export const SUMMARIES: { readonly [word: string]: string } = {
   doctor: 'what needs attention in an installed Mezzo',
   usage: 'resource hours of each role, for charging',
   'check-rollback': 'what a rollback of Mezzo itself would harm',
-  offers: 'outstanding offers, by agent',
+  offers: 'outstanding offers, by node',
   up: 'starts a local cluster with Mezzo and example jobs',
   status: 'shows the status of the local cluster',
   down: 'removes the local cluster',

@@ -231,7 +231,7 @@ const unlimitedNote = ({ status }: RoleObject): string =>
 export const ROLE_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'role tree',
-    does: 'roles with their allocation, usage, limits and entitlement, also in each pool',
+    does: 'roles with their allocation, usage, limits and fair share, also in each pool',
     isDefault: true,
     ...listing(OPERATOR_OPTIONS, async (call) => {
       const { cluster, options, style } = call;

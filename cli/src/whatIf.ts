@@ -124,7 +124,7 @@ async function askAlone(manifest: AskedManifest, askIn: AskIn): Promise<Answers>
 export const WHAT_IF_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'what-if',
-    does: 'whether the jobs, Deployments and other workloads of a manifest would run now, where, which tasks they would preempt, and which resources are lacking; or which tasks reclaim would stop',
+    does: 'whether the jobs, Deployments and other workloads of a manifest would run now, where, which tasks they would preempt, and which resources are lacking; or which tasks reclaim would evict',
     options: [...FILE_OPTIONS, ...RECLAIM_OPTIONS, ...OPERATOR_OPTIONS],
     run: (call) =>
       (call.options['reclaim'] ?? call.options['role']) === undefined

@@ -6,7 +6,7 @@ import { type Column, formatTable } from './table.ts';
 export const RECLAIM_OPTIONS: readonly OptionEntry[] = [
   [
     '--reclaim <policy>',
-    'instead of -f: list the tasks that Guarantee or FairShare would stop for the waiting jobs',
+    'instead of -f: list the tasks that Guarantee or FairShare would evict for the pending jobs',
   ],
   [
     '--role <path>',

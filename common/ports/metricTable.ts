@@ -28,7 +28,7 @@ export const OPERATOR_METRICS = {
   mezzo_oldest_offer_age_seconds: gauge('Age of the oldest unanswered offer.', NONE),
   mezzo_offer_rescinds_total: counter('Offers rescinded, by reason.', ['reason']),
   mezzo_framework_backoffs_total: counter(
-    'Back-offs of frameworks that let offers expire. In one, it gets offers only while nobody else wants room.',
+    'Back-offs of frameworks that let offers expire. During a back-off, the framework gets offers only if no other workload wants the capacity.',
     ['framework'],
   ),
   mezzo_connected_frameworks: gauge('Frameworks with an open stream.', NONE),
@@ -38,7 +38,7 @@ export const OPERATOR_METRICS = {
   ),
   mezzo_launches_total: counter('Task Pods by outcome of their creation.', ['outcome']),
   mezzo_task_assigned_seconds: histogram(
-    'Time from when a job instance could start until it was assigned an agent.',
+    'Time from when a job instance could start until it was assigned a node.',
     ['tier'],
   ),
   mezzo_task_running_seconds: histogram(
@@ -46,7 +46,7 @@ export const OPERATOR_METRICS = {
     ['tier'],
   ),
   mezzo_pod_release_seconds: histogram(
-    'Time from the choice of an agent for a gated Pod until its gate was removed.',
+    'Time from the choice of a node for a gated Pod until its gate was removed.',
     [],
   ),
   mezzo_gated_pods_deleted_total: counter(
@@ -54,7 +54,7 @@ export const OPERATOR_METRICS = {
     ['owner_kind'],
   ),
   mezzo_gate_probes_total: counter(
-    'Dry runs of a Pod by which the leader tests the gate, by result: gated, failed, or inconclusive if the Pod was refused for another reason.',
+    'Dry runs with which the leader tests the gate, by result: gated, failed, or inconclusive if the test Pod was refused for another reason.',
     ['result'],
   ),
   mezzo_certificate_expiry_timestamp_seconds: gauge(
@@ -62,26 +62,29 @@ export const OPERATOR_METRICS = {
     ['server'],
   ),
   mezzo_notices_total: counter(
-    'Notices, once per receiver, by outcome: delivered, dropped, or cancelled because the receiver was removed.',
+    'Notifications, once per receiver, by outcome: delivered, dropped, or cancelled because the receiver was removed.',
     ['event', 'outcome'],
   ),
   mezzo_notice_attempts_total: counter(
-    'Attempts to post notices to a receiver, by outcome: ok or error.',
+    'Attempts to post notifications to a receiver, by outcome: ok or error.',
     ['format', 'outcome'],
   ),
   mezzo_kube_scheduler_preemptions_total: counter(
-    'Pods that kube-scheduler preempted for a Pod that Mezzo had released.',
+    'Pods that kube-scheduler preempted for a Pod that Mezzo had admitted.',
     [],
   ),
   mezzo_preemptions_total: counter('Preemptions by phase reached.', ['phase']),
-  mezzo_moves_total: counter('Moves by phase reached, one for each waiting instance.', ['phase']),
+  mezzo_moves_total: counter(
+    'Migrations by phase reached, counted once for each pending instance.',
+    ['phase'],
+  ),
   mezzo_node_refusals_total: counter('Pods a kubelet refused to admit, by reason.', ['reason']),
   mezzo_illegal_transitions_total: counter('Illegal task transitions; each is a bug.', [
     'from',
     'to',
   ]),
   mezzo_ledger_drift_total: counter(
-    'Differences found between the ledger and the Pods; each is a bug.',
+    "Differences found between the operator's own accounting and the Pods; each is a bug.",
     NONE,
   ),
   mezzo_journal_lost_entries_total: counter(
@@ -113,7 +116,7 @@ export const OPERATOR_METRICS = {
   ),
   mezzo_failing_objects: gauge('Objects whose last reconciliation failed.', ['controller']),
   mezzo_kube_requests_total: counter(
-    'Requests to the API server by verb, resource and code. A watch that the operator ends, as after five quiet minutes, has the code cancelled.',
+    'Requests to the API server by verb, resource and code. If the operator ends a watch, for example after five quiet minutes, the code is cancelled.',
     ['verb', 'resource', 'code'],
   ),
   mezzo_kube_request_duration_seconds: histogram(
@@ -138,13 +141,16 @@ export const OPERATOR_METRICS = {
   mezzo_guaranteed_resource_units: gauge('Other resources guaranteed to all roles together.', [
     'resource',
   ]),
-  mezzo_live_capacity_cpu_cores: gauge('Allocatable CPU of the agents that back guarantees.', NONE),
+  mezzo_live_capacity_cpu_cores: gauge(
+    'Allocatable CPU of the nodes that count towards guarantees.',
+    NONE,
+  ),
   mezzo_live_capacity_memory_bytes: gauge(
-    'Allocatable memory of the agents that back guarantees.',
+    'Allocatable memory of the nodes that count towards guarantees.',
     NONE,
   ),
   mezzo_live_capacity_resource_units: gauge(
-    'Other allocatable resources of the agents that back guarantees.',
+    'Other allocatable resources of the nodes that count towards guarantees.',
     ['resource'],
   ),
   mezzo_pending_tasks: gauge(
@@ -152,7 +158,7 @@ export const OPERATOR_METRICS = {
     ['role', 'tier'],
   ),
   mezzo_pending_oldest_seconds: gauge(
-    'Longest current waiting time of any such job, task or Pod.',
+    'Longest current waiting time of any pending job instance, requested framework task or gated Pod.',
     ['role', 'tier'],
   ),
   mezzo_refused_pods: gauge('Pods that stay gated because of a fault, such as an unknown role.', [
@@ -167,13 +173,13 @@ export const OPERATOR_METRICS = {
     'Deleted task Pods that a finalizer has held for over ten minutes.',
     NONE,
   ),
-  mezzo_silent_agents: gauge('Agents whose node agent reports nothing, or no usage.', NONE),
+  mezzo_silent_agents: gauge('Nodes whose node agent reports nothing, or reports no usage.', NONE),
   mezzo_rejecting_agents: gauge(
-    'Agents whose devices are paused, since their kubelet has rejected several Pods in a row.',
+    'Nodes whose devices are quarantined, because their kubelet has rejected several Pods in a row.',
     NONE,
   ),
   mezzo_suspect_agents: gauge(
-    'Agents that get no new tasks, since their node agent has just stopped reporting.',
+    'Nodes that get no new tasks, because their node agent has just stopped reporting.',
     NONE,
   ),
 
@@ -193,7 +199,7 @@ export const OPERATOR_METRICS = {
     'resource',
   ]),
   mezzo_role_used_cpu_cores: gauge(
-    'CPU used by the tasks of a role, as measured by the agents.',
+    'CPU used by the tasks of a role, as measured by the node agents.',
     ROLE,
   ),
   mezzo_role_used_memory_bytes: gauge('Working set of the tasks of a role.', ROLE),
@@ -222,27 +228,27 @@ export const OPERATOR_METRICS = {
     [...ROLE, 'resource'],
   ),
   mezzo_role_entitlement_cpu_cores: gauge(
-    'CPU to which a role and its sub-roles are entitled; only the leader reports it.',
+    'Fair share of CPU of a role and its sub-roles; only the leader reports it.',
     ROLE,
   ),
   mezzo_role_entitlement_memory_bytes: gauge(
-    'Memory to which a role and its sub-roles are entitled; only the leader reports it.',
+    'Fair share of memory of a role and its sub-roles; only the leader reports it.',
     ROLE,
   ),
   mezzo_role_entitlement_resource_units: gauge(
-    'Amount of another resource to which a role and its sub-roles are entitled; only the leader reports it.',
+    'Fair share of other resources of a role and its sub-roles; only the leader reports it.',
     [...ROLE, 'resource'],
   ),
   mezzo_role_borrowed_cpu_cores: gauge(
-    'CPU that a role and its sub-roles hold beyond their entitlement; only the leader reports it.',
+    'CPU that a role and its sub-roles hold beyond their fair share; only the leader reports it.',
     ROLE,
   ),
   mezzo_role_borrowed_memory_bytes: gauge(
-    'Memory that a role and its sub-roles hold beyond their entitlement; only the leader reports it.',
+    'Memory that a role and its sub-roles hold beyond their fair share; only the leader reports it.',
     ROLE,
   ),
   mezzo_role_borrowed_resource_units: gauge(
-    'Amount of another resource that a role and its sub-roles hold beyond their entitlement; only the leader reports it.',
+    'Amount of another resource that a role and its sub-roles hold beyond their fair share; only the leader reports it.',
     [...ROLE, 'resource'],
   ),
   mezzo_role_limit_cpu_cores: gauge('CPU limit of a role; absent where there is none.', ROLE),
@@ -265,15 +271,15 @@ export const OPERATOR_METRICS = {
     ROLE,
   ),
   mezzo_role_past_use_ratio: gauge(
-    "A role's average part of what its parent divides in a pool; absent without a half-life.",
+    "Usage history: the average fraction of its parent's resources that a role has held in a pool; absent without a half-life.",
     [...ROLE, 'pool'],
   ),
   mezzo_role_past_due_ratio: gauge(
-    'The part that is due to it by weight, among the siblings with recent demand.',
+    "Fraction of its parent's resources in a pool that is due to a role by its weight, among the siblings with recent demand.",
     [...ROLE, 'pool'],
   ),
   mezzo_role_weight_factor_ratio: gauge(
-    'The number by which past use multiplies its weight in the pool.',
+    'Weight multiplier: the number by which the usage history of a role multiplies its weight in a pool.',
     [...ROLE, 'pool'],
   ),
   mezzo_role_saves_cpu_cores: gauge(
@@ -329,38 +335,44 @@ export const OPERATOR_METRICS = {
   ),
 
   mezzo_agent_capacity_cpu_cores: gauge(
-    'Allocatable CPU of an agent; 0 while its node is not ready.',
+    'Allocatable CPU of a node; 0 while the node is not ready.',
     AGENT,
   ),
   mezzo_agent_capacity_memory_bytes: gauge(
-    'Allocatable memory of an agent; 0 while its node is not ready.',
+    'Allocatable memory of a node; 0 while the node is not ready.',
     AGENT,
   ),
   mezzo_agent_capacity_resource_units: gauge(
-    'Other allocatable resources of an agent; 0 while its node is not ready.',
+    'Other allocatable resources of a node; 0 while the node is not ready.',
     [...AGENT, 'resource'],
   ),
-  mezzo_agent_allocated_cpu_cores: gauge('CPU of the live tasks on an agent.', AGENT),
-  mezzo_agent_allocated_memory_bytes: gauge('Memory of the live tasks on an agent.', AGENT),
-  mezzo_agent_allocated_resource_units: gauge('Other resources of the live tasks on an agent.', [
+  mezzo_agent_allocated_cpu_cores: gauge('CPU of the live tasks on a node.', AGENT),
+  mezzo_agent_allocated_memory_bytes: gauge('Memory of the live tasks on a node.', AGENT),
+  mezzo_agent_allocated_resource_units: gauge('Other resources of the live tasks on a node.', [
     ...AGENT,
     'resource',
   ]),
-  mezzo_agent_used_cpu_cores: gauge('CPU used by the tasks on an agent.', AGENT),
-  mezzo_agent_used_memory_bytes: gauge('Working set of the tasks on an agent.', AGENT),
+  mezzo_agent_used_cpu_cores: gauge('CPU used by the tasks on a node.', AGENT),
+  mezzo_agent_used_memory_bytes: gauge('Working set of the tasks on a node.', AGENT),
   mezzo_agent_unmeasured_cpu_cores: gauge(
-    'CPU, revocable or not, of the tasks on an agent whose usage is unknown.',
+    'CPU, revocable or not, of the tasks on a node whose usage is unknown.',
     AGENT,
   ),
   mezzo_agent_unmeasured_memory_bytes: gauge(
-    'Memory, revocable or not, of the tasks on an agent whose usage is unknown.',
+    'Memory, revocable or not, of the tasks on a node whose usage is unknown.',
     AGENT,
   ),
-  mezzo_agent_revocable_cpu_cores: gauge('Revocable CPU an agent lends.', AGENT),
-  mezzo_agent_revocable_memory_bytes: gauge('Revocable memory an agent lends.', AGENT),
+  mezzo_agent_revocable_cpu_cores: gauge(
+    'CPU that a node makes available to revocable tasks.',
+    AGENT,
+  ),
+  mezzo_agent_revocable_memory_bytes: gauge(
+    'Memory that a node makes available to revocable tasks.',
+    AGENT,
+  ),
 
   mezzo_pool_live_capacity_units: gauge(
-    'Allocatable resources of the agents of a pool that back guarantees.',
+    'Allocatable resources of the nodes of a pool that count towards guarantees.',
     POOL,
   ),
   mezzo_pool_allocated_units: gauge('Resources of the live tasks in a pool.', POOL),
@@ -374,11 +386,11 @@ export const OPERATOR_METRICS = {
     ROLE_IN_POOL,
   ),
   mezzo_pool_role_entitlement_units: gauge(
-    'The part of a pool that is due to a role and its sub-roles.',
+    'Fair share of a role and its sub-roles in a pool.',
     ROLE_IN_POOL,
   ),
   mezzo_pool_role_borrowed_units: gauge(
-    'Resources of a pool that they hold beyond the entitlement.',
+    'Resources of a pool that a role and its sub-roles hold beyond their fair share.',
     ROLE_IN_POOL,
   ),
   mezzo_pool_role_guaranteed_units: gauge(
@@ -398,7 +410,7 @@ export const OPERATOR_METRICS = {
     ['pool', 'role'],
   ),
   mezzo_pool_role_owed_tasks: gauge(
-    "Such tasks of a role and its sub-roles that fit in the role's guarantee for the pool.",
+    "Pending tasks of a role and its sub-roles that could run in a pool, and that fit in the role's guarantee for that pool. Tasks count as in mezzo_pool_role_pending_tasks.",
     ['pool', 'role'],
   ),
 } as const satisfies { readonly [name: string]: MetricEntry };

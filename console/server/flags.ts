@@ -67,7 +67,7 @@ const FLAGS = {
   },
   'read-only': {
     type: SWITCH,
-    help: "Disable all changes, and the commands and files of tasks, whatever a user's permissions are.",
+    help: "Disable all changes, and also running commands in tasks and reading their files, whatever a user's permissions are.",
   },
   'login-code-file': {
     type: PATH,

@@ -182,7 +182,7 @@ const FLAGS = {
   },
   'cluster-picks-user': {
     type: SWITCH,
-    help: 'Set no user for tasks that name none, because admission assigns one, as on OpenShift. Otherwise they run as 65534.',
+    help: 'Set no user ID for tasks that specify none, because the cluster assigns one, as OpenShift does. Without this flag, such tasks run as 65534.',
   },
   'runner-volume': {
     type: oneOf('KIND', ['copy', 'image'] as const),
@@ -203,7 +203,7 @@ const FLAGS = {
   },
   'gangs-of': {
     type: someOf('KIND', GANG_OWNER_KINDS),
-    help: 'Kinds whose admitted Pods start as gangs, separated by commas. RayCluster covers RayJobs.',
+    help: 'Kinds whose managed Pods start as gangs, separated by commas. RayCluster covers RayJobs.',
   },
   'device-resources': {
     type: RESOURCES_BY_CLASS,
@@ -215,17 +215,17 @@ const FLAGS = {
   },
   'topology-levels': {
     type: LABEL_KEYS,
-    help: 'Node labels by which the members of a gang, and tasks with devices, are kept close together, the widest first, separated by commas.',
+    help: 'Node labels of the topology levels, separated by commas, the widest level first. Mezzo keeps the members of a gang, and tasks with devices, close together by these labels.',
   },
   'retention-seconds': {
     type: integer(0, DAY),
     default: 120,
-    help: 'How long the Pod of an ended task is kept. Some stay longer: see --kept-pods.',
+    help: 'How long the Pod of an ended task is retained. Some Pods stay longer: see --kept-pods.',
   },
   'kept-pods': {
     type: integer(0, 10_000),
     fallback: '1000; 0 if --retention-seconds is below 120',
-    help: 'Maximum number of ended Pods in the cluster that stay for their logs.',
+    help: 'Maximum number of ended Pods in the cluster that are retained for their logs.',
   },
   'log-url': {
     type: text('URL'),
@@ -253,7 +253,7 @@ const FLAGS = {
   },
   'notice-webhooks': {
     type: list('URL'),
-    help: 'URLs that jobs and roles may name in spec.notify, including their subpaths.',
+    help: 'URLs to which jobs and roles may send notifications (spec.notify), including their subpaths.',
   },
   ...STAGE_FLAGS,
   ...PLACEHOLDER_FLAGS,

@@ -9,7 +9,7 @@ const INTRODUCTION = `# mezzo doctor
 \`mezzo doctor\` reads the cluster, changes nothing, and prints only what needs attention:
 
 \`\`\`text
-serious UnknownRole: Namespaces name a role that they cannot use. If they are admitted, their new Pods stay gated.
+serious UnknownRole: Namespaces set a role that they cannot use. If they are managed, their new Pods stay gated.
   - lab: no Role has the path reserch
   Remedy: Correct \`mezzo.dev/role\` of the namespace, or create or correct the Role.
     $ kubectl annotate namespace lab --overwrite mezzo.dev/role=research
@@ -21,19 +21,21 @@ serious UnknownRole: Namespaces name a role that they cannot use. If they are ad
 | warning | probably a mistake | 0 |
 | advice | a [default to close](../../SECURITY.md#before-you-install-it-on-a-shared-cluster) if the teams do not trust each other | 0 |
 
-A finding shows three cases; \`-o wide\` and \`-o json\` have all. Run the printed \`helm\` commands in a checkout of the installed version.
+A finding lists at most three of the affected objects; \`-o wide\` and \`-o json\` list all. Run the printed \`helm\` commands in a checkout of the installed version.
 
 The command lists Pods, Deployments, StatefulSets, events, [signs of an autoscaler](other-programs.md#node-autoscalers), RBAC rules, admission policies and Mezzo's objects in the whole cluster, and [calls the operator](../concepts/access.md). It reads no Secret.
-It expects the CRDs, policies and gate that the installed release lists in the annotation \`mezzo.dev/contents\` of the operator's ClusterRoleBinding and FlowSchema. The releases up to 0.5.0 have no such list, so there it misses a deleted policy unless that is one of the main ones.
-If a permission is missing or the operator is down, it names the checks that could not run, and exits with 1 if one of them is serious.`;
+It expects the CRDs, policies and gate that the installed release lists in the annotation \`mezzo.dev/contents\` of the operator's ClusterRoleBinding and FlowSchema. If the installed release has no such annotation (0.5.0 or older), the command notices a deleted policy only if it is one of the main policies.
 
-const ADMISSION = `## Before you admit a namespace
+If a permission is missing or the operator is down, the command lists the checks that could not run. It exits with 1 if one of those checks is serious.`;
 
-\`mezzo doctor --admit NAMESPACE…\` shows what the label \`mezzo.dev/admit=true\` would do. It counts the evictable Pods of each owner, [spare and essential](../concepts/essential.md), and lists the Pods that would be
-stopped now: in these namespaces, or elsewhere for their pending Pods.
+const ADMISSION = `## Before you make a namespace managed
 
-The operator makes this prediction with the rules by which it preempts, so it must be running. It assumes that all delays are over. It does not know what frameworks without a REQUEST want,
-or which evictions a webhook will refuse. Pending Pods of other namespaces count only if those are admitted. So name all namespaces that you will label, and set their other labels first.`;
+\`mezzo doctor --admit NAMESPACE…\` shows what the label \`mezzo.dev/admit=true\` would do. For each owner, it counts the Pods that Mezzo could evict. It shows separately how many of them
+are [protected](../concepts/essential.md), which the output calls essential, and how many are not, which it calls spare. It also lists the Pods that would be evicted now. These can be Pods of
+the namespaces that you name, or Pods elsewhere that would be evicted for the pending Pods of those namespaces.
+
+The operator makes this prediction with the rules by which it preempts, so the operator must be running. The prediction assumes that all delays are over. It cannot know what a framework wants that sends no REQUEST,
+or which evictions a webhook will refuse. Pending Pods of other namespaces count only if those namespaces are managed. So name all namespaces that you will label, and set their other labels first.`;
 
 const USERS = `In these checks, an administrator is a subject that is bound to the permission \`admit\` on \`podsets.mezzo.dev\`. Users are all other people and groups in RBAC bindings,
 and the service accounts of namespaces that have a role. Permissions from outside RBAC, such as a cloud's IAM, are not seen.`;

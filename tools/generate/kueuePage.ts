@@ -2,9 +2,10 @@ import { KUEUE_RULES, type KueueRule, type Place } from '../../common/schema/kue
 import { code, generatedMark, pageOf } from './markdown.ts';
 
 const INTRODUCTION = `This page covers the labels, annotations and defaults of Kueue 0.19. It applies in namespaces with the annotation \`mezzo.dev/queues\`, which
-[the move from Kueue](../guide/from-kueue.md) sets. Elsewhere Mezzo leaves these keys to Kueue and reports none, but still reads Pod groups and the topology of gangs.
+[the move from Kueue](../guide/from-kueue.md) sets. In other namespaces, Mezzo leaves these keys to Kueue and reports none of them.
+It still reads Pod groups and the topology requests of gangs in any managed namespace.
 
-What Mezzo does not honour, it reports. A report does not hold the Pods back.
+If Mezzo does not honour a setting, it reports that setting. The report does not delay the Pods. You find it in three places:
 
 | where | what |
 |---|---|
@@ -12,8 +13,17 @@ What Mezzo does not honour, it reports. A report does not hold the Pods back.
 | its PodSet, while Pods wait | the condition \`SettingsHonoured: False\` |
 | \`mezzo doctor\` | the check \`KueueSettingIgnored\`, also for suspended and running objects |
 
-Mezzo watches the owners of waiting Pods. A new label applies to the Pods that have not started. While a member of a gang runs, its other members keep the gang's role, priority and size.
-A Job whose first Pods started outside a gang goes on Pod by Pod. A new or lower limit on run time does not stop the Pods that were admitted before it.`;
+Mezzo also does two things in Kueue's place that change your Jobs and [training jobs](../guide/training.md). It resumes a job that you create with a queue label and
+\`suspend: true\`. When a job has used up its \`max-exec-time-seconds\`, Mezzo fails it if it is a Job, and suspends it if it is a training job.
+
+## If you change a label
+
+If you change a label on the owner of pending Pods, such as their Job, the change applies to the Pods that have not started. Mezzo does not watch TrainJobs and
+RayJobs, so a change to one of them arrives [after a short delay](../guide/training.md). There are three exceptions:
+
+- While one member of a gang runs, the other members keep the gang's role, priority and size.
+- If the first Pods of a Job did not start as a gang, its other Pods also start one by one.
+- If you add or lower a limit on run time, Mezzo does not stop the Pods that it admitted before the change.`;
 
 const PLACES: Readonly<Record<Place, string>> = {
   label: 'label',
@@ -43,7 +53,7 @@ export const kueuePage = (): string =>
     '',
     '## Labels and annotations',
     '',
-    'A key in the wrong place is reported too.',
+    'The column "place" says where Mezzo reads the key. If the key is in another place, Mezzo reports it.',
     '',
     '| `kueue.x-k8s.io/` | place | with Mezzo |',
     '|---|---|---|',

@@ -52,7 +52,7 @@ export const OUTLINES: { readonly [page: string]: Outline } = {
   },
   framework: {
     reading: {
-      note: 'Mezzo creates a Framework when its scheduler subscribes, unless you have [applied one](framework-settings.md).',
+      note: 'Mezzo creates a Framework when its scheduler subscribes, unless you have [created the Framework yourself](framework-settings.md).',
       commands: 'kubectl get mfw -A\nmezzo framework why spark',
     },
     usual: [

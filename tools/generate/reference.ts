@@ -79,7 +79,8 @@ export function referenceIndex(entries: readonly KindEntry[]): string {
     GENERATED,
     '',
     'To begin, you need five kinds. [Role](role.md) and [Quota](quota.md) divide the cluster. [ServiceJob](servicejob.md), [AdhocJob](adhocjob.md) and',
-    '[CronJob](cronjob.md) run work on it. Each page starts with an example and the usual fields.',
+    '[CronJob](cronjob.md) run workloads on it. Each page starts with an example and the usual fields.',
+    'Some fields are named after terms of Apache Mesos: for example, an `agent` is a node. [The glossary](glossary.md) explains these names.',
     '',
     '| kind | short name | scope | purpose |',
     '|---|---|---|---|',
@@ -91,7 +92,7 @@ export function referenceIndex(entries: readonly KindEntry[]): string {
     '',
     'Several kinds have [the template of a task](tasktemplate.md) and [other fields](common.md) in common.',
     '',
-    'Other pages: [the command `mezzo`](mezzo.md), [flags of the programs](flags.md), [metrics](metrics.md), [reasons](reasons.md), [the checks of `doctor`](doctor.md), [known limits](limits.md). The [manual](../README.md) lists all.',
+    'Other pages: [the command `mezzo`](mezzo.md), [flags of the programs](flags.md), [metrics](metrics.md), [labels and annotations](labels.md), [timeouts and defaults](timeouts.md), [reasons](reasons.md), [the checks of `doctor`](doctor.md), [known limits](limits.md). The [manual](../README.md) lists all pages.',
     '',
   ].join('\n');
 }
@@ -122,7 +123,7 @@ function bookkeepingSection(page: string, rows: readonly FieldRow[]): string[] {
   return [
     '## Bookkeeping',
     '',
-    'Mezzo keeps these status fields for itself, and you can ignore them. `kubectl explain` shows their parts.',
+    'Mezzo keeps these status fields for itself, and you can ignore them. `kubectl explain` shows their subfields.',
     '',
     ...rows
       .filter(({ path }) => bookkeeping.includes(path))
@@ -151,7 +152,7 @@ function ruleList(rules: readonly Rule[]): string[] {
   }
   if (found.size === 0) return [];
   return [
-    'The API server refuses an object that breaks one of these.',
+    'The API server refuses an object that breaks one of these rules.',
     '',
     ...[...found].map(([message, paths]) => `- ${paths.join(', ')}: ${message}.`),
     '',

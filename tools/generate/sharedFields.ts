@@ -39,7 +39,7 @@ export const SHARED_PAGES: readonly SharedPage[] = [
     file: 'tasktemplate.md',
     title: 'Task template',
     introduction:
-      'What a task of a job runs and needs. A [ServiceJob](servicejob.md), an [AdhocJob](adhocjob.md) and the `jobTemplate` of a\n' +
+      'The template says what each task (Pod) of a job runs and needs. A [ServiceJob](servicejob.md), an [AdhocJob](adhocjob.md) and the `jobTemplate` of a\n' +
       '[CronJob](cronjob.md) have either `template` or `podTemplate`.',
     fields: shared('spec.template', 'spec.podTemplate'),
   },

@@ -39,7 +39,7 @@ const FLAGS = {
   'token-file': { type: PATH, help: 'File with the bearer token for the operator.' },
   'lending-file': {
     type: ABSOLUTE_PATH,
-    help: 'File in which to tell the node agent whether CPU may be lent.',
+    help: 'File in which to tell the node agent whether CPU may be oversubscribed.',
   },
   'evict-after-seconds': {
     type: integer(1, 86_400),
@@ -57,7 +57,7 @@ export const ACTUATOR_COMMAND: Command<typeof FLAGS> = {
   ...NODE_COMMAND,
   name: 'mezzo-actuator',
   description:
-    'Limits revocable Pods when the owners need their resources. It writes cgroups below --sys.',
+    'Throttles revocable Pods when other Pods need the resources that they requested. It writes cgroups below --sys.',
   flags: FLAGS,
 };
 

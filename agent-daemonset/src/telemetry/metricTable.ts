@@ -20,11 +20,13 @@ export const AGENT_METRICS = {
   mezzo_agent_node_memory_pressure_ratio: gauge(
     'Share of the last 10 s in which a task waited for memory.',
   ),
-  mezzo_agent_revocable_cpu_cores: gauge('CPU currently estimated as safe to lend.'),
-  mezzo_agent_revocable_memory_bytes: gauge('Memory currently estimated as safe to lend.'),
-  mezzo_agent_lending_requested_cpu_cores: gauge('CPU requested by the Pods that lend.'),
+  mezzo_agent_revocable_cpu_cores: gauge('CPU currently estimated as safe to oversubscribe.'),
+  mezzo_agent_revocable_memory_bytes: gauge('Memory currently estimated as safe to oversubscribe.'),
+  mezzo_agent_lending_requested_cpu_cores: gauge(
+    'CPU requested by the Pods whose idle CPU may be oversubscribed.',
+  ),
   mezzo_agent_lending_peak_cpu_cores: gauge(
-    'Predicted peak CPU usage of the Pods that lend, including the margin.',
+    'Predicted peak CPU usage of the Pods whose idle CPU may be oversubscribed, including the margin.',
   ),
   mezzo_agent_estimator_limit: gauge(
     'Why revocable CPU is not higher: 1 for the reason that currently applies.',
@@ -35,7 +37,7 @@ export const AGENT_METRICS = {
     'reason',
   ),
   mezzo_agent_estimate_violations_total: counter(
-    'Times that the owners needed CPU or memory that Pods had borrowed.',
+    'Times that non-revocable Pods needed CPU or memory that revocable Pods were using.',
   ),
   mezzo_agent_limited_pods: gauge('Revocable Pods whose CPU the actuator limits now.'),
   mezzo_agent_lost_limits_total: counter(

@@ -45,7 +45,7 @@ export const ADMISSION_CHECKS: readonly AdmissionCheck[] = [
   {
     name: 'EvictableDatabase',
     severity: 'serious',
-    problem: 'With the label, Pods that look like databases can be evicted for other work.',
+    problem: 'With the label, Pods that look like databases can be evicted for other workloads.',
     remedy: PROTECT_DATABASES,
     concerns: ({ isPreemptible, stateSign, namesLowerTier }) =>
       isPreemptible && stateSign !== undefined && !namesLowerTier,
@@ -64,9 +64,9 @@ export const ADMISSION_CHECKS: readonly AdmissionCheck[] = [
     name: 'NotReplaced',
     severity: 'warning',
     problem:
-      'Pods without a controller name a tier below production. Nothing replaces them after an eviction.',
+      'Pods without a controller set a tier below production. Nothing replaces them after an eviction.',
     remedy:
-      'Label them `mezzo.dev/tier=production`. A Pod that Mezzo has released keeps its tier until you create it again.',
+      'Label them `mezzo.dev/tier=production`. A Pod that Mezzo has admitted keeps its tier until you create it again.',
     concerns: ({ isPreemptible, hasController }) => isPreemptible && !hasController,
     describe: (pods) => ({
       where: pods[0].title,

@@ -28,7 +28,7 @@ function graphText({ nodes, round }: JobGraph, style?: TableStyle): string {
 
 export const GRAPH_COMMAND: CommandEntry = {
   usage: 'job graph [job]',
-  does: 'shows the jobs that spec.after connects, in order, with their states; CronJobs show their newest runs, or the runs that belong to the run that you name',
+  does: 'shows the jobs that depend on each other (spec.after), in order, with their states; for a CronJob it shows the newest run, or the run that belongs to the run that you name',
   run: async ({ cluster, args: [reference], style }) => {
     const jobs = await cluster.list<KubeObject & LinkedJob>(`${JOBS},cronjobs.mezzo.dev`);
     const name = reference?.slice(reference.indexOf('/') + 1);

@@ -112,7 +112,7 @@ const listRuns: RunOnCron = async (cron, { cluster, options, now, style }) => {
 export const HISTORY_COMMAND: CommandEntry = orCron(
   {
     usage: 'job history <job>',
-    does: 'lists the revisions of a job: which run, which have worked, their images and causes; for a CronJob, its runs',
+    does: 'lists the revisions of a job with their images and causes, and marks those that run or have worked; for a CronJob, lists its runs',
     options: [['--revision <number>', 'prints the template of this revision'], NO_HEADERS],
     run: history,
   },

@@ -38,7 +38,7 @@ function withInstances(call: Call): Call {
 const ROLLBACK_OPTIONS: readonly OptionEntry[] = [
   [
     '--to <revision>',
-    'revision number; defaults to the last other revision that worked, and never goes past one to which the job is returning or has returned',
+    'revision number; defaults to the last other revision that worked, but never to one that is older than the target of a current or completed rollback',
   ],
   ['--undo', 'undoes the rollback, so the job runs its own template again'],
 ];
@@ -66,7 +66,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'job restart <job>',
-    does: 'replaces all instances; after a rollback, with the revision that runs (spec.update.restart)',
+    does: 'replaces all instances; after a rollback, the new instances run the revision to which the job returned (spec.update.restart)',
     ...changing(act('restart')),
   },
   STOP_COMMAND,

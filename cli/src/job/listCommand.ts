@@ -65,12 +65,12 @@ async function listAll(call: Call): Promise<Listing<KubeObject>> {
 
 export const LIST_COMMAND: CommandEntry = {
   usage: 'job list',
-  does: 'jobs, and the workloads of other controllers that a role pays for, with running and pending instances',
+  does: 'lists jobs, and the workloads of other controllers that are charged to a role, with running and pending instances',
   ...listing(
     [
       [
         '--kind <kind>',
-        'ServiceJob, AdhocJob, CronJob or all; without it, JSON and YAML leave out CronJobs. Output for scripts has the work of other controllers only with others, or a kind such as Deployment or CronJob.batch',
+        'ServiceJob, AdhocJob, CronJob or all. Without this option, JSON and YAML leave out CronJobs. To get the workloads of other controllers in output for scripts, pass others, or a kind such as Deployment or CronJob.batch',
       ],
       ALL_NAMESPACES,
     ],

@@ -47,7 +47,7 @@ async function repair(job: JobObject, how: Repair, call: Call): Promise<Answer> 
 export const RETRY_COMMAND: CommandEntry = {
   ...RETRY_UPDATE,
   usage: 'job retry <job>',
-  does: 'runs a failed AdhocJob or run again, and then the jobs that were skipped because of it; for a ServiceJob, tries a template again that failed or was rolled back',
+  does: 'runs a failed AdhocJob or run again, and then the jobs that were skipped because of it; for a ServiceJob, retries a template that failed or was rolled back',
   run: async (call) => {
     const {
       cluster,

@@ -77,7 +77,7 @@ export const RUN_COMMAND: CommandEntry = {
     ['--set <name=value>', 'value of a parameter; may be repeated', 'repeatable'],
     [
       '--scheduled-time <time>',
-      'MEZZO_SCHEDULED_TIME of this run and the runs that follow it, such as 2026-03-01T02:00:00Z; defaults to now',
+      'MEZZO_SCHEDULED_TIME of this run and the runs that depend on it, such as 2026-03-01T02:00:00Z; defaults to now',
     ],
     ['--wait', 'waits for the result; exit code 1 if the run failed, is stalled or takes too long'],
     TIMEOUT_OPTION,

@@ -6,7 +6,7 @@ import { sendRequest } from './sendRequest.ts';
 
 export const STOP_COMMAND: CommandEntry = {
   usage: 'job stop <job>',
-  does: 'ends an AdhocJob or run as failed, and keeps it for a retry; its clean-ups (until: Ended) follow',
+  does: 'ends an AdhocJob or run as failed, and keeps it for a retry; its exit handlers (until: Ended) then run',
   options: [MESSAGE_OPTION],
   run: async (call) => {
     const job = await findJob(call.cluster, call.args[0] ?? '');

@@ -57,7 +57,7 @@ async function update(call: Call) {
 
 export const UPDATE_COMMAND: CommandEntry = {
   usage: 'job update',
-  does: 'applies a manifest, also one that failed or was rolled back, and waits until the update has ended; exit code 1 unless its template runs',
+  does: "applies a manifest and waits until the update has ended; also retries a template that failed or was rolled back; exit code 1 unless the manifest's template runs",
   options: [...FILE_OPTIONS, TIMEOUT_OPTION, MESSAGE_OPTION],
   run: update,
 };

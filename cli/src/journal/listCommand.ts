@@ -91,7 +91,7 @@ export const LIST_COMMAND: CommandEntry = {
     ['--last <count>', `number of entries; default ${DEFAULT_COUNT}`],
     [
       '-A, --all-namespaces',
-      'all namespaces, agents and roles; a name then matches only the object itself',
+      'all namespaces, nodes and roles; a name then matches only the object itself',
     ],
     NO_HEADERS,
     ...OPERATOR_OPTIONS,

@@ -145,7 +145,7 @@ export const CREATE_COMMAND: CommandEntry = {
     ['--all', 'copies every job'],
     ['--secret <name>', 'copies this Secret; no other is copied', 'repeatable'],
     ['--param <name=value>', 'sets a parameter', 'repeatable'],
-    ['--role <path>', 'role that pays; defaults to the role that the base proposes'],
+    ['--role <path>', 'role to charge; defaults to the role that the base proposes'],
     [
       '--ttl <duration>',
       `lifetime, such as 8h, or never; default ${DEFAULT_TTL} with --from, else never`,

@@ -42,7 +42,7 @@ export const STAGE_COMMANDS: readonly CommandEntry[] = [
   CREATE_COMMAND,
   {
     usage: 'stage list',
-    does: 'shows all stages, and why one is not ready',
+    does: 'shows all stages, and for each one that is not ready, the reason',
     isDefault: true,
     ...listing([], async ({ cluster, options }) => {
       const objects = await cluster.list<StageManifest>(RESOURCES.Stage, ...inScope(options));

@@ -74,7 +74,7 @@ export const SURVEY_COMMAND: CommandEntry = {
   does: 'shows what each namespace requests, uses and waits for; only reads, and needs no Mezzo in the cluster',
   options: [
     ['--plan', 'prints Roles, Quotas, Pools and namespace labels to review and apply'],
-    ['--group-by <label>', 'treats the namespaces with one value of this label as one team'],
+    ['--group-by <label>', 'treats the namespaces with the same value of this label as one team'],
   ],
   run: survey,
 };

@@ -177,7 +177,7 @@ async function history(call: Call) {
 
 export const HISTORY_COMMAND: CommandEntry = {
   usage: 'task history <job>',
-  does: 'when and why tasks ended, with their last log lines; works for deleted Pods and jobs too, for all runs of a cron job, and for the admitted Pods of an owner such as deployment/web',
+  does: 'when and why tasks ended, with their last log lines; works for deleted Pods and jobs too, for all runs of a cron job, and for the managed Pods of an owner such as deployment/web',
   options: [
     ['--last <count>', `number of tasks; default ${DEFAULT_COUNT}`],
     ['--instance <number>', 'one instance only'],

@@ -101,7 +101,7 @@ async function tasksOfJob({
 
 export const STATUS_COMMAND: CommandEntry = {
   usage: 'task status [job]',
-  does: 'tasks of all jobs, or of one job with the runs of their processes; ended tasks are shown while their Pods are kept',
+  does: 'tasks of all jobs, or of one job with the runs of their processes; ended tasks are shown while their Pods are retained',
   ...listing([['--instance <number>', 'one instance only'], ALL_NAMESPACES], (call) =>
     call.args.length === 0 ? allTasks(call) : tasksOfJob(call),
   ),

@@ -3,7 +3,7 @@ export const SCHEDULING_REASONS = [
   {
     title: 'Events of jobs',
     where:
-      'A ServiceJob or AdhocJob also reports changes of `Ready` or `Succeeded` as events, with the same reason.',
+      'Besides these events, a ServiceJob or AdhocJob gets an event when its condition `Ready` or `Succeeded` changes. That event has the reason of the condition.',
     reasons: {
       Scaled: 'The desired number of instances changed.',
       TaskKilled: 'Mezzo stopped a task. The message says why.',
@@ -17,97 +17,110 @@ export const SCHEDULING_REASONS = [
       CronMissed:
         'Scheduled starts were missed and will not run late. See `spec.startingDeadlineSeconds` and `spec.catchUp`.',
       NoticesDropped:
-        'Notices for a receiver were dropped, also of a Role. See `status.receivers`.',
+        'Mezzo gave up on notifications for a webhook of this job or Role. See `status.receivers`.',
       PastUseLost:
-        'On a Role: a new leader could not read the ConfigMap `mezzo-past-use`, so past use is counted anew.',
+        'On a Role: a new leader could not read the ConfigMap `mezzo-past-use`, so the usage history starts again from nothing.',
       PastUseNotSaved:
-        'On a Role: the operator may not write that ConfigMap. Allow it to get, create and patch it.',
+        'On a Role: the operator is not allowed to save the usage history in the ConfigMap `mezzo-past-use`. Allow the operator to get, create and patch that ConfigMap.',
       Unreadable:
         'On any kind: this version of Mezzo cannot read the object and leaves it alone. Upgrade Mezzo, or correct the named field.',
     },
   },
   {
-    title: 'Making room',
-    where: 'Events on the work that needs room, or loses it.',
+    title: 'Getting and losing capacity',
+    where:
+      'These events appear on a workload that needs capacity, or that loses capacity to another workload. A [migration](../concepts/moves.md) is called a move in the reasons, and [reserving capacity for a pending Pod](../concepts/large-pods.md) is called gathering.',
     reasons: {
-      PreemptionStarted: 'Tasks are being evicted for this work.',
-      PreemptionCompleted: 'The instance got its room.',
+      PreemptionStarted: 'Mezzo is evicting other Pods so that this workload can start.',
+      PreemptionCompleted: 'The instance got the capacity that the preemption freed.',
       PreemptionAbandoned: 'The preemption was given up. The message says why.',
       VictimStuck:
-        'Only in `status.preemptions`: it was given up because a victim does not terminate. Examine that Pod and its node.',
+        'Mezzo gave up the preemption, because an evicted Pod does not terminate. Examine that Pod and its node. This reason appears only in `status.preemptions`.',
       PreemptionBlocked:
-        'The victims cannot be evicted, for example because of a PodDisruptionBudget.',
-      TaskPreempted: 'A task was evicted for other work. See `status.preempted`.',
-      MoveStarted: 'Other tasks are being moved to make room for this work.',
-      MoveCompleted: 'The instance got its room.',
-      MoveAbandoned: 'The move was given up. The message says why.',
-      MoveBlocked: 'The API server refuses to evict a task that should move. Mezzo tries again.',
+        'Mezzo cannot evict the Pods that it chose, for example because of a PodDisruptionBudget.',
+      TaskPreempted:
+        'A Pod of this workload was evicted for another workload. See `status.preempted`.',
+      MoveStarted: 'Mezzo is migrating other Pods to free capacity for this workload.',
+      MoveCompleted: 'The instance got the capacity that the migration freed.',
+      MoveAbandoned: 'Mezzo gave up the migration. The message says why.',
+      MoveBlocked:
+        'The API server refuses to evict a Pod that Mezzo wants to migrate. Mezzo tries again.',
       ReplacementFailed:
-        'Only in `status.preemptions`: a move was given up because a task could not be replaced in time. Examine the job of that task.',
+        'Mezzo gave up a migration, because a Pod could not be replaced in time. Examine the workload of that Pod. This reason appears only in `status.preemptions`.',
       TaskMoving:
-        'A new place is held for a task that is in the way of other work. See `status.moves`.',
-      TaskMoved: 'A task is stopped because it moves to another agent. This is no failure.',
+        'A Pod of this workload is in the way of another workload. Mezzo has reserved capacity for the Pod on another node, and is about to migrate it. See `status.moves`.',
+      TaskMoved:
+        'Mezzo stopped a Pod to migrate it to another node. This does not count as a failure.',
       TaskRevoked: 'A revocable task was evicted because its node needs the CPU or memory.',
       RevocationBlocked:
-        'Also on the Agent: a revocable task cannot be evicted. Remove the obstacle that the message names.',
-      GatheringRoom: 'Room for a large task or a gang is held as other tasks end.',
-      GatheringMoved: 'That room stopped growing and was released. Other agents are tried.',
+        'Mezzo needs to evict a revocable task, but cannot. Remove the obstacle that the message describes. The Agent of the node gets this event too.',
+      GatheringRoom: 'Mezzo is reserving capacity for a large Pod or a gang as other Pods end.',
+      GatheringMoved:
+        'The capacity that was reserved for a large Pod or a gang stopped growing. Mezzo has released it, and tries other nodes.',
       BurstStarted:
-        "Work that is larger than its role's share has started, and is safe from the roles that were ahead until the time in the message.",
+        "A temporary excess has begun: a workload that is larger than its role's fair share has started. Until the time in the message, the roles that had used more cannot evict it for their fair shares.",
       BurstEnded:
-        'That time is over, the work has stopped, a role that was not ahead took the room, or the room for such work was lost or did not come free in time.',
-      NodesRequested: 'Placeholder Pods ask the node autoscaler for room.',
+        'The temporary excess has ended. Its time is over, the workload has stopped, a role that did not have to wait took the capacity, or the capacity was lost or did not become free in time.',
+      NodesRequested:
+        'Mezzo has created placeholder Pods, so that the node autoscaler adds nodes for this workload.',
       NodesOverdue:
-        "No task has started since then, so other work may ask first. The command in the message shows the autoscaler's answer.",
+        "The placeholder Pods have existed for a long time, and no Pod of the workload has started. Other workloads under the same quota limits may now ask for nodes first. The command in the message shows the autoscaler's answer.",
       PlaceholderFailed:
-        'A placeholder Pod cannot be written, so it requests no node. Show the message to an administrator.',
+        'Mezzo cannot write a placeholder Pod, so the autoscaler is not asked for a node. Show the message to an administrator.',
     },
   },
   {
     title: 'Pods of other controllers',
-    where: 'Events on the Pod. The reason why Pods wait is also in `Ready` of their PodSet.',
+    where:
+      'These events appear on [managed Pods](../concepts/pods.md). The reason why Pods wait is also in the condition `Ready` of their [PodSet](podset.md).',
     reasons: {
-      Pending: 'The Pod waits at the gate. The message says for what.',
-      InvalidSetting: "Correct Mezzo's labels or annotations on the Pod and its template.",
+      Pending:
+        "The Pod is waiting at Mezzo's scheduling gate. The message says what it is waiting for.",
+      InvalidSetting:
+        'A `mezzo.dev` label or annotation of the Pod is invalid. Correct it on the Pod and in its template.',
       QueueNotFound:
-        "The Pod or its owner has Kueue's queue label, and the namespace's annotation `mezzo.dev/queues` lacks that queue. Correct one of them.",
+        "The Pod or its owner has Kueue's queue label, but that queue is not in the namespace's annotation `mezzo.dev/queues`. Correct the label or the annotation.",
       RevocableHasRequests:
-        'The CPU request of a revocable Pod has not moved to lent CPU. That needs the chart value `agent.actuator.enabled`, and requests on the containers, not on the Pod.',
-      RevocableHasDevices: 'A Pod with devices or resource claims cannot borrow. Use another tier.',
+        'The Pod is revocable, but still has an ordinary CPU request. Mezzo converts that request to oversubscribed CPU only if the chart value `agent.actuator.enabled` is set, and if the requests are on the containers and not at the Pod level.',
+      RevocableHasDevices:
+        'A Pod with devices or resource claims cannot be revocable. Use another tier.',
       NotBound: 'The Pod has passed the gate, but has no node. The message says why.',
       ReleasedWithoutNode:
-        'The Pod waits for no share or quota, so kube-scheduler looks for its node.',
-      RoomLost: "The Pod's room was lost before it was bound. It waits for other room.",
+        'No fair share or quota holds the Pod back. Mezzo has removed the gate without choosing a node, and kube-scheduler looks for one.',
+      RoomLost:
+        'The capacity that Mezzo had found for the Pod was lost before the Pod was bound. The Pod waits for other capacity.',
       KubeSchedulerPreempted:
-        'kube-scheduler preempted another Pod for this one. A PriorityClass with `preemptionPolicy: Never` prevents that.',
+        'Another Pod was preempted by kube-scheduler for this Pod. To prevent that, use a PriorityClass with `preemptionPolicy: Never`.',
       DeletedWhileGated:
-        'The Pod was deleted after a minute or more behind the gate. If its creator gave up, raise its start timeout.',
+        "The Pod was deleted after it had waited at the gate for a minute or more. If the program that created the Pod gave up waiting, raise that program's start timeout.",
       GateRemoved:
-        'The watchdog, `ungate` or another client removed the gate, so the Pod no longer waits for its share or limit.',
+        "The watchdog, the command `ungate` or another client removed the gate. The Pod can therefore start regardless of its role's fair share and limit.",
       OverLimit:
-        'The Pod passed a limit by avoiding the gate or by a resize, and is evicted if possible. For a protected database, other Pods of its role are evicted. Ask for less, or raise the Quota.',
-      Replaced: 'The Pod is evicted because the rollout of its Deployment needs the room.',
+        'The Pod took its role above a quota limit, by bypassing the gate or by a resize. Mezzo evicts the Pod if it can. If the Pod is a protected database, Mezzo evicts other Pods of the role instead. Lower the requests, or raise the limit in the Quota.',
+      Replaced:
+        'Mezzo evicts this old Pod, because the rollout of its Deployment needs the capacity for a new Pod.',
       RolloutBlocked:
-        'That eviction was refused. Check the PodDisruptionBudgets, or free other room.',
+        'A rollout needs the capacity of an old Pod, but the eviction of that Pod was refused. Check the PodDisruptionBudgets, or free other capacity.',
       GangIncomplete:
-        'The gang has too few members, or one is stuck. The message says whether they are evicted to wait again.',
+        'The gang has too few members, or one member is stuck. The message says whether Mezzo evicts the members and queues the gang again.',
       GangSizeUnclear:
-        'The members of a gang name different sizes, or none, so too few may start. Give all the same size.',
+        'The members of a gang set different sizes, or no size, so the gang may start with too few members. Set the same size on all members.',
       OwnerUnreadable:
-        'The owner that describes the gang cannot be read, so its Pods start one by one. The message says why.',
+        'Mezzo cannot read the object that describes the gang, such as a JobSet. The Pods therefore start one by one. The message says why.',
       GangHoldExpired:
-        "Expected members were not created in time, so their room is released. Expect fewer, or raise the gang's timeout.",
-      DeadlineExtended: 'On the Job: Mezzo adds the waiting time to its `activeDeadlineSeconds`.',
+        "Mezzo had reserved capacity for members of a gang that did not exist yet. They were not created in time, so Mezzo has released the capacity. Lower the number of expected members, or raise the gang's timeout.",
+      DeadlineExtended:
+        "On the Job: Mezzo extends the Job's `activeDeadlineSeconds` by the time that its Pods wait.",
       JobDeadline:
-        "Waiting counts against the Job's deadline. Move `activeDeadlineSeconds` into its Pod template.",
+        "The time that the Pods wait counts against the Job's deadline. Move `activeDeadlineSeconds` into the Job's Pod template.",
       KueueSettingIgnored:
-        "On the owner, and in the PodSet's condition `SettingsHonoured`: Mezzo does not follow [a label or default of Kueue](kueue.md). The message says what to do.",
+        "Mezzo does not honour [a label or default of Kueue](kueue.md). The message says what to do. This reason appears on the Pod's owner, and in the PodSet's condition `SettingsHonoured`.",
       RunLimitIgnored: "Mezzo cannot enforce Kueue's limit on run time. The message says why.",
       PodSetRefused:
         "Mezzo cannot store the PodSet, which gangs and preemption need. Upgrade the CRDs and the operator's ClusterRole.",
-      NoPodHeldBack: 'Only on the PodSet: Mezzo holds no Pod back.',
+      NoPodHeldBack: 'Only on the PodSet: no Pod is waiting for Mezzo.',
       ExpectingMembers:
-        'Only on the PodSet: room is held for members of a gang that do not exist yet.',
+        'Only on the PodSet: Mezzo has reserved capacity for members of a gang that do not exist yet.',
     },
   },
 ] as const;

@@ -3,7 +3,7 @@ export const TASK_REASONS = [
   {
     title: 'Tasks',
     where:
-      'In the journal and `status.recentFailures`. A stopped task often has a sentence instead. Reasons of Kubernetes, such as `OOMKilled`, `Evicted` and `ImagePullBackOff`, are passed on unchanged, and can also appear in `Ready` of a ServiceJob.',
+      'These reasons appear in [the journal](../guide/journal.md) and in `status.recentFailures`. A task that Mezzo stopped often has a sentence instead of a reason. Mezzo passes on the reasons of Kubernetes unchanged, such as `OOMKilled`, `Evicted` and `ImagePullBackOff`. Those can also appear in the condition `Ready` of a ServiceJob.',
     reasons: {
       NotBound: 'The Pod waits for kube-scheduler or for another scheduling gate.',
       Assigned: 'The Pod has a node and has not started.',
@@ -17,13 +17,13 @@ export const TASK_REASONS = [
       DiskLimitExceeded:
         'The task used too much disk, logs included. Write less, or raise the limit.',
       CpuLimited:
-        'The health check failed while borrowed CPU was throttled. This does not count as a failure.',
+        'The health check of a revocable task failed while Mezzo was throttling its CPU. This does not count as a failure.',
       Killed: 'The task was stopped, and its Pod records no cause.',
-      Preempted: 'The task was stopped to make room.',
+      Preempted: 'The task was evicted to free capacity for another Pod.',
       Restarted: 'The task was stopped to be replaced.',
-      Drained: 'The task was stopped to empty its agent.',
+      Drained: 'The task was stopped because its node was drained.',
       NodeUnreachable:
-        'The node does not answer. The task is declared lost unless it returns in time.',
+        'The node does not respond. Unless the node returns in time, Mezzo declares the task lost.',
       NodeLost: 'The task was lost with its node.',
       ContainerStatusUnknown: 'The kubelet lost track of the container.',
       StartInterrupted:

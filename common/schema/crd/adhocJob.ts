@@ -72,7 +72,7 @@ const adhocRules: readonly CelRule[] = [
 export const AdhocJobSpec = z
   .object({
     role: RolePathField.describe(
-      'Role whose quota and share the job uses. The role * stands for the role of the namespace, if it has one.',
+      'Role to which the job is charged. With *, the job uses the role of its namespace, if the namespace has one.',
     ),
     instances: z
       .int()
@@ -84,9 +84,7 @@ export const AdhocJobSpec = z
       .boolean()
       .optional()
       .describe(
-        'If true, one instance runs to completion on each agent that matches the constraints and the node selector, required node affinity and ' +
-          'tolerations of the template when the job starts. Agents that are closed or gone are skipped. The job waits for room for ' +
-          'maxRunSeconds, or else for an hour.',
+        "If true, one instance runs to completion on each node that matches when the job starts. A node must match the constraints, and the template's node selector, required node affinity and tolerations. Unschedulable and deleted nodes are skipped. The job waits for capacity for maxRunSeconds, or for an hour if that is omitted.",
       ),
     parallelism: z
       .int()
@@ -100,7 +98,7 @@ export const AdhocJobSpec = z
     priority: instancePriority,
     ...templateFields,
     after: after(
-      'Jobs to wait for. The job holds no resources while it waits, and is skipped if one of them fails.',
+      'Jobs to wait for. This job holds no resources while it waits, and is skipped if one of those jobs fails.',
     ),
     constraints: Constraints,
     pools: JobPools,
@@ -127,8 +125,7 @@ export const AdhocJobSpec = z
     maxRunSeconds: seconds(
       1,
       31_536_000,
-      'Time limit after which the job fails. It is measured from the start of the program. If the program has not started yet, it is measured from ' +
-        'placement on an agent. Time in which no instance is on an agent does not count. If omitted, there is no limit.',
+      'Time limit after which the job fails. It is measured from the start of the program. If the program has not started yet, it is measured from placement on a node. Time in which no instance is on a node does not count. If omitted, there is no limit.',
     ).optional(),
     ttlSecondsAfterFinished: seconds(
       0,
@@ -144,9 +141,9 @@ export const MAX_NAMED_AGENTS = 50;
 const agentGroup = (description: string) =>
   z
     .object({
-      count: count('Number of these agents.'),
+      count: count('Number of these nodes.'),
       names: z
-        .array(text(253, 'Name of an agent.'))
+        .array(text(253, 'Name of a node.'))
         .max(MAX_NAMED_AGENTS)
         .meta(kube({ description: `The first ${MAX_NAMED_AGENTS} of them.`, list: 'atomic' })),
     })
@@ -157,20 +154,20 @@ const RunAgents = z
   .object({
     list: text(
       253,
-      'Name of the ControllerRevision that lists the agent of each instance, in order.',
+      'Name of the ControllerRevision that lists the node of each instance, in order.',
     ),
-    since: time('When the agents were chosen.'),
-    failed: agentGroup('Agents on which the task failed permanently.'),
+    since: time('When the nodes were chosen.'),
+    failed: agentGroup('Nodes on which the task failed permanently.'),
     waiting: agentGroup(
-      'Agents on which the task waits to start, or still waited when the job ended.',
+      'Nodes on which the task waits to start, or still waited when the job ended.',
     ),
-    skipped: agentGroup('Agents that are closed or gone, or no longer match.'),
+    skipped: agentGroup('Nodes that are unschedulable, were deleted, or no longer match.'),
     failedBefore: text(
       65536,
-      'Unfinished instances that have failed at least once, as ranges. The job cannot succeed by skipping their agents.',
+      'Unfinished instances that have failed at least once, as ranges. The job cannot succeed by skipping their nodes.',
     ).optional(),
   })
-  .describe('The agents of a job with perAgent.');
+  .describe('The nodes of a job with perAgent.');
 
 export const AdhocJobStatus = StatusBase.extend({
   role: InheritedRole.optional(),
@@ -181,24 +178,24 @@ export const AdhocJobStatus = StatusBase.extend({
   failures: count('Failed attempts of all instances so far.').optional(),
   retrying: Retrying.optional(),
   settledFailures: count(
-    'Failed attempts of the instances listed in the finished and failed fields, and all from before a retry of the job.',
+    'Failed attempts of the instances in the fields finished and failed, plus all failed attempts from before the job was retried.',
   ).optional(),
-  placedAt: time('When the first instance was placed on an agent.').optional(),
+  placedAt: time('When the first instance was placed on a node.').optional(),
   startedAt: time('When the first instance started.').optional(),
   waitedSeconds: seconds(
     0,
     2 ** 31 - 1,
-    'Total length of the past periods in which no instance was on an agent, since startedAt or else placedAt. It does not count towards maxRunSeconds.',
+    'Total time in which no instance was on a node, counted from startedAt or else placedAt, without the current wait. It does not count towards maxRunSeconds.',
   ).optional(),
   waitingSince: time(
-    'When the last instance left its agent, if no instance is on an agent now and the job has not ended.',
+    'When the last instance left its node. Set only while no instance is on a node and the job has not ended.',
   ).optional(),
   finishedAt: time('When the job ended.').optional(),
   result: z
     .enum(['Succeeded', 'Failed'])
     .optional()
     .describe(
-      'How the job ended. A skipped job has Failed, and its condition has the reason Skipped.',
+      'How the job ended. A skipped job has the result Failed, and its condition has the reason Skipped.',
     ),
   after: AfterStatus.optional(),
   retry: RetryStatus.optional(),
@@ -277,7 +274,7 @@ export const AdhocJob = z
   .meta(
     kube({
       description:
-        'Runs a number of instances of one task to completion, retries those that fail, and reports the result.',
+        'A batch job. Runs a number of instances to completion, retries those that fail, and reports the result.',
       rules: [
         jobName(40, 'the names of its tasks stay within 63 characters'),
         notAfterItself('AdhocJob'),

@@ -13,7 +13,8 @@ const Overcommit = z.object({
     .optional()
     .meta(
       kube({
-        description: 'If true, CPU that no Pod uses is lent to revocable tasks.',
+        description:
+          'If true, the node is oversubscribed: revocable tasks may use CPU that other Pods leave idle.',
         default: true,
       }),
     ),
@@ -24,7 +25,7 @@ const Overcommit = z.object({
     .optional()
     .meta(
       kube({
-        description: "Maximum CPU to lend, as a percentage of the agent's capacity.",
+        description: "Maximum CPU for revocable tasks, as a percentage of the node's capacity.",
         default: DEFAULT_REVOCABLE_CPU_PERCENT,
       }),
     ),
@@ -34,7 +35,7 @@ const Overcommit = z.object({
     .meta(
       kube({
         description:
-          'If true, memory is lent too, provided that the node agent is allowed to lend it (chart value agent.actuator.lendMemory).',
+          'If true, memory is oversubscribed too. This also needs the chart value agent.actuator.lendMemory.',
         default: false,
       }),
     ),
@@ -57,7 +58,7 @@ export const AgentSpec = z
       .optional()
       .meta(
         kube({
-          description: 'If true, this agent is not offered. Its tasks keep running.',
+          description: 'If true, Mezzo starts no new tasks on this node. Running tasks stay.',
           default: false,
         }),
       ),
@@ -71,7 +72,10 @@ export const AgentSpec = z
         }),
       ),
     overcommit: Overcommit.optional().meta(
-      kube({ description: 'How much idle capacity may be lent to revocable tasks.', default: {} }),
+      kube({
+        description: 'How much idle capacity revocable tasks may use (oversubscription).',
+        default: {},
+      }),
     ),
   })
   .describe('How Mezzo treats the node.');
@@ -80,33 +84,37 @@ export const MAX_DEVICE_PAUSES = 16;
 
 export const AgentStatus = StatusBase.extend({
   hardware: HardwareInventory.optional(),
-  pool: text(127, 'Name of the pool of the agent. Absent in the pool default.').optional(),
+  pool: text(127, 'Pool of the node. Absent if the node is in the pool named default.').optional(),
   capacity: ResourceAmounts.optional().describe(
-    'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign, the requests of lost tasks, and idle devices that are paused.',
+    "Resources that Mezzo may allocate: the node's allocatable resources minus status.foreign, the requests of lost tasks, and idle quarantined devices.",
   ),
   foreign: ResourceAmounts.optional().describe('Requests of Pods that are not tasks.'),
   allocated: ResourceAmounts.optional().describe('Resources allocated to tasks.'),
   offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   revocable: z
     .object({
-      cpuMillis: count('Milli-CPUs that may be lent.'),
-      memoryBytes: z.int().min(0).max(Number.MAX_SAFE_INTEGER).describe('Bytes that may be lent.'),
+      cpuMillis: count('Milli-CPUs that revocable tasks may use.'),
+      memoryBytes: z
+        .int()
+        .min(0)
+        .max(Number.MAX_SAFE_INTEGER)
+        .describe('Bytes of memory that revocable tasks may use.'),
       observedAt: time('When this was estimated; an estimate older than 2 minutes counts as 0.'),
       limitedBy: text(
         32,
-        'The factor that limits or prevents CPU lending. The Lending condition has the details.',
+        'What limits or prevents the oversubscription of CPU. The Lending condition has the details.',
       ).optional(),
       limitsBorrowers: z
         .boolean()
         .optional()
         .describe(
-          'True while the actuator of the node can limit the CPU of any borrower. Otherwise the node takes only BestEffort borrowers.',
+          "True while the node's actuator can throttle any revocable Pod. Otherwise the node takes only revocable Pods that are BestEffort.",
         ),
     })
     .optional()
     .describe('Unused capacity, as the node agent estimates it.'),
   revocablePublished: ResourceAmounts.optional().describe(
-    'Revocable capacity published on the node: the larger of the estimate and the amount that tasks have already borrowed.',
+    'Revocable capacity published on the node: the estimate, or the amount that revocable tasks already hold if that is larger.',
   ),
   cpuRises: z
     .string()
@@ -120,14 +128,16 @@ export const AgentStatus = StatusBase.extend({
     .max(1024)
     .optional()
     .describe(
-      'How far the memory usage of Pods rose above their previous peak, as observed by the node agent. Set only where memory may be lent.',
+      'How far the memory usage of Pods rose above their previous peak, as observed by the node agent. Set only where memory is oversubscribed.',
     ),
   devicePauses: z
     .array(
       z.object({
         resource: text(317, 'Name of the device resource.'),
-        count: count('Pauses in a row.'),
-        until: time('When the node gets the next task with this resource, as a trial.'),
+        count: count('Number of consecutive quarantines.'),
+        until: time(
+          'When the quarantine ends, and Mezzo tries the next task with this resource on the node.',
+        ),
       }),
     )
     .max(MAX_DEVICE_PAUSES)
@@ -135,14 +145,14 @@ export const AgentStatus = StatusBase.extend({
     .meta(
       kube({
         description:
-          'Devices whose Pods the kubelet rejects. The DevicesReady condition has the details.',
+          'Devices that are quarantined because the kubelet rejects their Pods. The DevicesReady condition has the details.',
         list: 'atomic',
       }),
     ),
   agentHeartbeat: time('When the node agent last reported.').optional(),
-  tasks: count('Live tasks on the agent.').optional(),
+  tasks: count('Live tasks on the node.').optional(),
 });
 
 export const Agent = z
   .object({ spec: AgentSpec.optional(), status: bornUnobserved(AgentStatus) })
-  .describe('A node managed by Mezzo. The Agent has the same name as the node.');
+  .describe("Mezzo's settings and status for one node. The Agent has the same name as the node.");

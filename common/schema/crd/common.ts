@@ -13,8 +13,7 @@ import { PullSecrets, TaskEnv, TaskEnvFrom, TaskVolumes } from './taskInputs.ts'
 export const Tier = z
   .enum(['production', 'preemptible', 'revocable'])
   .describe(
-    'production may preempt tasks of the other tiers; preemptible may be preempted; revocable runs on CPU that is ' +
-      'allocated to others but idle, and is preempted first.',
+    'What a task can be evicted for. A production task may preempt tasks of the other tiers. A preemptible task may be preempted. A revocable task runs on CPU that other Pods have requested but leave idle, and is evicted first.',
   );
 
 export const Condition = z.object({
@@ -182,8 +181,7 @@ export const TaskTemplate = z
       .boolean()
       .optional()
       .describe(
-        'If true, memory is borrowed too. It counts only against the quota limit of the revocable tier, and the task has 2 seconds ' +
-          'to end when its node runs short of memory. It starts only where agents lend memory.',
+        'If true, a revocable task also runs on oversubscribed memory. That memory counts only against the quota limit of the revocable tier. The task starts only on nodes that oversubscribe memory, and has 2 seconds to end if its node runs short of memory.',
       ),
     labels: labels(32, 'Labels of the Pods of the job.').optional(),
     health: HealthCheck.optional(),
@@ -238,12 +236,12 @@ export const Constraint = z
       .min(1)
       .max(317)
       .describe(
-        'Agent attribute or node label, such as topology.kubernetes.io/zone. The attribute hostname is the name of the agent.',
+        'Node label or attribute of the Agent, such as topology.kubernetes.io/zone. The attribute hostname is the name of the node.',
       ),
     operator: z
       .enum(['In', 'NotIn', 'Exists', 'DoesNotExist', 'MaxPerValue'])
       .describe(
-        'In and NotIn compare with values; MaxPerValue places at most limit instances per value.',
+        'In and NotIn compare the attribute with values. MaxPerValue places at most limit instances for each value of the attribute.',
       ),
     values: z
       .array(text(253, 'One value of the attribute.'))
@@ -256,12 +254,12 @@ export const Constraint = z
       .max(10000)
       .optional()
       .describe(
-        'For MaxPerValue: maximum number of instances of the job on agents with the same attribute value.',
+        'For MaxPerValue: maximum number of instances of the job on nodes with the same attribute value.',
       ),
   })
   .meta(
     kube({
-      description: 'A rule that an agent must meet to run an instance.',
+      description: 'A rule that a node must meet to run an instance.',
       rules: [
         {
           rule: "!(self.operator in ['In', 'NotIn']) || (has(self.values) && self.values.size() > 0)",
@@ -287,16 +285,16 @@ export const Constraints = z
   .meta(kube({ description: 'Rules on where instances may run; all must hold.', list: 'atomic' }));
 
 export const PreemptionRecord = z.object({
-  id: text(253, 'Id of the preemption; the victims carry it as an annotation.'),
+  id: text(253, 'Id of the preemption. The evicted Pods carry it as an annotation.'),
   phase: z
     .enum(['Intended', 'Evicting', 'Held', 'Completed', 'Abandoned'])
     .describe(
-      'Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed capacity is kept for the preempting instance.',
+      'Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed capacity is reserved for the preempting instance.',
     ),
   preemptor: text(512, 'Job the capacity is freed for: kind/namespace/name.'),
   instance: count('Instance of the job that will run on the freed capacity.'),
   rule: text(128, 'Rule that allowed the preemption.'),
-  agent: text(253, 'Agent on which the instance will run.'),
+  agent: text(253, 'Node on which the instance will run.'),
   victims: z
     .array(
       z.object({
@@ -308,27 +306,31 @@ export const PreemptionRecord = z.object({
     )
     .max(128)
     .meta(
-      kube({ description: 'Pods that are evicted. They may be on other agents.', list: 'atomic' }),
+      kube({ description: 'Pods that are evicted. They may be on other nodes.', list: 'atomic' }),
     ),
   moves: TaskMoves,
-  readyBy: time('When a move is abandoned, unless all its tasks are being stopped.').optional(),
-  resources: ResourceAmounts.describe('Capacity that is freed and held.'),
+  readyBy: time(
+    'When Mezzo abandons a migration, unless all its tasks are being stopped by then.',
+  ).optional(),
+  resources: ResourceAmounts.describe('Capacity that is freed and reserved.'),
   holdEnded: z
     .boolean()
     .optional()
-    .describe('True if a move is still open, but that capacity is no longer held.'),
+    .describe('True if a migration is still open, but its capacity is no longer reserved.'),
   quotaRole: text(
     253,
-    'Set if the instance needs the last of a quota. Until the instance is placed, no task that it could preempt starts in this role or below.',
+    "Set if the instance needs the rest of this role's quota. Until the instance is placed, no task that it could preempt starts in this role or its sub-roles.",
   ).optional(),
-  graceDeadline: time('When the grace period ends of the last task that the instance waits for.'),
+  graceDeadline: time(
+    'When the last of the grace periods ends, among the tasks that the instance waits for.',
+  ),
   startedAt: time('When the preemption was decided.'),
   finishedAt: time('When the preemption was completed or abandoned.').optional(),
   shareBefore: text(32, "Dominant share of the preemptor's role before the preemption.").optional(),
   shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
   reason: text(
     64,
-    'VictimStuck if the preemption was abandoned because a victim does not terminate. PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if a move was abandoned because a task could not be replaced. Otherwise unset.',
+    'VictimStuck if the preemption was abandoned because a victim does not terminate. PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if a migration was abandoned because a task could not be replaced. Otherwise unset.',
   ).optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });
@@ -339,7 +341,7 @@ export const PreemptedRecord = z.object({
   by: text(512, 'Cause of the eviction: the kind/namespace/name of a job or a Pod, or Agent/name.'),
   rule: text(128, 'Rule that allowed the preemption.'),
   at: time('When the Pod was evicted.'),
-  number: count('Counts the evicted Pods of the workload, from 1.').optional(),
+  number: count('Sequence number among the evicted Pods of the workload, from 1.').optional(),
   stopsGang: z.boolean().optional().describe('True if the whole gang of the Pod must stop.'),
   message: text(1024, 'Human-readable details.').optional(),
 });
@@ -355,7 +357,7 @@ export const Preemptions = z
   .meta(
     kube({
       description:
-        'The open preemptions that make room for this job, and the latest finished ones.',
+        'The open preemptions that free capacity for this job, and the latest finished ones.',
       list: 'atomic',
     }),
   );
@@ -375,7 +377,7 @@ export const RecentFailures = z
   .array(
     z.object({
       pod: text(253, 'Pod of the task.'),
-      agent: text(253, 'Agent it ran on.'),
+      agent: text(253, 'Node it ran on.'),
       at: time('When it ended.'),
       reason: text(253, 'The reason in CamelCase.'),
       message: text(1024, 'Human-readable cause of the failure.'),
@@ -394,7 +396,7 @@ export const PendingExplanation = z
     instances: count('Number of pending instances.'),
     since: time('When the longest-pending instance began to wait.').optional(),
     position: count(
-      'Place of the job in the queue of its role, from 1. Above 10 it is an upper bound: 100, 1000 and so on.',
+      "Position of the job in its role's queue, from 1. A position above 10 is rounded up to 100, 1000 and so on.",
     ).optional(),
     summary: text(2048, 'Why the instances are pending, and what to do about it.'),
     heldBack: z
@@ -403,11 +405,11 @@ export const PendingExplanation = z
           check: text(64, 'Check that failed.'),
           cause: text(
             64,
-            'What takes the missing resources, unless running tasks do: ForeignPods, ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.',
+            'What occupies the missing resources, if running tasks are not the cause: ForeignPods, ReservedForRole:ROLE, HeldForThisJob, HeldForOtherJob or StuckTerminating.',
           ).optional(),
-          agents: count('Number of agents that failed this check.'),
-          nearestAgent: text(253, 'Agent with the smallest shortfall.').optional(),
-          shortfall: ResourceAmounts.optional().describe('Resources that this agent lacks.'),
+          agents: count('Number of nodes that failed this check.'),
+          nearestAgent: text(253, 'Node with the smallest shortfall.').optional(),
+          shortfall: ResourceAmounts.optional().describe('Resources that this node lacks.'),
         }),
       )
       .max(16)
@@ -415,7 +417,7 @@ export const PendingExplanation = z
       .meta(
         kube({
           description:
-            'Agents that cannot run an instance, grouped by the first check that failed and its cause.',
+            'Nodes that cannot run an instance, grouped by the first check that failed and its cause.',
           list: 'atomic',
         }),
       ),

@@ -62,10 +62,13 @@ export const triggerRules: readonly CelRule[] = [
 
 const DeclaredParameter = z.object({
   name: Parameter.shape.name,
-  description: text(1024, 'What the parameter means, for whoever starts a run.').optional(),
+  description: text(
+    1024,
+    'Explanation of the parameter for the person who starts a run.',
+  ).optional(),
   default: text(
     MAX_PARAMETER_LENGTH,
-    'Value for a run that sets none. Without it the parameter is required.',
+    'Value for a run that does not set the parameter. Without a default, the parameter is required.',
   ).optional(),
 });
 
@@ -78,13 +81,13 @@ export const CronJobSpec = z
       .meta(
         kube({
           description:
-            'When runs start: minute, hour, day of the month, month, day of the week, in timeZone. If neither day field is * or */1, a day must match only one of them.',
+            'When runs start, in timeZone: minute, hour, day of the month, month, day of the week. If neither day field is * or */1, it is enough that a day matches one of the two.',
           rules: scheduleRules,
         }),
       )
       .optional(),
     after: after(
-      'CronJobs to follow, instead of a schedule. A run starts when their runs of one scheduled time have ended.',
+      'CronJobs to wait for, instead of a schedule. A run starts when their runs for the same scheduled time have ended.',
     ),
     onDemand: z
       .boolean()
@@ -155,7 +158,7 @@ export const CronJobSpec = z
       .meta(
         kube({
           description:
-            'If true, the trigger starts no new runs, and requests for a job with onDemand are refused. Active runs continue.',
+            'If true, no new runs start automatically. A job with onDemand also refuses requests for runs. Active runs continue.',
           default: false,
         }),
       ),
@@ -194,7 +197,7 @@ export const CronJobSpec = z
     (spec) => [spec.schedule, spec.after?.length, spec.onDemand].filter(Boolean).length === 1,
     ONE_TRIGGER,
   )
-  .meta(kube({ description: 'Trigger and job.', rules: triggerRules }));
+  .meta(kube({ description: 'When runs start, and what they run.', rules: triggerRules }));
 
 const OwedRuns = z
   .array(
@@ -203,7 +206,7 @@ const OwedRuns = z
       time: time('Its scheduled time.'),
       origin: text(
         600,
-        'The manual run that it follows, as CRONJOB/RUN/UID, with /timed if its user chose the time.',
+        'The manual run that this run depends on, as CRONJOB/RUN/UID. It ends in /timed if the user chose the time of that run.',
       ).optional(),
       parameters: z
         .array(Parameter.extend({ name: text(256, 'Name of the parameter.') }))
@@ -215,7 +218,7 @@ const OwedRuns = z
   .meta(
     kube({
       description:
-        'Runs that wait for their parents and lead to a clean-up (until: Ended). They are created even if the runs of the parents are deleted.',
+        'Runs that wait for their parents and lead to an exit handler (until: Ended). They are created even if the runs of the parents are deleted.',
       list: 'atomic',
     }),
   );

@@ -28,8 +28,7 @@ const Dependency = z
       .enum(['Succeeded', 'Ended', 'Ready'])
       .optional()
       .describe(
-        'What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run then follows each retry too), or is Ready with at least one healthy instance. ' +
-          'Defaults to Ready for a ServiceJob, and to Succeeded otherwise.',
+        'What to wait for. Succeeded: the parent has succeeded. Ended: it has ended in any way, and an AdhocJob or run also runs again after each retry of the parent. Ready: it has a healthy instance. Defaults to Ready if the parent is a ServiceJob, and to Succeeded otherwise.',
       ),
     timeoutSeconds: seconds(
       1,
@@ -75,10 +74,13 @@ export const AfterStatus = z
     state: z
       .enum(['Waiting', 'Met', 'Skipped'])
       .describe(
-        'After Met the parents have no further effect, unless one with until: Ended runs again.',
+        'Once the state is Met, the parents have no further effect, unless a parent with until: Ended runs again.',
       ),
     since: time('When the job entered this state.'),
-    cause: text(1024, 'The first cause of a skip, which may be several jobs away.').optional(),
+    cause: text(
+      1024,
+      'The original cause of a skip. It may be a job further up the chain of dependencies.',
+    ).optional(),
     runsAgain: z
       .boolean()
       .optional()
@@ -91,7 +93,9 @@ export const AfterStatus = z
           job: text(40, 'Name of the parent.'),
           state: z
             .enum(['Waiting', 'Ready', 'Succeeded', 'Failed', 'TimedOut'])
-            .describe('Succeeded and Failed still count after the parent has been deleted.'),
+            .describe(
+              'State of the parent. Succeeded and Failed still count after the parent has been deleted.',
+            ),
           attempt: text(
             16,
             'Identifies the attempt of an AdhocJob that has ended. It is "open" while the attempt lasts.',
@@ -103,7 +107,7 @@ export const AfterStatus = z
             .meta(
               kube({
                 description:
-                  'The jobs before the parent. A clean-up follows them too, and any job waits for them if the parent is deleted.',
+                  'The jobs that the parent depends on. An exit handler waits for them too. If the parent is deleted, any job waits for them.',
                 list: 'atomic',
               }),
             ),
@@ -118,13 +122,13 @@ export const RetryStatus = z
   .object({
     count: count('How often the job was run again.'),
     at: time('When it was last run again.'),
-    of: time('The finishedAt of the attempt before.'),
+    of: time('The finishedAt of the previous attempt.'),
   })
-  .describe('Set once the job has been run again, with mezzo job retry or as a clean-up.');
+  .describe('Set once the job has been run again, with mezzo job retry or as an exit handler.');
 
 export const HandledStop = text(
   MAX_STOP_LENGTH,
-  'The last value of the annotation mezzo.dev/stop that has no further effect.',
+  'The last value of the annotation mezzo.dev/stop that Mezzo has handled. That value has no further effect.',
 );
 
 export const FollowedBy = z
@@ -133,7 +137,7 @@ export const FollowedBy = z
   .meta(
     kube({
       description:
-        'For a run of a CronJob: the CronJobs that have created their run after it, and create no second one.',
+        'For a run of a CronJob: the dependent CronJobs that have already created their run after this one, and so create no second run.',
       list: 'atomic',
     }),
   );
@@ -155,7 +159,7 @@ export const LastRun = z
     result: z.enum(['Succeeded', 'Failed']).optional().describe('How it ended.'),
   })
   .describe(
-    'The newest run, also after its deletion. A CronJob that follows this one reads it when another of its parents is run manually.',
+    'The newest run, even if it was deleted. A dependent CronJob reads this field when another of its parents is run manually.',
   );
 
 /** Maximum length of `status.owedRuns` of a CronJob. */

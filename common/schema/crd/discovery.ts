@@ -39,7 +39,7 @@ export const ServiceJobDiscovery = z
       .enum(['ClusterIP', 'NodePort', 'LoadBalancer'])
       .optional()
       .describe(
-        'Type of the Service; ClusterIP if omitted. The other types need the permission to create Services.',
+        'Type of the Service; ClusterIP if omitted. To choose another type, you need the permission to create Services.',
       ),
     port: text(
       15,
@@ -64,7 +64,7 @@ export const ServiceJobDiscovery = z
       .meta(
         kube({
           description:
-            'Annotations of the Service that is named like the job. They need the permission to create Services.',
+            'Annotations of the Service that is named like the job. To set them, you need the permission to create Services.',
           maxProperties: 64,
         }),
       ),

@@ -32,7 +32,7 @@ const FetchedFile = z.object({
       pattern: /^(sha256:[0-9a-f]{64}|md5:[0-9a-f]{32})$/,
       must: 'must be sha256: or md5:, followed by the digest in lower-case hexadecimal digits',
     },
-    'Digest of the download, as sha256:HEX or md5:HEX. The task fails if the file has another.',
+    'Digest of the download, as sha256:HEX or md5:HEX. The task fails if the file has another digest.',
   ).optional(),
 });
 
@@ -42,7 +42,7 @@ export const Fetch = z
   .optional()
   .meta(
     kube({
-      description: `Files that each task downloads into its sandbox before it starts. The sandbox is ${SANDBOX}, which the variable ${SANDBOX_VARIABLE} names.`,
+      description: `Files that each task downloads into its sandbox before it starts. The sandbox is ${SANDBOX}, and the variable ${SANDBOX_VARIABLE} has that path.`,
       list: 'atomic',
     }),
   );

@@ -68,7 +68,9 @@ const NamedTemplate = z
     default: z
       .boolean()
       .optional()
-      .describe('If true, tasks that name no template and no container of their own get this one.'),
+      .describe(
+        'If true, this template is used for tasks that specify neither a template nor a container.',
+      ),
     podTemplate: PodTemplate.describe('The Pod, as in a job. The task runs in its only container.'),
   })
   .meta(
@@ -103,7 +105,7 @@ export const FrameworkSpec = z
     failoverTimeoutSeconds: seconds(
       0,
       31_536_000,
-      'How long tasks survive a lost connection; then the framework and its tasks are removed. The framework sets it when it subscribes; a manual edit applies until the framework sends another value.',
+      'How long the tasks keep running after the scheduler disconnects. Mezzo then removes the framework and its tasks. The framework sets this value when it subscribes. A manual edit applies until the framework sends another value.',
     )
       .optional()
       .meta(kube({ default: 0 })),
@@ -119,10 +121,10 @@ export const FrameworkSpec = z
       .enum(FRAMEWORK_TIERS)
       .optional()
       .describe(
-        'Tier of the tasks that are launched from now on; production when left out. Preemptible tasks may use lent guarantees, and may be preempted or reclaimed.',
+        'Tier of newly launched tasks; production when left out. Preemptible tasks may use the unused guarantees of other roles, and may be evicted by preemption or reclaim.',
       ),
     taskSize: agentAmounts(
-      'Resources of one task, for a program that sends no REQUEST. While it asks for offers, Mezzo makes room of this size for it, and does not guess.',
+      'Resources of one task, for a framework that sends no REQUEST call. While the framework wants offers, Mezzo frees capacity of this size for it, instead of guessing a size.',
     ).optional(),
     podTemplate: TaskDefaults.optional(),
     templates: z
@@ -165,7 +167,7 @@ export const FrameworkStatus = StatusBase.extend({
     .boolean()
     .optional()
     .describe('True once it was torn down; its id is never accepted again.'),
-  askedFailoverTimeoutSeconds: count('Failover time-out that the framework last sent.').optional(),
+  askedFailoverTimeoutSeconds: count('Failover timeout that the framework last sent.').optional(),
   offers: z
     .object({
       sent: count('Offers sent so far.'),
@@ -191,7 +193,7 @@ export const FrameworkStatus = StatusBase.extend({
       z.object({
         id: text(255, 'Id the framework gave the operation.'),
         operation: text(255, 'Identifies the operation by its offer and its position in the call.'),
-        agent: text(253, 'Agent that the operation targeted.'),
+        agent: text(253, 'Node that the operation targeted.'),
         message: text(500, 'Why it failed.').optional(),
       }),
     )

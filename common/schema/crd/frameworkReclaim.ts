@@ -10,30 +10,36 @@ export const MAX_SEARCHED_POOLS = 64;
 
 const SizeSearch = z
   .object({
-    frameworkId: text(255, 'Framework that left the room unused. One with a new id starts over.'),
-    taskSize: ResourceAmounts.optional().describe('Its `spec.taskSize`. A change starts over.'),
+    frameworkId: text(
+      255,
+      'Framework that left the capacity unused. If the id changes, the search starts over.',
+    ),
+    taskSize: ResourceAmounts.optional().describe(
+      "The framework's `spec.taskSize`. If it changes, the search starts over.",
+    ),
     unused: z
       .array(
         z.object({
           pool: text(253, 'Pool of the node.'),
-          resources: ResourceAmounts.describe('Size of the room.'),
+          resources: ResourceAmounts.describe('Amount of the unused capacity.'),
         }),
       )
       .max(MAX_SEARCHED_POOLS)
       .meta(
         kube({
-          description: 'The largest room in each pool that stayed unused after the back-off.',
+          description:
+            'For each pool, the largest freed capacity that stayed unused after the back-off.',
           list: 'atomic',
         }),
       ),
   })
   .describe(
-    'Set if no REQUEST asked for the room. After the back-off, each size is tried only once more, until the framework launches a task or calls REVIVE.',
+    'Set if no REQUEST asked for the capacity. After the back-off, each size is tried only once more, until the framework launches a task or calls REVIVE.',
   );
 
 export const ReclaimBackOff = z.object({
-  role: text(253, 'Role in which no room is made for the framework.'),
-  attempts: count('Consecutive attempts after which most of the room stayed unused.'),
+  role: text(253, 'Role in which Mezzo frees no capacity for the framework.'),
+  attempts: count('Consecutive attempts after which most of the freed capacity stayed unused.'),
   since: time('When the last attempt ended.'),
   until: time('When the back-off ends. A REVIVE call shortens it to a sixteenth.'),
   search: SizeSearch.optional(),
@@ -47,8 +53,8 @@ const role = text(253, 'Role of the waiting task. Default: `reclaim.role`.').opt
 
 export const FrameworkReclaim = z
   .object({
-    role: text(253, 'Role for which the latest preemption makes room.'),
-    tier: z.enum(FRAMEWORK_TIERS).describe('Tier for which the latest preemption makes room.'),
+    role: text(253, 'Role for which the latest preemption frees capacity.'),
+    tier: z.enum(FRAMEWORK_TIERS).describe('Tier for which the latest preemption frees capacity.'),
     preemptions: z
       .array(PreemptionRecord.extend({ role }))
       .max(MAX_FIRST_RECORDS)
@@ -66,7 +72,7 @@ export const FrameworkReclaim = z
     burst: BurstRecord.optional(),
     gathering: GatheringRecord.extend({ role })
       .optional()
-      .describe('Room that is held for waiting tasks while other tasks end.'),
+      .describe('Capacity that is reserved for pending tasks as other tasks end.'),
     lastTasks: z
       .array(
         z.object({
@@ -79,7 +85,7 @@ export const FrameworkReclaim = z
       .meta(
         kube({
           description:
-            'The last task in each role, by which a new leader sizes room without a REQUEST.',
+            'The last task in each role. Without a REQUEST, a new leader takes from it how much capacity to free.',
           list: 'atomic',
         }),
       ),
@@ -88,9 +94,12 @@ export const FrameworkReclaim = z
       .max(MAX_BACK_OFFS)
       .meta(
         kube({
-          description: 'Roles in which the framework left such room unused.',
+          description:
+            'Roles in which the framework did not use the capacity that was freed for it.',
           list: 'atomic',
         }),
       ),
   })
-  .describe('Room that is made for the waiting tasks of the framework, and held for its offers.');
+  .describe(
+    "Capacity that Mezzo frees for the framework's pending tasks, and reserves for its offers.",
+  );

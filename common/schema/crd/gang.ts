@@ -13,7 +13,7 @@ export const Gang = z
       .min(1)
       .max(MAX_GANG_SIZE)
       .describe(
-        'Number of instances that must run together. None starts until there is room for this many. Finished instances count.',
+        'Number of instances that must run together. No instance starts until there is capacity for this many. Finished instances count.',
       ),
     topologyKey: z
       .string()
@@ -21,7 +21,7 @@ export const Gang = z
       .max(317)
       .optional()
       .describe(
-        'Attribute or node label, such as topology.kubernetes.io/zone. All instances run on agents that have the same value of it.',
+        'Attribute or node label, such as topology.kubernetes.io/zone. All instances run on nodes that have the same value of it.',
       ),
     timeoutSeconds: z
       .int()
@@ -47,8 +47,8 @@ export const GangStatus = z
       .enum(['TimedOut', 'Preempted'])
       .optional()
       .describe('Why all tasks of the gang are being stopped. Absent once they have ended.'),
-    timeouts: count('Consecutive time-outs. Each one doubles the back-off.').optional(),
-    retryAt: time('When the back-off after a time-out ends.').optional(),
+    timeouts: count('Consecutive timeouts. Each one doubles the back-off.').optional(),
+    retryAt: time('When the back-off after a timeout ends.').optional(),
     message: text(1024, 'Cause of the latest stop.').optional(),
   })
   .describe('Set while the gang is incomplete, and from a stop until it is complete again.');

@@ -6,12 +6,12 @@ import { kube } from './kubeMeta.ts';
 export const MaintenanceWindowSpec = z
   .object({
     agents: z
-      .array(objectName('Name of an agent.'))
+      .array(objectName('Name of a node.'))
       .min(1)
       .max(1000)
       .optional()
-      .meta(kube({ description: 'Agents the window is for.', list: 'set' })),
-    selector: labels(16, 'Attributes of the agents the window is for.').optional(),
+      .meta(kube({ description: 'Nodes that the window applies to.', list: 'set' })),
+    selector: labels(16, 'Attributes that select the nodes that the window applies to.').optional(),
     start: givenTime('When the window opens.'),
     durationSeconds: seconds(1, 31_536_000, 'How long the window stays open.'),
     mode: z
@@ -20,7 +20,7 @@ export const MaintenanceWindowSpec = z
       .meta(
         kube({
           description:
-            'Freeze places nothing new on the agents; Drain also moves their tasks elsewhere.',
+            'Freeze starts no new tasks on the nodes. Drain also moves their tasks to other nodes.',
           default: 'Drain',
         }),
       ),
@@ -40,9 +40,7 @@ export const MaintenanceWindowSpec = z
       .min(1)
       .max(10000)
       .optional()
-      .meta(
-        kube({ description: 'Maximum number of agents drained at the same time.', default: 1 }),
-      ),
+      .meta(kube({ description: 'Maximum number of nodes drained at the same time.', default: 1 })),
     deadlineSeconds: seconds(
       1,
       31_536_000,
@@ -51,7 +49,7 @@ export const MaintenanceWindowSpec = z
   })
   .meta(
     kube({
-      description: 'The agents, time and mode of the maintenance.',
+      description: 'The nodes, time and mode of the maintenance.',
       rules: [
         {
           rule: 'has(self.agents) != has(self.selector)',
@@ -69,26 +67,26 @@ export const MaintenanceWindowStatus = StatusBase.extend({
   agents: z
     .array(
       z.object({
-        name: text(253, 'Name of the agent.'),
+        name: text(253, 'Name of the node.'),
         state: z
           .enum(['Waiting', 'Frozen', 'Draining', 'Drained', 'Released'])
-          .describe('Progress of the agent.'),
-        tasksLeft: count('Tasks that remain on the agent.'),
+          .describe('Progress of the node.'),
+        tasksLeft: count('Tasks that remain on the node.'),
         answers: z
           .object({
-            accepted: count('Frameworks that agreed to vacate the agent.'),
-            declined: count('Frameworks that declined to vacate the agent.'),
+            accepted: count('Frameworks that agreed to vacate the node.'),
+            declined: count('Frameworks that declined to vacate the node.'),
             unknown: count('Frameworks that have not answered.'),
           })
           .optional()
-          .describe('Responses of frameworks to the inverse offers for the agent.'),
+          .describe('Responses of frameworks to the inverse offers for the node.'),
       }),
     )
     .max(1000)
     .optional()
-    .meta(kube({ description: 'Progress, one entry per agent.', list: 'atomic' })),
+    .meta(kube({ description: 'Progress, one entry per node.', list: 'atomic' })),
 });
 
 export const MaintenanceWindow = z
   .object({ spec: MaintenanceWindowSpec, status: bornUnobserved(MaintenanceWindowStatus) })
-  .describe('A planned time in which agents take no new tasks, or are drained.');
+  .describe('A planned time in which nodes take no new tasks, or are drained.');

@@ -12,31 +12,33 @@ export const Movable = z
   .boolean()
   .optional()
   .describe(
-    'Whether tasks may be moved to other agents to make room, if the operator has moves on. Unset: only a service without claims or a gang moves, and its new instance is ready before the old one stops. True: batch tasks, members of a gang and tasks with claims move too, and may stop first. False: no task moves.',
+    'Whether Mezzo may migrate tasks to other nodes to free capacity, if migrations are on. If omitted, only a service without claims or a gang is migrated, and its new instance is ready before the old one stops. If true, batch tasks, gang members and tasks with claims are migrated too, and may stop first. If false, no task is migrated.',
   );
 
 const ROUTE = {
-  pod: text(512, 'Pod that moves: namespace/name.'),
-  from: text(253, 'Agent of that Pod.'),
-  to: text(253, 'Agent on which room is held for its replacement.'),
+  pod: text(512, 'Pod that is migrated: namespace/name.'),
+  from: text(253, 'Node of that Pod.'),
+  to: text(253, 'Node on which capacity is reserved for the replacement Pod.'),
   instance: count(
-    'Instance number of the replacement. For a PodSet it only identifies the held room.',
+    'Instance number of the replacement. For a PodSet it only identifies the reserved capacity.',
   ),
 };
 
 export const TaskMoveRecord = z.object({
   ...ROUTE,
-  uid: text(64, 'Uid of the Pod that moves.'),
+  uid: text(64, 'Uid of the Pod that is migrated.'),
   job: text(512, 'Job of that Pod: kind/namespace/name.'),
   role: text(253, 'Role of that job.'),
-  generation: count('Ended tasks of a lower generation are no replacement.'),
-  resources: ResourceAmounts.describe('Capacity that is held for the replacement.'),
-  revocable: ResourceAmounts.optional().describe('Revocable capacity that is held for it.'),
-  holdEnded: z.boolean().optional().describe('True once that capacity is no longer held.'),
+  generation: count('An ended task of a lower generation does not count as the replacement.'),
+  resources: ResourceAmounts.describe('Capacity that is reserved for the replacement.'),
+  revocable: ResourceAmounts.optional().describe(
+    'Revocable capacity that is reserved for the replacement.',
+  ),
+  holdEnded: z.boolean().optional().describe('True once that capacity is no longer reserved.'),
   order: z
     .enum(['StartFirst', 'OneByOne', 'StopFirst'])
     .describe(
-      'StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops first, while all other Pods of its owner are ready. StopFirst: it stops first.',
+      'StartFirst: the Pod stops once its replacement is ready. OneByOne: the Pod stops before it is replaced, but only while all other Pods of its owner are ready. StopFirst: the Pod stops before it is replaced.',
     ),
 });
 
@@ -44,7 +46,7 @@ export const TaskMoves = z
   .array(TaskMoveRecord)
   .max(MAX_MOVED_PER_INSTANCE)
   .optional()
-  .meta(kube({ description: 'Under the rule Move: the tasks that move.', list: 'atomic' }));
+  .meta(kube({ description: 'For the rule Move: the tasks that are migrated.', list: 'atomic' }));
 
 export const RecentMoveRecord = z.object({
   ...ROUTE,
@@ -52,8 +54,8 @@ export const RecentMoveRecord = z.object({
     253,
     'Id of the record in status.preemptions of the waiting job, which has the outcome.',
   ),
-  by: text(512, 'Job for which the Pod moves: kind/namespace/name.'),
-  at: time('When the move began.'),
+  by: text(512, 'Job for which the Pod is migrated: kind/namespace/name.'),
+  at: time('When the migration began.'),
 });
 
 export const RecentMoves = z
@@ -63,7 +65,7 @@ export const RecentMoves = z
   .meta(
     kube({
       description:
-        'The latest moves of its tasks, including abandoned ones. Such a task does not move again for an hour.',
+        "The latest migrations of the workload's tasks, including abandoned ones. Such a task is not migrated again for an hour.",
       list: 'atomic',
     }),
   );

@@ -32,10 +32,10 @@ export const ReceiverSpec = z
         pattern: /^https?:\/\/[^\s@]+$/,
         must: 'must be an address such as https://hooks.example.com/web, without a user or password',
       },
-      'Address that notices are posted to. The platform must allow it (operator.noticeWebhooks).',
+      'URL that notifications are posted to. The chart value operator.noticeWebhooks must allow it.',
     ).optional(),
     secretName: objectName(
-      `Secret of type ${WEBHOOK_SECRET_TYPE} with the address in its key url, and optionally a token, or a username and a password. It is in the namespace of the job; for a Role, in the operator's.`,
+      `Secret of type ${WEBHOOK_SECRET_TYPE} that has the URL in its key url, and optionally a token, or a username and a password. For a job, the Secret is in the job's namespace. For a Role, it is in the operator's namespace.`,
     ).optional(),
     format: z
       .enum(['Mezzo', 'Slack', 'Alertmanager'])
@@ -57,7 +57,7 @@ export const ReceiverSpec = z
   })
   .meta(
     kube({
-      description: 'A webhook that receives notices.',
+      description: 'A webhook that receives notifications.',
       rules: [
         {
           rule: 'has(self.url) != has(self.secretName)',
@@ -79,7 +79,7 @@ export const Notify = z
   .meta(
     kube({
       description:
-        'Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.',
+        'Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long waits. The webhooks of a CronJob cover its runs. Those of a Role cover the workloads of the role and its sub-roles.',
       list: { keys: ['name'] },
     }),
   );
@@ -87,9 +87,9 @@ export const Notify = z
 export const ReceiverStatus = z.object({
   name: text(63, 'Name of the receiver.'),
   since: time('When the receiver was added. Earlier events are not sent.'),
-  deliveredAt: time('When it last accepted notices.').optional(),
+  deliveredAt: time('When it last accepted notifications.').optional(),
   problem: text(2048, 'Why it cannot be notified.').optional(),
-  dropped: count('Notices that it will never get.').optional(),
+  dropped: count('Notifications that it will never get.').optional(),
 });
 
 export const Receivers = z
@@ -105,7 +105,7 @@ const receiverKeys = (description: string) =>
     .meta(kube({ description, list: 'atomic' }));
 
 export const UnsentNotice = z.object({
-  id: text(128, 'Id of the notice, the same in every request.'),
+  id: text(128, 'Id of the notification, the same in every request.'),
   event: NoticeEvent,
   at: time('When it happened.'),
   message: text(MAX_NOTICE_LENGTH, 'Human-readable details.'),
@@ -124,21 +124,25 @@ export const Outbox = z
       .array(UnsentNotice)
       .max(MAX_UNSENT)
       .optional()
-      .meta(kube({ description: 'Notices to deliver, oldest first.', list: 'atomic' })),
+      .meta(kube({ description: 'Notifications to deliver, oldest first.', list: 'atomic' })),
     firing: z
       .array(FiringAlert)
       .max(MAX_UNSENT)
       .optional()
-      .meta(kube({ description: 'Notices that are repeated for Alertmanager.', list: 'atomic' })),
-    dropped: count('Notices that were given up, counted once for each receiver.').optional(),
+      .meta(
+        kube({ description: 'Notifications that are repeated for Alertmanager.', list: 'atomic' }),
+      ),
+    dropped: count('Notifications that were given up, counted once for each receiver.').optional(),
     failedAt: time('End of the last failed run that was handled.').optional(),
     updateAt: time('Time of the last rollback or failed update that was handled.').optional(),
     preempted: count('Number of the last entry of status.preempted that was handled.').optional(),
-    preemptedAt: time('When preemptions last became a notice.').optional(),
+    preemptedAt: time('When preemptions last became a notification.').optional(),
     skipped: count("Value of a CronJob's status.skipped that was handled.").optional(),
-    skippedAt: time('When skipped times last became a notice.').optional(),
+    skippedAt: time('When skipped times last became a notification.').optional(),
     blockedSince: time('When Mezzo first saw the fault that blocks the job.').optional(),
     waitSince: time('Start of the last long wait that was handled.').optional(),
-    waitTo: receiverKeys('Receivers for which that wait became a notice.').optional(),
+    waitTo: receiverKeys('Receivers for which that wait became a notification.').optional(),
   })
-  .describe('Notices about this object. Set only if it, its CronJob or a role has a receiver.');
+  .describe(
+    'Notifications about this object. Set only if the object, its CronJob or a role has a receiver.',
+  );

@@ -25,11 +25,13 @@ const PodSetSpec = z
         name: text(253, 'Name of the owner; unowned if the Pods have no controller.'),
       })
       .describe('Workload that the Pods belong to.'),
-    role: text(253, 'Role that pays for the Pods.'),
+    role: text(253, 'Role to which the Pods are charged.'),
     tier: Tier,
     priority: count('Priority of the Pods within the role.'),
   })
-  .describe('What the Pods have in common. It is read from the Pods; change it there.');
+  .describe(
+    'What the Pods have in common. Mezzo reads these values from the Pods, so change them on the Pods.',
+  );
 
 export const MAX_STORED_SUCCESSORS = 100;
 
@@ -40,11 +42,11 @@ export const SuccessorRecord = z.object({
   pod: text(253, 'Name of the old Pod.'),
   uid: text(253, 'Uid of the old Pod.').optional(),
   instance: count(
-    'Number by which the room is held. In a StatefulSet it is the ordinal of the Pod.',
+    'Number that identifies the reserved capacity. In a StatefulSet it is the ordinal of the Pod.',
   ),
   part: text(253, 'Part of the old Pod in its gang.').optional(),
   revision: text(253, 'Revision of its owner that the old Pod ran.').optional(),
-  agent: text(253, 'Agent on which room is held.'),
+  agent: text(253, 'Node on which capacity is reserved.'),
   role: text(253, 'Role of the old Pod. Default: that of the PodSet.').optional(),
   tier: Tier.optional().describe('Tier of the old Pod. Default: that of the PodSet.'),
   resources: ResourceAmounts.describe('Resources of the old Pod.'),
@@ -65,7 +67,7 @@ const PodSetStatus = StatusBase.extend({
   notices: Outbox.optional(),
   burst: BurstRecord.optional(),
   gathering: GatheringRecord.optional().describe(
-    'Room that is held for large Pods or a gang. Room for expected members ends at the time in the Ready condition, whatever until says.',
+    'Capacity that is reserved for large Pods or a gang. Capacity for gang members that do not exist yet is released at the time in the Ready condition, regardless of until.',
   ),
   successors: z
     .array(SuccessorRecord)
@@ -73,7 +75,8 @@ const PodSetStatus = StatusBase.extend({
     .optional()
     .meta(
       kube({
-        description: 'Room that is held for the successors of Pods that their owner replaces.',
+        description:
+          'Capacity that is reserved for replacement Pods while the owner replaces old Pods.',
         list: 'atomic',
       }),
     ),
@@ -83,32 +86,34 @@ const PodSetStatus = StatusBase.extend({
     .optional()
     .meta(
       kube({
-        description: 'Uids of the waiting Pods that a drain left without room.',
+        description: 'Uids of the waiting Pods that a drain left without capacity.',
         list: 'atomic',
       }),
     ),
   gang: z
     .object({
-      incompleteSince: time('Since when a part of the gang is released while members wait.'),
+      incompleteSince: time(
+        'Since when some members of the gang have been admitted while others wait.',
+      ),
     })
     .optional()
     .describe('Set while a gang is incomplete.'),
   stuck: z
     .object({
       message: text(1024, 'Member that was stuck last, with its node and its error.'),
-      timeouts: count('Consecutive time-outs. Each one doubles the back-off.'),
-      since: time('When the time-out began to run.').optional(),
+      timeouts: count('Consecutive timeouts. Each one doubles the back-off.'),
+      since: time('When the timeout began to run.').optional(),
       clearSince: time('Since when no needed member shows an error.').optional(),
       stoppedAt: time('When the gang timed out. Absent once its members have ended.').optional(),
       retryAt: time('When the back-off ends.').optional(),
       waitingUid: text(253, 'Uid of a waiting Pod whose deletion ends the back-off.').optional(),
     })
     .optional()
-    .describe('Set from when a needed member of a gang waits with an error until the gang runs.'),
+    .describe('Set when a required member of a gang is stuck with an error, until the gang runs.'),
 });
 
 export const PodSet = z
   .object({ spec: PodSetSpec, status: bornUnobserved(PodSetStatus) })
   .describe(
-    'Why Pods of another controller wait, and their preemptions. The operator creates it when there is something to record, and deletes it afterwards.',
+    'Records why the Pods of a Deployment, Job or other controller wait, and which of them were preempted. The operator creates a PodSet when there is something to record, and deletes it afterwards.',
   );

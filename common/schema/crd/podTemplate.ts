@@ -125,7 +125,7 @@ const Spec = z
       .max(Number.MAX_SAFE_INTEGER)
       .nullish()
       .describe('Time between SIGTERM and SIGKILL.'),
-    nodeName: text(253, 'Must be left out: Mezzo chooses the agent.').nullish(),
+    nodeName: text(253, 'Must be left out: Mezzo chooses the node.').nullish(),
     schedulerName: text(253, 'May only be default-scheduler.').nullish(),
     ephemeralContainers: list(
       z.looseObject({}).meta(open('A container.')),

@@ -23,7 +23,7 @@ export const JobPools = z
   .meta(
     kube({
       description:
-        'The only pools in which new tasks start, in the order in which they try them. If omitted, they may use every pool, the lowest order first.',
+        'Pools in which new tasks may start, in order of preference. If omitted, tasks may use every pool, and try the pool with the lowest order first.',
       list: 'atomic',
     }),
   );
@@ -37,26 +37,27 @@ const PoolSpec = z
       'A node label. Each of its values makes a pool of its own, named POOL/VALUE. Nodes without the label are not selected.',
     ).optional(),
     order: Order.optional().describe(
-      'Work that can run in several pools tries the lowest order first. If omitted it is 0, like that of the pool default.',
+      'A workload that can run in several pools tries the pool with the lowest order first. Defaults to 0, which is also the order of the pool named default.',
     ),
     orderByValue: z
       .record(z.string().max(63), Order.describe('Order of the pool of this value.'))
       .optional()
       .meta(
         kube({
-          description: 'With byLabel: the values whose pools have another order.',
+          description:
+            'With byLabel: the order of the pools of single label values, where it differs from order.',
           maxProperties: MAX_POOLS,
         }),
       ),
     fallbackSeconds: seconds(
       0,
       86_400,
-      'How long a task waits for this pool, for example for a new node, before it may use a later pool. If omitted, it does not wait.',
+      'How long a task waits for this pool, for example for a new node, before it may use a pool that comes later in the order. If omitted, the task does not wait.',
     ).optional(),
   })
   .meta(
     kube({
-      description: 'The nodes of the pool, and its place among the pools.',
+      description: 'The nodes of the pool, and its order among the pools.',
       rules: [
         {
           rule: 'has(self.byLabel) || (has(self.selector) && self.selector.size() > 0)',
@@ -80,21 +81,22 @@ export const byPool = <Shape extends z.ZodRawShape>(description: string, shape: 
     .meta(kube({ description, list: { keys: ['name'] } }));
 
 const FIGURES = {
-  agents: count('Number of agents.'),
-  capacity: ResourceAmounts.describe('Resources that Mezzo may offer on these agents.'),
-  allocated: ResourceAmounts.describe('Resources allocated to tasks on these agents.'),
+  agents: count('Number of nodes.'),
+  capacity: ResourceAmounts.describe('Resources that Mezzo may offer on these nodes.'),
+  allocated: ResourceAmounts.describe('Resources allocated to tasks on these nodes.'),
 };
 
 const PoolStatus = StatusBase.extend({
-  agents: count('Number of agents in all pools of this object.').optional(),
-  capacity: ResourceAmounts.optional().describe('Resources that Mezzo may offer on these agents.'),
-  allocated: ResourceAmounts.optional().describe('Resources allocated to tasks on these agents.'),
-  pools: byPool('The pools that have agents: one, or with byLabel one for each value.', FIGURES),
+  agents: count('Number of nodes in all pools of this object.').optional(),
+  capacity: ResourceAmounts.optional().describe('Resources that Mezzo may offer on these nodes.'),
+  allocated: ResourceAmounts.optional().describe('Resources allocated to tasks on these nodes.'),
+  pools: byPool('The pools that have nodes: one, or with byLabel one for each value.', FIGURES),
 });
 
 export const Pool = z.object({ spec: PoolSpec, status: bornUnobserved(PoolStatus) }).meta(
   kube({
-    description: 'A kind of node, such as a GPU model, with its own fair shares and quotas.',
+    description:
+      'A set of nodes of one kind, such as one GPU model, with its own fair shares and quotas.',
     rules: [
       {
         rule: "self.metadata.name != 'default'",

@@ -77,7 +77,7 @@ const Process = z
     maxFailures: number(
       MAX_FAILURES,
       PROCESS_DEFAULTS.maxFailures,
-      'Number of failed runs with which the process fails; 0 for no limit. A success does not reset the count.',
+      'The process counts as failed after this many failed runs; 0 for no limit. A success does not reset the count.',
     ),
     minDurationSeconds: number(
       7 * DAY_SECONDS,
@@ -107,7 +107,7 @@ export const Processes = z
   .meta(
     kube({
       description:
-        'Processes that share the container, instead of command and args. Their runner adds 64Mi to mem and 160Mi to disk, where resources names them.',
+        'Processes that share the container, instead of command and args. Their runner adds 64Mi to mem and 160Mi to disk, if resources sets these amounts.',
       list: 'atomic',
       rules: [
         noProcess('!self.exists_one(q, q.name == p.name)', PROCESS_MESSAGES.repeated),
@@ -174,7 +174,7 @@ export const Runner = z
     maxFailures: number(
       MAX_FAILURES,
       RUNNER_DEFAULTS.maxFailures,
-      'Number of failed processes with which the task fails; 0 for no limit.',
+      'The task fails when this many processes have failed; 0 for no limit.',
     ),
     maxConcurrency: number(
       1000,

@@ -56,8 +56,7 @@ export const QuotaSpec = z
         z.object({
           tier: Tier,
           limits: roleAmounts(
-            'Maximum resources that tasks of this tier may hold in the role and all roles below it. Reserved and revocable ' +
-              'amounts count too. The limit is checked when a task is launched. Offers are not per tier: they are capped at the amount that all tiers together may still use.',
+            'Maximum resources that tasks of this tier may hold in the role and all roles below it. Reserved and revocable amounts count too. The limit is checked when a task is launched. Offers to frameworks have no tier, so they are capped at the amount that all tiers together may still use.',
           ),
         }),
       )
@@ -95,7 +94,7 @@ export const QuotaSpec = z
       .meta(
         kube({
           description:
-            'Guarantees and limits in single pools. They hold beside those for the whole cluster.',
+            'Guarantees and limits within single pools. They apply in addition to those for the whole cluster.',
           list: { keys: ['name'] },
         }),
       ),
@@ -105,8 +104,7 @@ export const QuotaSpec = z
       .meta(
         kube({
           description:
-            'If true, the quota is accepted even if its limit is below what the role consumes, or its guarantees exceed what ' +
-            'the agents or the parent role have; the OverCommitted condition shows the amounts.',
+            'If true, the quota is accepted even if its limit is below what the role consumes, or if its guarantees exceed the capacity of the nodes or the quota of the parent role. The OverCommitted condition shows the amounts.',
           default: false,
         }),
       ),
@@ -157,7 +155,7 @@ export const QuotaStatus = StatusBase.extend({
     'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',
   ),
   headroom: ResourceAmounts.optional().describe(
-    'Resources remaining until the limit is reached, less those promised to tasks that will start.',
+    'Resources remaining until the limit is reached, minus the quota that is reserved for tasks about to start.',
   ),
   pools: byPool('Consumption and headroom in each existing pool that the quota names.', {
     consumed: ResourceAmounts.describe('Resources counted against the quota of the pool.'),

@@ -26,7 +26,7 @@ const VolumeSpec = z
         pattern: /^[^/\\]+$/,
         must: 'must be a persistence id: text without slashes and backslashes',
       },
-      'Persistence id, unique among the volumes of the role on the agent.',
+      'Persistence id, unique among the volumes of the role on the node.',
     ),
     principal: text(253, 'Principal that created the volume.').optional(),
     containerPath: text(4096, 'Default path of the volume in tasks.'),
@@ -57,7 +57,7 @@ const VolumeSpec = z
   .meta(
     kube({
       description:
-        'Set for a persistent volume: its data stay on the agent until the volume is destroyed.',
+        'Set for a persistent volume: its data stay on the node until the volume is destroyed.',
     }),
   );
 
@@ -79,15 +79,15 @@ export const ReservationSpec = z
         ],
       }),
     ),
-    resources: reservedAmounts('Resources to reserve on each agent.'),
-    agent: objectName('The agent to reserve on.').optional(),
-    selector: labels(16, 'Attributes that select the agents to reserve on.').optional(),
+    resources: reservedAmounts('Resources to reserve on each node.'),
+    agent: objectName('The node to reserve on.').optional(),
+    selector: labels(16, 'Attributes that select the nodes to reserve on.').optional(),
     count: z
       .int()
       .min(1)
       .max(10000)
       .optional()
-      .describe('Number of selected agents to reserve on; 1 when left out.'),
+      .describe('Number of selected nodes to reserve on; 1 when left out.'),
     labels: labels(16, 'Labels that frameworks see on the reserved resources.').optional(),
     principal: text(
       253,
@@ -99,13 +99,13 @@ export const ReservationSpec = z
       'Time after which the reservation expires; never when left out.',
     ).optional(),
     parent: objectName(
-      'Parent reservation. This reservation refines part of it for a descendant role.',
+      "Reservation from which this one takes a part, for a sub-role of that reservation's role.",
     ).optional(),
     volume: VolumeSpec.optional(),
   })
   .meta(
     kube({
-      description: 'The resources, role and agents of the reservation.',
+      description: 'The resources, role and nodes of the reservation.',
       rules: [
         {
           rule: 'has(self.agent) != has(self.selector)',
@@ -132,26 +132,26 @@ export const ReservationSpec = z
 
 export const ReservationStatus = StatusBase.extend({
   agents: z
-    .array(text(253, 'Name of an agent.'))
+    .array(text(253, 'Name of a node.'))
     .max(10000)
     .optional()
-    .meta(kube({ description: 'Agents the reservation is bound on.', list: 'atomic' })),
+    .meta(kube({ description: 'Nodes the reservation is bound on.', list: 'atomic' })),
   suspended: z
-    .array(text(253, 'Name of an agent.'))
+    .array(text(253, 'Name of a node.'))
     .max(10000)
     .optional()
     .meta(
       kube({
         description:
-          'Bound agents that are closed, or on which the reserved room has not fully returned since, for lack of quota.',
+          'Bound nodes that are unschedulable, or that were unschedulable and whose reserved resources have not fully returned, for lack of quota.',
         list: 'atomic',
       }),
     ),
   missing: z
     .array(
       z.object({
-        name: text(253, 'Name of the agent.'),
-        since: time('When the agent disappeared.'),
+        name: text(253, 'Name of the node.'),
+        since: time('When the node disappeared.'),
       }),
     )
     .max(1000)
@@ -159,19 +159,19 @@ export const ReservationStatus = StatusBase.extend({
     .meta(
       kube({
         description:
-          'Bound agents that have disappeared. The reservation waits ten minutes for each of them.',
+          'Bound nodes that have disappeared. The reservation waits ten minutes for each of them.',
         list: 'atomic',
       }),
     ),
   resources: ResourceAmounts.optional().describe(
-    'Amounts bound on each agent. If a change to the spec does not fit, these amounts differ from the spec and the Ready condition gives the reason.',
+    'Amounts bound on each node. If a change to the spec does not fit, these amounts differ from the spec and the Ready condition gives the reason.',
   ),
-  wanted: count('Number of agents that the reservation should be bound on.').optional(),
-  boundCount: count('Number of agents that the reservation is bound on.').optional(),
+  wanted: count('Number of nodes that the reservation should be bound on.').optional(),
+  boundCount: count('Number of nodes that the reservation is bound on.').optional(),
   allocated: ResourceAmounts.optional().describe('Part of the reserved resources that tasks hold.'),
   expiresAt: time('When the reservation expires.').optional(),
 });
 
 export const Reservation = z
   .object({ spec: ReservationSpec, status: bornUnobserved(ReservationStatus) })
-  .describe('Reserves resources on chosen agents for a role, whether or not the role uses them.');
+  .describe('Reserves resources on chosen nodes for a role, whether or not the role uses them.');

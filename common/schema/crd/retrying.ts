@@ -16,7 +16,7 @@ export const Retrying = z
   .meta(
     kube({
       description:
-        'How often instances have failed, so that deleting their Pods renews no retries.',
+        'How often instances have failed. It is recorded so that deleting their Pods does not reset their retries.',
       list: 'atomic',
     }),
   );

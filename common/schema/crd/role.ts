@@ -36,26 +36,32 @@ const Sharing = z
       .meta(
         kube({
           description:
-            'Never: no task is stopped for a share, and unused guarantees stay free. Guarantee: unused guarantees are lent to ' +
-            'preemptible tasks, and taken back when they are needed. FairShare: fair shares are taken back too.',
+            "Never: no task is evicted for another role's guarantee or fair share, and unused guarantees stay idle. Guarantee: preemptible tasks may use unused guarantees, and are evicted when the guarantee is needed. FairShare: tasks are also evicted for another role's fair share.",
           default: DEFAULT_SHARING.reclaim,
         }),
       ),
-    afterSeconds: seconds(0, 86400, 'How long an instance must be pending before it reclaims.')
+    afterSeconds: seconds(
+      0,
+      86400,
+      'How long an instance must be pending before Mezzo evicts tasks of other roles for it.',
+    )
       .optional()
       .meta(kube({ default: DEFAULT_SHARING.afterMs / 1000 })),
-    minRunSeconds: seconds(0, 2_592_000, 'How long a task runs before it can be reclaimed.')
+    minRunSeconds: seconds(
+      0,
+      2_592_000,
+      'How long a task must have run before reclaim can evict it.',
+    )
       .optional()
       .meta(kube({ default: DEFAULT_SHARING.minRunMs / 1000 })),
     halfLifeSeconds: seconds(
       HALF_LIFE_SECONDS.min,
       HALF_LIFE_SECONDS.max,
-      'If set, past use lowers the weight of a child in each pool, and use of this age counts half.',
+      'Turns usage history on: a child role that has used much of a pool gets a lower weight there. Usage of this age counts half.',
     ).optional(),
   })
   .describe(
-    'Whether the direct children of the role, and its own jobs, take occupied capacity back from each other. Each sub-role ' +
-      "has its own setting, and the operator's --reclaim applies between top-level roles.",
+    "Whether the role's direct children and its own jobs reclaim capacity from each other. Each sub-role has its own setting. Between top-level roles, the operator's flag --reclaim applies.",
   );
 
 export const RoleSpec = z
@@ -78,8 +84,7 @@ export const RoleSpec = z
       .meta(
         kube({
           description:
-            'Share of the role among its siblings, whole or with up to three decimal places; a role of weight ' +
-            '1.5 gets 50 % more than a role of weight 1.',
+            'Weight of the role among its siblings, with up to three decimal places. A role of weight 1.5 gets 50 % more than a role of weight 1.',
           default: 1,
           rules: [
             // The API server truncates the minimum to an integer when the value is an integer, so 0
@@ -98,7 +103,7 @@ export const RoleSpec = z
       .optional()
       .meta(
         kube({
-          description: 'Tiers that jobs of the role may have, and that its Frameworks may name.',
+          description: "Tiers that the role's jobs and Frameworks may set.",
           default: ['production', 'preemptible', 'revocable'],
           list: 'set',
         }),
@@ -120,8 +125,7 @@ export const RoleSpec = z
       .meta(
         kube({
           description:
-            'Namespaces whose jobs may use the role; all of them when left out. The entry stage-* stands for all that start with stage-. ' +
-            'In a listed namespace, the role * stands for the role that the namespace names, or else for the first by path that lists it.',
+            'Namespaces whose jobs may use the role; all when left out. The entry stage-* matches every namespace that starts with stage-. In a listed namespace, a job with the role * gets the role that is set on the namespace. If none is set, it gets the first role, by path, that lists the namespace.',
           list: 'set',
         }),
       ),
@@ -143,13 +147,11 @@ export const RoleSpec = z
       .meta(
         kube({
           description:
-            'Order of the waiting jobs of the role at equal tier and priority. fifo (when left out): the job that has waited ' +
-            "longest first. fair: the namespace that holds least first, then its user (see userLabel), then that user's job. " +
-            'Each sub-role has its own setting.',
+            "Order of the role's pending jobs that have the same tier and priority. fifo (the default): the job that has waited longest is first. fair: Mezzo picks the namespace that holds least, then the user in it who holds least (see userLabel), and then that user's job. Each sub-role has its own setting.",
         }),
       ),
     userLabel: labelKey(
-      'Key of the label that names the user of a job, on its Pods or on the job. It counts only with jobOrder: fair.',
+      "Key of the label, on a job or its Pods, whose value is the job's user. It is used only with jobOrder: fair.",
     ).optional(),
     preemption: z
       .object({
@@ -198,10 +200,10 @@ export const RoleStatus = StatusBase.extend({
     'Resources allocated to tasks of the role and its sub-roles.',
   ),
   entitlement: ResourceAmounts.optional().describe(
-    'The part of the cluster that is due to the role and its sub-roles at the present demand, whether or not reclaim is on.',
+    'The fair share: what is due to the role and its sub-roles at the present demand, whether or not reclaim is on.',
   ),
   borrowed: ResourceAmounts.optional().describe(
-    'Resources that tasks of the role and its sub-roles hold beyond the entitlement.',
+    'Resources that tasks of the role and its sub-roles hold beyond the fair share.',
   ),
   offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   used: ResourceAmounts.optional().describe(
@@ -216,15 +218,19 @@ export const RoleStatus = StatusBase.extend({
   ),
   tasks: count('Live tasks of the role and of the roles below.').optional(),
   pools: byPool(
-    'The role and its sub-roles in each pool where they have tasks, an entitlement or a quota. Absent while no agent is in a Pool.',
+    'Figures of the role and its sub-roles for each pool in which they have tasks, a fair share or a quota. Absent while no node is in a Pool.',
     {
       dominantShare: text(
         32,
-        'The largest fraction of any one resource of the pool that they hold.',
+        'The largest fraction of any one resource of the pool that the role and its sub-roles hold.',
       ),
-      allocated: ResourceAmounts.describe('Resources allocated to their tasks in the pool.'),
-      entitlement: ResourceAmounts.optional().describe('The part of the pool that is due to them.'),
-      borrowed: ResourceAmounts.optional().describe('Resources held beyond that entitlement.'),
+      allocated: ResourceAmounts.describe(
+        'Resources allocated to tasks of the role and its sub-roles in the pool.',
+      ),
+      entitlement: ResourceAmounts.optional().describe(
+        'Fair share of the role and its sub-roles in the pool.',
+      ),
+      borrowed: ResourceAmounts.optional().describe('Resources held beyond that fair share.'),
       guaranteed: ResourceAmounts.describe(
         'Resources of the pool guaranteed to the role by quota.',
       ),
@@ -232,14 +238,20 @@ export const RoleStatus = StatusBase.extend({
     },
   ),
   pastUse: byPool(
-    'Past use of the role and its sub-roles in each pool. Absent unless the level above sets sharing.halfLifeSeconds.',
+    'Usage history of the role and its sub-roles in each pool. Absent unless a half-life is set for the level above (sharing.halfLifeSeconds).',
     {
-      used: text(32, 'Their average part of what the parent divides.'),
+      used: text(
+        32,
+        "Average fraction of the parent's resources that the role and its sub-roles have held.",
+      ),
       due: text(
         32,
-        'Their part by weight among the siblings that had demand within the last half-life.',
+        'Fraction that is due to the role by its weight, among the siblings that had demand within the last half-life.',
       ),
-      factor: text(32, 'The number by which past use multiplies the weight.'),
+      factor: text(
+        32,
+        'Weight multiplier: the number by which the usage history multiplies the weight.',
+      ),
     },
   ),
   receivers: Receivers,
@@ -247,4 +259,4 @@ export const RoleStatus = StatusBase.extend({
 
 export const Role = z
   .object({ spec: RoleSpec, status: bornUnobserved(RoleStatus) })
-  .describe('A role in the role tree, with its weight and the permissions of its jobs.');
+  .describe('A team in the role tree, with its weight and the permissions of its jobs.');

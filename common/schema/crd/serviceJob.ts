@@ -36,7 +36,7 @@ export const ServiceJobSpec = z
     role: RolePathField.meta(
       kube({
         description:
-          'Role whose quota and share the job uses. The role * stands for the role of the namespace, if it has one.',
+          'Role to which the job is charged. With *, the job uses the role of its namespace, if the namespace has one.',
         rules: roleIsImmutable('role', 'create another job in the other role and delete this one'),
       }),
     ),
@@ -50,16 +50,13 @@ export const ServiceJobSpec = z
       .boolean()
       .optional()
       .describe(
-        'If true, one instance runs on each agent that matches the constraints and the node selector, required node affinity and ' +
-          'tolerations of the template. instances, kubectl scale and update.maxSurge then have no effect.',
+        "If true, one instance runs on each node that matches the constraints, and the template's node selector, required node affinity and tolerations. The fields instances and update.maxSurge, and kubectl scale, then have no effect.",
       ),
     strictNumbers: z
       .boolean()
       .optional()
       .describe(
-        'If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, for programs that divide work ' +
-          'by number: scaling down then stops the highest numbers. If false, scaling down stops instances that are not working ' +
-          'first, and numbers may have gaps.',
+        'If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, and scaling down stops the highest numbers. Use it for programs that divide work by number. If false, scaling down first stops instances that are not working, and numbers may have gaps.',
       ),
     tier: jobTier,
     priority: instancePriority,
@@ -76,9 +73,7 @@ export const ServiceJobSpec = z
       .boolean()
       .optional()
       .describe(
-        'Spreads instances where possible: first across agents, then across zones. ' +
-          'Instances with GPUs or scarce devices spread over two agents, and are then packed. ' +
-          'If false, agents are filled one at a time, which leaves room for large tasks.',
+        'If true, instances are spread where possible: first across nodes, then across zones. Instances with GPUs or scarce devices spread over two nodes, and are then packed. If false, nodes are filled one at a time, which leaves capacity for large tasks.',
       ),
     update: Update.optional().meta(
       kube({ description: 'How a changed template is rolled out.', default: {} }),
@@ -113,8 +108,8 @@ export const ServiceJobSpec = z
 export const InstanceCounts = z
   .object({
     desired: count('Requested instances.').optional(),
-    pending: count('Instances that wait for an agent.').optional(),
-    assigned: count('Instances placed on an agent that has not started them yet.').optional(),
+    pending: count('Instances that wait for a node.').optional(),
+    assigned: count('Instances placed on a node that has not started them yet.').optional(),
     starting: count('Instances whose container is being started or not healthy yet.').optional(),
     running: count('Instances that run.').optional(),
     killing: count('Instances that are being stopped.').optional(),
@@ -144,9 +139,7 @@ export const ServiceJobStatus = StatusBase.extend({
       holdsBack: z
         .boolean()
         .optional()
-        .describe(
-          'True if the template in the spec is still requested, and only this revision keeps it from being rolled out.',
-        ),
+        .describe('True if the template in the spec would be rolled out but for this revision.'),
     })
     .optional()
     .describe('Set while spec.update.revision holds the job on a revision.'),
@@ -169,7 +162,7 @@ export const ServiceJobStatus = StatusBase.extend({
         worked: z
           .boolean()
           .optional()
-          .describe('True if the revision is or once was the good one.'),
+          .describe('True if the field good is or once was true for this revision.'),
         ran: z
           .array(text(640, 'Such as app:latest@sha256:…'))
           .max(32)
@@ -227,7 +220,7 @@ export const ServiceJobStatus = StatusBase.extend({
   pending: PendingExplanation.optional(),
   drained: text(
     MAX_RANGES_LENGTH,
-    'Pending instances that a drain left without room, as ranges.',
+    'Pending instances that a drain left without capacity, as ranges.',
   ).optional(),
   receivers: Receivers,
   notices: Outbox.optional(),
@@ -241,7 +234,7 @@ export const ServiceJob = z
   .meta(
     kube({
       description:
-        'Keeps a number of instances of one task running, replaces those that fail, and rolls out changes.',
+        'A long-running service. Keeps a number of instances running, replaces those that fail, and rolls out changes.',
       rules: [
         jobName(40, 'the names of its tasks and of its Service stay within 63 characters'),
         notAfterItself('ServiceJob'),

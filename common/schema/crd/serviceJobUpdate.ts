@@ -35,7 +35,7 @@ const UpdateStep = z.object({
       pattern: /^https?:\/\/[^\s@]+$/,
       must: 'must be an address such as https://gate.example.com/web, without a user or password',
     },
-    'Webhook that decides after the step whether the update continues. The platform must allow it (operator.updateWebhooks).',
+    'Webhook that decides after the step whether the update continues. The chart value operator.updateWebhooks must allow it.',
   ).optional(),
   maxWaitSeconds: seconds(
     1,
@@ -65,9 +65,7 @@ export const Update = z.object({
     .max(1000)
     .optional()
     .describe(
-      'Extra instances during an update, so that new ones are ready before old ones stop; if no agent has room for them within ' +
-        '30 seconds, old ones stop first. Defaults to 1 with a podTemplate or if sla.minAvailable allows no instance to stop, and to 0 otherwise. ' +
-        'A drain also starts extra instances if sla.minAvailable allows no instance to stop.',
+      'Extra instances during an update, so that new instances are ready before old ones stop. If no node has capacity for them within 30 seconds, old instances stop first. Defaults to 1 if the job has a podTemplate or if sla.minAvailable allows no instance to stop, and to 0 otherwise. A drain also starts extra instances if sla.minAvailable allows no instance to stop.',
     ),
   watchSeconds: seconds(
     0,
@@ -137,7 +135,7 @@ export const Update = z.object({
       pattern: /^[0-9]+\/([0-9]+|all|agents-[0-9]+)$/,
       must: 'must name a revision and one of its steps, such as 3/1, or all of them: 3/all',
     },
-    'Steps that a person has approved: 3/1 is step 1 of revision 3 and those before it, 3/all is every step. status.update.approval has the value that the update waits for.',
+    'Steps that a person has approved. 3/1 approves revision 3 up to and including step 1, and 3/all approves all its steps. status.update.approval has the value that the update waits for.',
   ).optional(),
   abort: z
     .int()
@@ -157,7 +155,7 @@ export const Update = z.object({
     .min(1)
     .optional()
     .describe(
-      'Earlier revision to run instead of the template; see status.revisions. Mezzo removes the field when the template changes, unless the applied manifest names it.',
+      'Earlier revision to run instead of the template; see status.revisions. Mezzo removes the field when the template changes, unless the applied manifest sets it.',
     ),
   restart: text(
     253,
@@ -172,7 +170,7 @@ export const Update = z.object({
   progressDeadlineSeconds: seconds(
     1,
     86400,
-    'A replaced instance fails if it is not ready within this time after its first placement; retries do not renew it. Time spent waiting for capacity does not count.',
+    'A replaced instance fails if it is not ready within this time after its first placement. Retries do not restart this time, and waiting for capacity does not count.',
   )
     .optional()
     .meta(kube({ default: 600 })),

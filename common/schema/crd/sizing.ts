@@ -13,7 +13,7 @@ export const Sizing = z
       .array(
         z.object({
           used: ResourceAmounts.describe(
-            'Peak usage of one instance. A peak of memory counts on each day on which its instance still runs.',
+            'Peak usage of one instance. A memory peak counts again on each later day on which that instance still runs.',
           ),
           killedAt: text(
             32,
@@ -23,7 +23,7 @@ export const Sizing = z
             .boolean()
             .optional()
             .describe(
-              'True if no node of an instance counted peaks of memory, so that a short one may be missing.',
+              'True if memory was only sampled, because no node of an instance recorded peaks. A short peak may then be missing.',
             ),
         }),
       )
@@ -62,7 +62,7 @@ export const Sizing = z
       .enum(['Low', 'Medium', 'High'])
       .optional()
       .describe(
-        'How sure the suggestion is: Low before a day has been measured, Medium before a week, and then High. It stays Medium where High would lower memory that was only sampled.',
+        'Reliability of the suggestion: Low with less than a day of measurements, Medium with less than a week, and then High. It stays Medium if a High suggestion would lower memory that was only sampled.',
       ),
     note: text(
       2048,

@@ -30,10 +30,10 @@ const StageSpec = z
       .min(1)
       .optional(),
     role: RolePathField.optional().describe(
-      'Role that pays for the copied jobs, and for other Pods in a namespace that Mezzo creates.',
+      'Role to which the copied jobs are charged. If Mezzo creates the namespace, its other Pods are charged to this role too.',
     ),
     defaultRole: RolePathField.optional().describe(
-      'Role that the command and the console propose for stages with this base. Defaults to role.',
+      'Role that the mezzo command and the console propose for stages with this base. Defaults to role.',
     ),
     expiresAt: givenTime(
       'When the stage is deleted, with everything that was created for it. Never, if omitted.',
@@ -60,7 +60,7 @@ const StageSpec = z
       .meta(
         kube({
           description:
-            'Names that never lead to the base. The stage is not ready until it has a Service or a ServiceJob of each name. Existing jobs need no entry.',
+            'Service names that must never resolve to the base. The stage is not ready until it has a Service or a ServiceJob of each name. Existing jobs need no entry.',
           list: 'set',
         }),
       ),
@@ -96,17 +96,17 @@ const StageStatus = StatusBase.extend({
     .optional()
     .describe('True once the namespace is set up, so that jobs can be created in it.'),
   services: count('Number of ServiceJobs in the namespace.').optional(),
-  aliases: count('Number of Services that lead to a base.').optional(),
+  aliases: count('Number of Services that are aliases of a Service in a base.').optional(),
   overridden: names(
     `The first ${MAX_STATUS_NAMES} names of the stage's ServiceJobs, and of other Services that replace one of the base. Empty without a base.`,
   ),
-  dependants: names(`The first ${MAX_STATUS_NAMES} stages whose base this one is.`),
+  dependants: names(`The first ${MAX_STATUS_NAMES} stages that have this stage as their base.`),
 });
 
 export const Stage = z.object({ spec: StageSpec, status: bornUnobserved(StageStatus) }).meta(
   kube({
     description:
-      'Makes the namespace of the same name an environment that overrides some services of a base, and finds all others there by name.',
+      'A preview environment. The namespace of the same name runs its own version of some services, and uses all other services of a base environment.',
     rules: [
       {
         rule: "self.metadata.name.size() <= 63 && !self.metadata.name.contains('.')",

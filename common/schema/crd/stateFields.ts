@@ -93,9 +93,11 @@ export const stateFields = {
     ),
   persistentVolumeClaimRetentionPolicy: z
     .object({
-      whenDeleted: retention('Delete deletes the claims, and their data, with the job.'),
+      whenDeleted: retention(
+        'With Delete, the claims and their data are deleted when the job is deleted.',
+      ),
       whenScaled: retention(
-        'Delete deletes the claims, and their data, of instance numbers that the job no longer has.',
+        'With Delete, the claims and data of an instance number are deleted when the job is scaled down and no longer has that number.',
       ),
     })
     .optional()
@@ -138,13 +140,13 @@ export const LocalVolumes = z
     agents: z
       .array(
         z.object({
-          name: text(253, 'Name of the agent.'),
+          name: text(253, 'Name of the node.'),
           instances: text(400_000, 'Instances whose volumes are on it, as ranges: 0-3,5.'),
         }),
       )
       .max(MAX_VOLUME_AGENTS)
-      .meta(kube({ description: `The first ${MAX_VOLUME_AGENTS} such agents.`, list: 'atomic' })),
+      .meta(kube({ description: `The first ${MAX_VOLUME_AGENTS} such nodes.`, list: 'atomic' })),
   })
   .describe(
-    'Instances whose volume only one agent can mount. While such an instance has no task, its room on that agent is held for it.',
+    'Instances whose volume only one node can mount. While such an instance has no task, its capacity on that node is reserved for it.',
   );

@@ -103,7 +103,7 @@ export const PullSecrets = z
   .optional()
   .meta(
     kube({
-      description: 'Secrets with which the agents fetch the image.',
+      description: 'Secrets with which the nodes fetch the image.',
       list: { keys: ['name'] },
     }),
   );
@@ -172,7 +172,7 @@ export const volumeName = (description: string) =>
 const TaskVolume = z
   .object({
     name: volumeName(
-      'Name of the volume. With the name of one of the volumeClaimTemplates of a ServiceJob, it needs no source.',
+      "Name of the volume. If it is the name of one of the ServiceJob's volumeClaimTemplates, the volume needs no source.",
     ),
     mountPath: patterned(
       {

@@ -46,13 +46,13 @@ export const UpdateStatus = z
     ).optional(),
     noSurgeFor: text(
       63,
-      'Hash of the template for which the extra instances were stopped, because the other instances needed their room.',
+      'Hash of the template for which the extra instances were stopped, because the other instances needed their capacity.',
     ).optional(),
     held: ResourceAmounts.optional().describe(
-      'Resources that the tasks held when the update began. This much of the quota limit of the role is set aside for a rollback.',
+      'Resources that the tasks held when the update began. This much of the quota limit of the role is reserved for a rollback.',
     ),
     heldInPools: byPool(
-      'The same by pool, for the quotas of pools. Absent if all tasks ran in the default pool.',
+      'The amounts in held, by pool, for the quotas of pools. Absent if all tasks ran in the default pool.',
       { resources: ResourceAmounts },
     ),
     pulse: text(253, 'The last spec.update.pulse that was seen.').optional(),
@@ -89,12 +89,12 @@ export const UpdateStatus = z
       'Tasks created until this time belong to an earlier attempt; their failures do not count.',
     ).optional(),
     lostAgents: z
-      .array(text(253, 'Name of the agent.'))
+      .array(text(253, 'Name of the node.'))
       .max(MAX_LOST_AGENTS)
       .optional()
       .meta(
         kube({
-          description: 'Agents that stopped responding soon after the new template started there.',
+          description: 'Nodes that stopped responding soon after the new template started there.',
           list: 'atomic',
         }),
       ),

@@ -101,13 +101,13 @@ export const KUEUE_RULES = {
   'queue-name': {
     kind: 'honoured',
     place: 'label',
-    does: "Chooses the queue's role. A change moves the Pods that wait. Reported if the Pod template names another queue or a role.",
+    does: 'Chooses the role that is mapped to the queue. If you change the label, pending Pods move to the new role. Reported if the Pod template sets another queue or a role.',
     unless: (work) => overridden(work, QUEUE_LABEL, GUEST_SETTING.role),
   },
   'priority-class': {
     kind: 'honoured',
     place: 'label',
-    does: `Sets the priority from the namespace's \`${NAMESPACE_PRIORITIES}\`. A change applies to the Pods that wait. Reported without that annotation, or if the Pod template names another class or a priority.`,
+    does: `Sets the priority from the namespace's \`${NAMESPACE_PRIORITIES}\`. A change applies to pending Pods. Reported if the namespace lacks that annotation, or if the Pod template sets another class or a priority.`,
     unless: (work) =>
       work.namespace.priorityClasses === undefined
         ? `the namespace has no annotation ${NAMESPACE_PRIORITIES}; \`mezzo import kueue\` prints it`
@@ -116,7 +116,7 @@ export const KUEUE_RULES = {
   'max-exec-time-seconds': {
     kind: 'honoured',
     place: 'label',
-    does: '[Stops the object](import-kueue.md#priority-and-run-time) after this run time. Reported on a service, in a Pod template, without the queue label, or with a unit.',
+    does: '[Stops the object](import-kueue.md#priority-and-run-time) after this run time. Reported if the label is on a service or in a Pod template, if the object has no queue label, or if the value has a unit.',
     unless: unenforcedLimit,
   },
   'job-min-parallelism': {
@@ -141,7 +141,7 @@ export const KUEUE_RULES = {
   'podset-required-topology': {
     kind: 'honoured',
     place: 'template',
-    does: 'Keeps the whole gang in one domain of this node label, and makes a Job a gang. Reported if the Pods are no gang, or its templates name different labels or `mezzo.dev/topology-key`.',
+    does: "Keeps the whole gang in one domain of this node label, and makes a Job a gang. Reported if the Pods are not a gang, or if the gang's templates set different labels or set `mezzo.dev/topology-key`.",
     unless: (work) =>
       valuesOf(work, GUEST_SETTING.topologyKey).length > 0
         ? `${GUEST_SETTING.topologyKey} wins; remove one of them`
@@ -150,7 +150,7 @@ export const KUEUE_RULES = {
   'podset-preferred-topology': {
     kind: 'honoured',
     place: 'template',
-    does: 'Starts a gang in one domain if one has free capacity. It makes no Job a gang. Reported if the Pods are no gang, or its templates name different labels.',
+    does: "Starts a gang in one domain if a domain has enough free capacity. It does not make a Job a gang. Reported if the Pods are not a gang, or if the gang's templates set different labels.",
     unless: (work) => outsideOneDomain(work, KUEUE_SETTING.preferredTopology),
   },
   'podset-unconstrained-topology': {
@@ -161,7 +161,7 @@ export const KUEUE_RULES = {
   'podset-group-name': {
     kind: 'honoured',
     place: 'template',
-    does: 'All parts of a gang share its domain. Reported if the templates name several groups.',
+    does: 'All parts of a gang run in the same topology domain. Reported if the templates set several groups.',
     unless: (work) =>
       valuesOf(work, KUEUE_SETTING.podSetGroup).length > 1 &&
       'a gang has one domain, so its groups cannot each have their own',
@@ -169,24 +169,24 @@ export const KUEUE_RULES = {
   'pod-group-name': {
     kind: 'honoured',
     place: 'template',
-    does: 'Names a gang, like `mezzo.dev/gang`. Reported without a count.',
+    does: 'Names a gang, like `mezzo.dev/gang`. Reported if `pod-group-total-count` is missing.',
     unless: (work) => !work.isGang && withoutGroup(work),
   },
   'pod-group-total-count': {
     kind: 'honoured',
     place: 'template',
-    does: 'Sets the size of that gang, like `mezzo.dev/gang-size`. Reported without a name.',
+    does: 'Sets the size of the gang, like `mezzo.dev/gang-size`. Reported if `pod-group-name` is missing.',
     unless: withoutGroup,
   },
   'pod-group-fast-admission': {
     kind: 'honoured',
     place: 'template',
-    does: 'The first Pod of a group starts once there is capacity for all, which Mezzo reserves for the others. It does so without the annotation too.',
+    does: 'The first Pod of a group starts once there is capacity for the whole group, and Mezzo reserves that capacity for the other Pods. Mezzo does this without the annotation too.',
   },
   'elastic-job': {
     kind: 'honoured',
     place: 'annotation',
-    does: 'An object that grows keeps its running Pods, and its new Pods wait for capacity. It does so without the annotation too.',
+    does: 'An object that grows keeps its running Pods, and its new Pods wait for capacity. Mezzo does this without the annotation too.',
   },
   'admission-gated-by': reported(
     'the Pods do not wait for these gates; put a scheduling gate in the Pod template instead',
@@ -237,7 +237,7 @@ export const KUEUE_RULES = {
   'all-or-nothing admission': {
     kind: 'default',
     inKueue: 'All Pods of a Job or StatefulSet are admitted together.',
-    does: 'Honoured for Pod groups, the kinds in `guests.gangsOf`, and Jobs with `podset-required-topology` or `job-min-parallelism`. Other Pods start one by one, so that a Job which is larger than its quota still runs. Reported if such an object names a queue and has several Pods at a time.',
+    does: 'Honoured for Pod groups, the kinds in `guests.gangsOf`, and Jobs with `podset-required-topology` or `job-min-parallelism`. Other Pods start one by one, so that a Job which is larger than its quota still runs. Reported if such an object has a queue label and runs several Pods at a time.',
     unless: (work) =>
       work.together > 1 &&
       !work.isGang &&
@@ -247,13 +247,13 @@ export const KUEUE_RULES = {
   'the default LocalQueue': {
     kind: 'default',
     inKueue: 'Work without a queue goes to the LocalQueue `default`.',
-    does: "Such work gets the namespace's `mezzo.dev/role`, which the import sets to the role of that queue. Reported if the two differ.",
+    does: "A workload without a queue gets the role in the namespace's `mezzo.dev/role`. The import sets that to the role of the queue `default`. Reported if the two roles differ.",
     unless: outsideDefaultQueue,
   },
   'the default WorkloadPriorityClass': {
     kind: 'default',
     inKueue: 'With a feature gate, work without a class gets the class `default`.',
-    does: 'Reported if the namespace has that class, and queued work names no class or priority.',
+    does: 'Reported if the namespace has that class, and a workload with a queue sets neither a class nor a priority.',
     unless: (work) =>
       parseQueues(work.namespace.priorityClasses ?? '').has('default') &&
       names(work, QUEUE_LABEL) &&
@@ -269,12 +269,12 @@ export const KUEUE_RULES = {
   'waiting without suspend': {
     kind: 'default',
     inKueue: 'A Job waits for its queue even if it is created without `suspend: true`.',
-    does: 'Honoured: its Pods wait at the gate. One with `suspend: true` [is resumed](import-kueue.md#suspended-objects), and waits there too.',
+    does: 'Honoured: its Pods wait at the gate. A Job with `suspend: true` [is resumed](import-kueue.md#suspended-objects), and its Pods wait at the gate too.',
   },
   'labels of other kinds': {
     kind: 'default',
     inKueue: 'The labels of every integrated kind are read.',
-    does: 'Honoured for Pods, Jobs, Deployments, StatefulSets and the kinds in `guests.gangsOf`. Reported for training jobs that it lacks, and for AppWrappers, RayServices and SparkApplications, unless their Pods name a queue themselves.',
+    does: 'Honoured for Pods, Jobs, Deployments, StatefulSets and the kinds in `guests.gangsOf`. Reported for training jobs whose kind is not in that list, and for AppWrappers, RayServices and SparkApplications, unless their Pods have a queue label themselves.',
     unless: (work) =>
       work.unreadKind !== undefined &&
       valuesOf(work, QUEUE_LABEL).length === 0 &&

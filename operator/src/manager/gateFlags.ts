@@ -17,6 +17,6 @@ export const GATE_FLAGS = {
     type: BOOLEAN,
     variable: 'MEZZO_PROBE_GATE',
     default: false,
-    help: 'Test with a dry run every 30 seconds that new Pods in admitted namespaces get the gate.',
+    help: 'Test with a dry run every 30 seconds that new Pods in managed namespaces get the gate.',
   },
 } as const;

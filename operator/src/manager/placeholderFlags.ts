@@ -6,7 +6,7 @@ export const PLACEHOLDER_FLAGS = {
   'placeholder-class': {
     type: NAME,
     fallback: 'no placeholders',
-    help: 'PriorityClass of the placeholder Pods that ask a node autoscaler for room.',
+    help: 'PriorityClass of the placeholder Pods that ask a node autoscaler for capacity.',
   },
   'max-placeholders': {
     type: integer(1, 10_000),

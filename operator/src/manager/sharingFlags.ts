@@ -9,24 +9,24 @@ export const SHARING_FLAGS = {
   reclaim: {
     type: oneOf('POLICY', RECLAIM_POLICIES),
     default: DEFAULT_SHARING.reclaim,
-    help: 'What top-level roles take back from each other by stopping preemptible tasks. Below them, spec.sharing of each Role applies.',
+    help: 'What top-level roles reclaim from each other by evicting preemptible tasks. Among the children of a role, spec.sharing of that Role applies.',
   },
   'reclaim-after-seconds': {
     type: integer(0, DAY),
     default: DEFAULT_SHARING.afterMs / 1000,
-    help: 'How long an instance must be pending before it reclaims from another top-level role.',
+    help: 'How long an instance must be pending before Mezzo evicts tasks of another top-level role for it.',
   },
   'reclaim-min-run-seconds': {
     type: integer(0, 30 * DAY),
     default: DEFAULT_SHARING.minRunMs / 1000,
-    help: 'How long a task runs before another top-level role can reclaim it.',
+    help: 'How long a task must have run before it can be evicted for another top-level role.',
   },
   'half-life-seconds': {
     type: integer(HALF_LIFE_SECONDS.min, HALF_LIFE_SECONDS.max),
-    help: 'If set, past use lowers the weight of a top-level role, and use of this age counts half.',
+    help: 'Turns usage history on: a top-level role that has used much gets a lower weight. Usage of this age counts half.',
   },
   move: {
     type: SWITCH,
-    help: 'Move tasks to other agents if that lets an instance start that has been pending for --reclaim-after-seconds, or spares a preemption.',
+    help: 'Migrate tasks to other nodes if that avoids a preemption, or lets an instance start that has been pending for --reclaim-after-seconds.',
   },
 } as const;

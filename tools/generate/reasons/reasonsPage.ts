@@ -34,6 +34,9 @@ export const reasonsPage = (): string =>
     'Search this page for a reason that Mezzo reports, such as `RanTooLong`. The message beside the reason has the details.',
     '',
     ...codeBlock('sh', EXAMPLE),
+    'An *instance* is one replica of a Mezzo job, and a *task* is one run of an instance, which is one Pod. In the names of reasons and in messages, an *agent* is a node,',
+    'and *room* is capacity. [The glossary](glossary.md) explains the other terms.',
+    '',
     'The conditions `Reconciling` and `Stalled`, which [Helm and Flux](../guide/gitops.md) read, repeat the reason of `Ready` or `Succeeded`.',
     '',
     ...REASON_SECTIONS.flatMap(({ title, where, reasons }) => [

@@ -54,12 +54,12 @@ spec:
           jsonPath: .status.tasks
         - name: Revocable mCPU
           type: integer
-          description: Idle milli-CPUs. The node lends them as far as spec.overcommit allows.
+          description: Idle milli-CPUs. Revocable tasks may use them as far as spec.overcommit allows.
           jsonPath: .status.revocable.cpuMillis
           priority: 1
         - name: Lending
           type: string
-          description: IdleCpu while CPU is lent; otherwise the reason why it is not.
+          description: IdleCpu while CPU is oversubscribed; otherwise the reason why it is not.
           jsonPath: .status.conditions[?(@.type=="Lending")].reason
           priority: 1
         - name: CPU model
@@ -74,7 +74,7 @@ spec:
           priority: 1
         - name: Pool
           type: string
-          description: Pool of the agent, unless that is default.
+          description: Pool of the node, unless that is default.
           jsonPath: .status.pool
           priority: 1
         - name: Ready
@@ -91,7 +91,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A node managed by Mezzo. The Agent has the same name as the node.
+          description: Mezzo's settings and status for one node. The Agent has the same name as the node.
           type: object
           properties:
             apiVersion:
@@ -118,7 +118,7 @@ spec:
                     - Shared
                     - Dedicated
                 freeze:
-                  description: If true, this agent is not offered. Its tasks keep running.
+                  description: If true, Mezzo starts no new tasks on this node. Running tasks stay.
                   type: boolean
                   default: false
                 attributes:
@@ -130,24 +130,26 @@ spec:
                     type: string
                     maxLength: 253
                 overcommit:
-                  description: How much idle capacity may be lent to revocable tasks.
+                  description: How much idle capacity revocable tasks may use (oversubscription).
                   type: object
                   default: {}
                   properties:
                     enabled:
-                      description: If true, CPU that no Pod uses is lent to revocable tasks.
+                      description: >-
+                        If true, the node is oversubscribed: revocable tasks may use CPU that other Pods leave
+                        idle.
                       type: boolean
                       default: true
                     maxRevocableCpuPercent:
-                      description: Maximum CPU to lend, as a percentage of the agent's capacity.
+                      description: Maximum CPU for revocable tasks, as a percentage of the node's capacity.
                       type: integer
                       default: 60
                       minimum: 0
                       maximum: 100
                     revocableMemory:
                       description: >-
-                        If true, memory is lent too, provided that the node agent is allowed to lend it (chart
-                        value agent.actuator.lendMemory).
+                        If true, memory is oversubscribed too. This also needs the chart value
+                        agent.actuator.lendMemory.
                       type: boolean
                       default: false
                   x-kubernetes-preserve-unknown-fields: true
@@ -545,13 +547,13 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-preserve-unknown-fields: true
                 pool:
-                  description: Name of the pool of the agent. Absent in the pool default.
+                  description: Pool of the node. Absent if the node is in the pool named default.
                   type: string
                   maxLength: 127
                 capacity:
                   description: >-
-                    Resources that Mezzo may offer: the allocatable resources of the node minus
-                    status.foreign, the requests of lost tasks, and idle devices that are paused.
+                    Resources that Mezzo may allocate: the node's allocatable resources minus status.foreign,
+                    the requests of lost tasks, and idle quarantined devices.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -591,12 +593,12 @@ spec:
                     - observedAt
                   properties:
                     cpuMillis:
-                      description: Milli-CPUs that may be lent.
+                      description: Milli-CPUs that revocable tasks may use.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     memoryBytes:
-                      description: Bytes that may be lent.
+                      description: Bytes of memory that revocable tasks may use.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
@@ -605,19 +607,21 @@ spec:
                       type: string
                       maxLength: 64
                     limitedBy:
-                      description: The factor that limits or prevents CPU lending. The Lending condition has the details.
+                      description: >-
+                        What limits or prevents the oversubscription of CPU. The Lending condition has the
+                        details.
                       type: string
                       maxLength: 32
                     limitsBorrowers:
                       description: >-
-                        True while the actuator of the node can limit the CPU of any borrower. Otherwise the
-                        node takes only BestEffort borrowers.
+                        True while the node's actuator can throttle any revocable Pod. Otherwise the node
+                        takes only revocable Pods that are BestEffort.
                       type: boolean
                   x-kubernetes-preserve-unknown-fields: true
                 revocablePublished:
                   description: >-
-                    Revocable capacity published on the node: the larger of the estimate and the amount that
-                    tasks have already borrowed.
+                    Revocable capacity published on the node: the estimate, or the amount that revocable tasks
+                    already hold if that is larger.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -633,11 +637,13 @@ spec:
                 memoryRises:
                   description: >-
                     How far the memory usage of Pods rose above their previous peak, as observed by the node
-                    agent. Set only where memory may be lent.
+                    agent. Set only where memory is oversubscribed.
                   type: string
                   maxLength: 1024
                 devicePauses:
-                  description: Devices whose Pods the kubelet rejects. The DevicesReady condition has the details.
+                  description: >-
+                    Devices that are quarantined because the kubelet rejects their Pods. The DevicesReady
+                    condition has the details.
                   type: array
                   maxItems: 16
                   items:
@@ -652,12 +658,14 @@ spec:
                         type: string
                         maxLength: 317
                       count:
-                        description: Pauses in a row.
+                        description: Number of consecutive quarantines.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
                       until:
-                        description: When the node gets the next task with this resource, as a trial.
+                        description: >-
+                          When the quarantine ends, and Mezzo tries the next task with this resource on the
+                          node.
                         type: string
                         maxLength: 64
                     x-kubernetes-preserve-unknown-fields: true
@@ -667,7 +675,7 @@ spec:
                   type: string
                   maxLength: 64
                 tasks:
-                  description: Live tasks on the agent.
+                  description: Live tasks on the node.
                   type: integer
                   minimum: 0
                   maximum: 2147483647

@@ -42,7 +42,7 @@ spec:
           jsonPath: .status.phase
         - name: Agents
           type: string
-          description: Agents named in the window.
+          description: Nodes named in the window.
           jsonPath: .spec.agents
           priority: 1
         - name: Ready
@@ -59,7 +59,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A planned time in which agents take no new tasks, or are drained.
+          description: A planned time in which nodes take no new tasks, or are drained.
           type: object
           required:
             - spec
@@ -75,19 +75,19 @@ spec:
             metadata:
               type: object
             spec:
-              description: The agents, time and mode of the maintenance.
+              description: The nodes, time and mode of the maintenance.
               type: object
               required:
                 - start
                 - durationSeconds
               properties:
                 agents:
-                  description: Agents the window is for.
+                  description: Nodes that the window applies to.
                   type: array
                   minItems: 1
                   maxItems: 1000
                   items:
-                    description: Name of an agent.
+                    description: Name of a node.
                     type: string
                     minLength: 1
                     maxLength: 253
@@ -96,7 +96,7 @@ spec:
                         message: 'must be the name of a Kubernetes object: lower-case letters, digits, dashes and dots'
                   x-kubernetes-list-type: set
                 selector:
-                  description: Attributes of the agents the window is for.
+                  description: Attributes that select the nodes that the window applies to.
                   type: object
                   maxProperties: 16
                   additionalProperties:
@@ -129,7 +129,7 @@ spec:
                   minimum: 1
                   maximum: 31536000
                 mode:
-                  description: Freeze places nothing new on the agents; Drain also moves their tasks elsewhere.
+                  description: Freeze starts no new tasks on the nodes. Drain also moves their tasks to other nodes.
                   type: string
                   default: Drain
                   enum:
@@ -145,7 +145,7 @@ spec:
                     - Honour
                     - Ignore
                 concurrency:
-                  description: Maximum number of agents drained at the same time.
+                  description: Maximum number of nodes drained at the same time.
                   type: integer
                   default: 1
                   minimum: 1
@@ -228,7 +228,7 @@ spec:
                     - Active
                     - Done
                 agents:
-                  description: Progress, one entry per agent.
+                  description: Progress, one entry per node.
                   type: array
                   maxItems: 1000
                   items:
@@ -239,11 +239,11 @@ spec:
                       - tasksLeft
                     properties:
                       name:
-                        description: Name of the agent.
+                        description: Name of the node.
                         type: string
                         maxLength: 253
                       state:
-                        description: Progress of the agent.
+                        description: Progress of the node.
                         type: string
                         enum:
                           - Waiting
@@ -252,12 +252,12 @@ spec:
                           - Drained
                           - Released
                       tasksLeft:
-                        description: Tasks that remain on the agent.
+                        description: Tasks that remain on the node.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
                       answers:
-                        description: Responses of frameworks to the inverse offers for the agent.
+                        description: Responses of frameworks to the inverse offers for the node.
                         type: object
                         required:
                           - accepted
@@ -265,12 +265,12 @@ spec:
                           - unknown
                         properties:
                           accepted:
-                            description: Frameworks that agreed to vacate the agent.
+                            description: Frameworks that agreed to vacate the node.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
                           declined:
-                            description: Frameworks that declined to vacate the agent.
+                            description: Frameworks that declined to vacate the node.
                             type: integer
                             minimum: 0
                             maximum: 2147483647

@@ -30,11 +30,11 @@ spec:
           jsonPath: .spec.role
         - name: CPU
           type: string
-          description: CPUs reserved on each agent.
+          description: CPUs reserved on each node.
           jsonPath: .spec.resources.cpus
         - name: Mem
           type: string
-          description: Memory reserved on each agent.
+          description: Memory reserved on each node.
           jsonPath: .spec.resources.mem
         - name: Agents
           type: integer
@@ -42,7 +42,7 @@ spec:
           jsonPath: .status.wanted
         - name: Bound
           type: integer
-          description: Agents the reservation is bound on.
+          description: Nodes the reservation is bound on.
           jsonPath: .status.boundCount
         - name: Allocated CPU
           type: string
@@ -54,7 +54,7 @@ spec:
           jsonPath: .status.allocated.mem
         - name: Agent
           type: string
-          description: The one agent the reservation names.
+          description: The node that the reservation asks for.
           jsonPath: .spec.agent
           priority: 1
         - name: Principal
@@ -87,7 +87,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Reserves resources on chosen agents for a role, whether or not the role uses them.
+          description: Reserves resources on chosen nodes for a role, whether or not the role uses them.
           type: object
           required:
             - spec
@@ -103,7 +103,7 @@ spec:
             metadata:
               type: object
             spec:
-              description: The resources, role and agents of the reservation.
+              description: The resources, role and nodes of the reservation.
               type: object
               required:
                 - role
@@ -127,7 +127,7 @@ spec:
                     - rule: self != '*'
                       message: may not be *; the default role stands for unreserved resources
                 resources:
-                  description: Resources to reserve on each agent.
+                  description: Resources to reserve on each node.
                   type: object
                   minProperties: 1
                   maxProperties: 16
@@ -198,7 +198,7 @@ spec:
                         quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                 agent:
-                  description: The agent to reserve on.
+                  description: The node to reserve on.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -206,7 +206,7 @@ spec:
                     - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       message: 'must be the name of a Kubernetes object: lower-case letters, digits, dashes and dots'
                 selector:
-                  description: Attributes that select the agents to reserve on.
+                  description: Attributes that select the nodes to reserve on.
                   type: object
                   maxProperties: 16
                   additionalProperties:
@@ -222,7 +222,7 @@ spec:
                         must contain valid Kubernetes labels: keys such as app or example.com/app, values of
                         letters, digits, - _ and . that begin and end with a letter or digit
                 count:
-                  description: Number of selected agents to reserve on; 1 when left out.
+                  description: Number of selected nodes to reserve on; 1 when left out.
                   type: integer
                   minimum: 1
                   maximum: 10000
@@ -252,7 +252,7 @@ spec:
                   minimum: 1
                   maximum: 31536000
                 parent:
-                  description: Parent reservation. This reservation refines part of it for a descendant role.
+                  description: Reservation from which this one takes a part, for a sub-role of that reservation's role.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -260,7 +260,7 @@ spec:
                     - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       message: 'must be the name of a Kubernetes object: lower-case letters, digits, dashes and dots'
                 volume:
-                  description: 'Set for a persistent volume: its data stay on the agent until the volume is destroyed.'
+                  description: 'Set for a persistent volume: its data stay on the node until the volume is destroyed.'
                   type: object
                   required:
                     - id
@@ -268,7 +268,7 @@ spec:
                     - from
                   properties:
                     id:
-                      description: Persistence id, unique among the volumes of the role on the agent.
+                      description: Persistence id, unique among the volumes of the role on the node.
                       type: string
                       minLength: 1
                       maxLength: 255
@@ -398,27 +398,27 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 agents:
-                  description: Agents the reservation is bound on.
+                  description: Nodes the reservation is bound on.
                   type: array
                   maxItems: 10000
                   items:
-                    description: Name of an agent.
+                    description: Name of a node.
                     type: string
                     maxLength: 253
                   x-kubernetes-list-type: atomic
                 suspended:
                   description: >-
-                    Bound agents that are closed, or on which the reserved room has not fully returned since,
-                    for lack of quota.
+                    Bound nodes that are unschedulable, or that were unschedulable and whose reserved
+                    resources have not fully returned, for lack of quota.
                   type: array
                   maxItems: 10000
                   items:
-                    description: Name of an agent.
+                    description: Name of a node.
                     type: string
                     maxLength: 253
                   x-kubernetes-list-type: atomic
                 missing:
-                  description: Bound agents that have disappeared. The reservation waits ten minutes for each of them.
+                  description: Bound nodes that have disappeared. The reservation waits ten minutes for each of them.
                   type: array
                   maxItems: 1000
                   items:
@@ -428,18 +428,18 @@ spec:
                       - since
                     properties:
                       name:
-                        description: Name of the agent.
+                        description: Name of the node.
                         type: string
                         maxLength: 253
                       since:
-                        description: When the agent disappeared.
+                        description: When the node disappeared.
                         type: string
                         maxLength: 64
                     x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-list-type: atomic
                 resources:
                   description: >-
-                    Amounts bound on each agent. If a change to the spec does not fit, these amounts differ
+                    Amounts bound on each node. If a change to the spec does not fit, these amounts differ
                     from the spec and the Ready condition gives the reason.
                   type: object
                   maxProperties: 32
@@ -448,12 +448,12 @@ spec:
                     type: string
                     maxLength: 32
                 wanted:
-                  description: Number of agents that the reservation should be bound on.
+                  description: Number of nodes that the reservation should be bound on.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 boundCount:
-                  description: Number of agents that the reservation is bound on.
+                  description: Number of nodes that the reservation is bound on.
                   type: integer
                   minimum: 0
                   maximum: 2147483647

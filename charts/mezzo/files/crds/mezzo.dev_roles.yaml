@@ -54,20 +54,20 @@ spec:
           jsonPath: .status.used.mem
         - name: Entitled CPU
           type: string
-          description: CPUs due to the role and its sub-roles.
+          description: Fair share of CPUs of the role and its sub-roles.
           jsonPath: .status.entitlement.cpus
         - name: Borrowed CPU
           type: string
-          description: CPUs held beyond the entitlement.
+          description: CPUs held beyond the fair share.
           jsonPath: .status.borrowed.cpus
         - name: Entitled Mem
           type: string
-          description: Memory due to the role and its sub-roles.
+          description: Fair share of memory of the role and its sub-roles.
           jsonPath: .status.entitlement.mem
           priority: 1
         - name: Borrowed Mem
           type: string
-          description: Memory held beyond the entitlement.
+          description: Memory held beyond the fair share.
           jsonPath: .status.borrowed.mem
           priority: 1
         - name: Offered CPU
@@ -129,7 +129,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A role in the role tree, with its weight and the permissions of its jobs.
+          description: A team in the role tree, with its weight and the permissions of its jobs.
           type: object
           required:
             - spec
@@ -165,8 +165,8 @@ spec:
                       message: path may not be changed; create another Role with the other path and delete this one
                 weight:
                   description: >-
-                    Share of the role among its siblings, whole or with up to three decimal places; a role of
-                    weight 1.5 gets 50 % more than a role of weight 1.
+                    Weight of the role among its siblings, with up to three decimal places. A role of weight
+                    1.5 gets 50 % more than a role of weight 1.
                   type: number
                   default: 1
                   minimum: 0.001
@@ -177,7 +177,7 @@ spec:
                     - rule: double(int(self * 1000.0 + 0.5)) / 1000.0 == self
                       message: weight must have at most three decimal places, such as 2, 1.5 or 0.125
                 tiers:
-                  description: Tiers that jobs of the role may have, and that its Frameworks may name.
+                  description: Tiers that the role's jobs and Frameworks may set.
                   type: array
                   default:
                     - production
@@ -187,8 +187,9 @@ spec:
                   maxItems: 3
                   items:
                     description: >-
-                      production may preempt tasks of the other tiers; preemptible may be preempted; revocable
-                      runs on CPU that is allocated to others but idle, and is preempted first.
+                      What a task can be evicted for. A production task may preempt tasks of the other tiers.
+                      A preemptible task may be preempted. A revocable task runs on CPU that other Pods have
+                      requested but leave idle, and is evicted first.
                     type: string
                     enum:
                       - production
@@ -197,9 +198,10 @@ spec:
                   x-kubernetes-list-type: set
                 namespaces:
                   description: >-
-                    Namespaces whose jobs may use the role; all of them when left out. The entry stage-*
-                    stands for all that start with stage-. In a listed namespace, the role * stands for the
-                    role that the namespace names, or else for the first by path that lists it.
+                    Namespaces whose jobs may use the role; all when left out. The entry stage-* matches every
+                    namespace that starts with stage-. In a listed namespace, a job with the role * gets the
+                    role that is set on the namespace. If none is set, it gets the first role, by path, that
+                    lists the namespace.
                   type: array
                   minItems: 1
                   maxItems: 256
@@ -224,16 +226,17 @@ spec:
                     - random
                 sharing:
                   description: >-
-                    Whether the direct children of the role, and its own jobs, take occupied capacity back
-                    from each other. Each sub-role has its own setting, and the operator's --reclaim applies
-                    between top-level roles.
+                    Whether the role's direct children and its own jobs reclaim capacity from each other. Each
+                    sub-role has its own setting. Between top-level roles, the operator's flag --reclaim
+                    applies.
                   type: object
                   properties:
                     reclaim:
                       description: >-
-                        Never: no task is stopped for a share, and unused guarantees stay free. Guarantee:
-                        unused guarantees are lent to preemptible tasks, and taken back when they are needed.
-                        FairShare: fair shares are taken back too.
+                        Never: no task is evicted for another role's guarantee or fair share, and unused
+                        guarantees stay idle. Guarantee: preemptible tasks may use unused guarantees, and are
+                        evicted when the guarantee is needed. FairShare: tasks are also evicted for another
+                        role's fair share.
                       type: string
                       default: Never
                       enum:
@@ -241,37 +244,38 @@ spec:
                         - Guarantee
                         - FairShare
                     afterSeconds:
-                      description: How long an instance must be pending before it reclaims.
+                      description: How long an instance must be pending before Mezzo evicts tasks of other roles for it.
                       type: integer
                       default: 30
                       minimum: 0
                       maximum: 86400
                     minRunSeconds:
-                      description: How long a task runs before it can be reclaimed.
+                      description: How long a task must have run before reclaim can evict it.
                       type: integer
                       default: 300
                       minimum: 0
                       maximum: 2592000
                     halfLifeSeconds:
                       description: >-
-                        If set, past use lowers the weight of a child in each pool, and use of this age counts
-                        half.
+                        Turns usage history on: a child role that has used much of a pool gets a lower weight
+                        there. Usage of this age counts half.
                       type: integer
                       minimum: 60
                       maximum: 7776000
                   x-kubernetes-preserve-unknown-fields: true
                 jobOrder:
                   description: >-
-                    Order of the waiting jobs of the role at equal tier and priority. fifo (when left out):
-                    the job that has waited longest first. fair: the namespace that holds least first, then
-                    its user (see userLabel), then that user's job. Each sub-role has its own setting.
+                    Order of the role's pending jobs that have the same tier and priority. fifo (the default):
+                    the job that has waited longest is first. fair: Mezzo picks the namespace that holds
+                    least, then the user in it who holds least (see userLabel), and then that user's job. Each
+                    sub-role has its own setting.
                   type: string
                   enum:
                     - fifo
                     - fair
                 userLabel:
                   description: >-
-                    Key of the label that names the user of a job, on its Pods or on the job. It counts only
+                    Key of the label, on a job or its Pods, whose value is the job's user. It is used only
                     with jobOrder: fair.
                   type: string
                   minLength: 1
@@ -298,11 +302,12 @@ spec:
                 notify:
                   description: >-
                     Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long
-                    waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                    waits. The webhooks of a CronJob cover its runs. Those of a Role cover the workloads of
+                    the role and its sub-roles.
                   type: array
                   maxItems: 4
                   items:
-                    description: A webhook that receives notices.
+                    description: A webhook that receives notifications.
                     type: object
                     required:
                       - name
@@ -317,8 +322,8 @@ spec:
                             message: must be lower-case letters, digits and -, such as team-chat
                       url:
                         description: >-
-                          Address that notices are posted to. The platform must allow it
-                          (operator.noticeWebhooks).
+                          URL that notifications are posted to. The chart value operator.noticeWebhooks must
+                          allow it.
                         type: string
                         minLength: 1
                         maxLength: 1024
@@ -329,9 +334,9 @@ spec:
                               password
                       secretName:
                         description: >-
-                          Secret of type mezzo.dev/webhook with the address in its key url, and optionally a
-                          token, or a username and a password. It is in the namespace of the job; for a Role,
-                          in the operator's.
+                          Secret of type mezzo.dev/webhook that has the URL in its key url, and optionally a
+                          token, or a username and a password. For a job, the Secret is in the job's
+                          namespace. For a Role, it is in the operator's namespace.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -498,8 +503,8 @@ spec:
                     maxLength: 32
                 entitlement:
                   description: >-
-                    The part of the cluster that is due to the role and its sub-roles at the present demand,
-                    whether or not reclaim is on.
+                    The fair share: what is due to the role and its sub-roles at the present demand, whether
+                    or not reclaim is on.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -507,7 +512,7 @@ spec:
                     type: string
                     maxLength: 32
                 borrowed:
-                  description: Resources that tasks of the role and its sub-roles hold beyond the entitlement.
+                  description: Resources that tasks of the role and its sub-roles hold beyond the fair share.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -565,8 +570,8 @@ spec:
                   maximum: 2147483647
                 pools:
                   description: >-
-                    The role and its sub-roles in each pool where they have tasks, an entitlement or a quota.
-                    Absent while no agent is in a Pool.
+                    Figures of the role and its sub-roles for each pool in which they have tasks, a fair share
+                    or a quota. Absent while no node is in a Pool.
                   type: array
                   maxItems: 65
                   items:
@@ -583,11 +588,13 @@ spec:
                         type: string
                         maxLength: 127
                       dominantShare:
-                        description: The largest fraction of any one resource of the pool that they hold.
+                        description: >-
+                          The largest fraction of any one resource of the pool that the role and its sub-roles
+                          hold.
                         type: string
                         maxLength: 32
                       allocated:
-                        description: Resources allocated to their tasks in the pool.
+                        description: Resources allocated to tasks of the role and its sub-roles in the pool.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -595,7 +602,7 @@ spec:
                           type: string
                           maxLength: 32
                       entitlement:
-                        description: The part of the pool that is due to them.
+                        description: Fair share of the role and its sub-roles in the pool.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -603,7 +610,7 @@ spec:
                           type: string
                           maxLength: 32
                       borrowed:
-                        description: Resources held beyond that entitlement.
+                        description: Resources held beyond that fair share.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -632,8 +639,8 @@ spec:
                     - name
                 pastUse:
                   description: >-
-                    Past use of the role and its sub-roles in each pool. Absent unless the level above sets
-                    sharing.halfLifeSeconds.
+                    Usage history of the role and its sub-roles in each pool. Absent unless a half-life is set
+                    for the level above (sharing.halfLifeSeconds).
                   type: array
                   maxItems: 65
                   items:
@@ -649,15 +656,19 @@ spec:
                         type: string
                         maxLength: 127
                       used:
-                        description: Their average part of what the parent divides.
+                        description: >-
+                          Average fraction of the parent's resources that the role and its sub-roles have
+                          held.
                         type: string
                         maxLength: 32
                       due:
-                        description: Their part by weight among the siblings that had demand within the last half-life.
+                        description: >-
+                          Fraction that is due to the role by its weight, among the siblings that had demand
+                          within the last half-life.
                         type: string
                         maxLength: 32
                       factor:
-                        description: The number by which past use multiplies the weight.
+                        description: 'Weight multiplier: the number by which the usage history multiplies the weight.'
                         type: string
                         maxLength: 32
                     x-kubernetes-preserve-unknown-fields: true
@@ -683,7 +694,7 @@ spec:
                         type: string
                         maxLength: 64
                       deliveredAt:
-                        description: When it last accepted notices.
+                        description: When it last accepted notifications.
                         type: string
                         maxLength: 64
                       problem:
@@ -691,7 +702,7 @@ spec:
                         type: string
                         maxLength: 2048
                       dropped:
-                        description: Notices that it will never get.
+                        description: Notifications that it will never get.
                         type: integer
                         minimum: 0
                         maximum: 2147483647

@@ -34,7 +34,7 @@ spec:
           jsonPath: .spec.owner
         - name: Role
           type: string
-          description: Role that pays for the stage.
+          description: Role to which the stage is charged.
           jsonPath: .spec.role
         - name: Expires
           type: string
@@ -61,8 +61,8 @@ spec:
       schema:
         openAPIV3Schema:
           description: >-
-            Makes the namespace of the same name an environment that overrides some services of a base, and
-            finds all others there by name.
+            A preview environment. The namespace of the same name runs its own version of some services, and
+            uses all other services of a base environment.
           type: object
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 63 && !self.metadata.name.contains('.')
@@ -113,7 +113,9 @@ spec:
                   minLength: 1
                   maxLength: 512
                 role:
-                  description: Role that pays for the copied jobs, and for other Pods in a namespace that Mezzo creates.
+                  description: >-
+                    Role to which the copied jobs are charged. If Mezzo creates the namespace, its other Pods
+                    are charged to this role too.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -124,7 +126,9 @@ spec:
                         . and - joined by single slashes, none starting with . or - and none being *; a lone *
                         is the default role
                 defaultRole:
-                  description: Role that the command and the console propose for stages with this base. Defaults to role.
+                  description: >-
+                    Role that the mezzo command and the console propose for stages with this base. Defaults to
+                    role.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -161,8 +165,8 @@ spec:
                       message: names must be letters, digits, _ . and -, not starting with . or -
                 overrides:
                   description: >-
-                    Names that never lead to the base. The stage is not ready until it has a Service or a
-                    ServiceJob of each name. Existing jobs need no entry.
+                    Service names that must never resolve to the base. The stage is not ready until it has a
+                    Service or a ServiceJob of each name. Existing jobs need no entry.
                   type: array
                   maxItems: 1000
                   items:
@@ -250,7 +254,7 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 aliases:
-                  description: Number of Services that lead to a base.
+                  description: Number of Services that are aliases of a Service in a base.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
@@ -266,7 +270,7 @@ spec:
                     maxLength: 63
                   x-kubernetes-list-type: atomic
                 dependants:
-                  description: The first 100 stages whose base this one is.
+                  description: The first 100 stages that have this stage as their base.
                   type: array
                   maxItems: 100
                   items:

@@ -15,7 +15,7 @@ export const BORROWER_CHECKS: readonly Check[] = [
     name: 'BorrowerAboveMemory',
     severity: 'warning',
     problem:
-      'Revocable tasks use more memory than their `mem`. Once they start on a node with the actuator, they are killed at that amount.',
+      'Revocable tasks use more memory than their `mem`. When they start on a node that has the actuator, they are killed as soon as they reach `mem`.',
     remedy: 'Raise `mem` above their peak use.',
     needs: ['pods', 'taskUse'],
     find({ pods, taskUse }) {
@@ -60,9 +60,9 @@ export const BORROWER_CHECKS: readonly Check[] = [
     name: 'RevocableButNotBorrowing',
     severity: 'warning',
     problem:
-      'Pods with the tier revocable run with a CPU request, so their role pays for that CPU.',
+      'Pods with the tier revocable run with a CPU request, so that CPU is charged to their role.',
     remedy:
-      'Admit their namespace, set `agent.actuator.enabled` in the chart, and create the Pods again. Pods that name their node cannot borrow.',
+      'Make their namespace managed, set `agent.actuator.enabled` in the chart, and create the Pods again. A Pod that sets its own node cannot use oversubscribed CPU.',
     needs: ['pods'],
     find: ({ pods }) =>
       once(

@@ -79,9 +79,9 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
   check({
     name: 'NoLeader',
     severity: 'serious',
-    problem: 'No operator leads, so Mezzo starts and replaces nothing.',
+    problem: 'No operator is the leader, so Mezzo starts and replaces no Pods.',
     remedy:
-      "Read why the operator's Pods do not run. If it has none, upgrade the release, or install it again under the same name.",
+      "Find out why the operator's Pods do not run. If there are no such Pods, upgrade the release, or install it again under the same name.",
     needs: ['leaders'],
     find: ({ leaders, release }) =>
       inRelease(
@@ -151,7 +151,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     severity: 'warning',
     problem: 'Pods of the operator, watchdog, node agent, journal or console are not ready.',
     remedy:
-      "Read their events. On a full cluster, make room for them. The node agent needs the Pod Security level `privileged` in Mezzo's namespace, and the journal needs a volume.",
+      "Read their events. On a full cluster, free capacity for them. The node agent needs the Pod Security level `privileged` in Mezzo's namespace, and the journal needs a volume.",
     needs: ['parts'],
     find: ({ parts, release }) =>
       parts
@@ -172,7 +172,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     name: 'GateMissing',
     severity: 'serious',
     problem:
-      'Namespaces are admitted, but no policy or webhook gates their Pods, so these start without waiting for their share.',
+      "Namespaces are managed, but no policy or webhook gates their Pods. These Pods start without waiting for their role's turn.",
     remedy: 'Upgrade the release, with a value of `guests.gate` other than `none`.',
     needs: ['gates', 'namespaces'],
     find: ({ gates, namespaces, release }) =>
@@ -187,8 +187,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
   check({
     name: 'GateFails',
     severity: 'serious',
-    problem:
-      "In the operator's last test, a new Pod of an admitted namespace did not get the gate.",
+    problem: "In the operator's last test, a new Pod of a managed namespace did not get the gate.",
     remedy:
       "Check that the API server reaches `guests.webhook.port` of the operator's Pods, and trusts their certificate. The runbook MezzoGateFails has further causes.",
     needs: ['health', 'namespaces'],
@@ -203,8 +202,9 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     name: 'GateUntested',
     severity: 'warning',
     problem:
-      'The operator cannot test the gate, because the admitted namespaces refuse its dry run of a Pod.',
-    remedy: 'Admit an empty namespace that accepts the Pod `mezzo-gate-probe`.',
+      'The operator cannot test the gate, because the managed namespaces refuse its dry run of a Pod.',
+    remedy:
+      'Label an empty namespace `mezzo.dev/admit=true`. It must accept the Pod `mezzo-gate-probe`.',
     needs: ['health', 'namespaces'],
     find: ({ health, namespaces, release }) =>
       inRelease(
@@ -250,7 +250,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     name: 'ActuatorFails',
     severity: 'warning',
     problem:
-      'The actuators of nodes do not work. These nodes lend nothing, and their borrowers may be evicted.',
+      'The actuators of some nodes do not work. These nodes are not oversubscribed, and their revocable Pods may be evicted.',
     remedy:
       'Do what the message of each node says. The container `actuator` of the node agent has the log.',
     needs: ['statuses', 'agents'],
@@ -266,7 +266,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
   check({
     name: 'NodeRejectsPods',
     severity: 'warning',
-    problem: 'Nodes have rejected several Pods in a row, so their devices get no tasks for now.',
+    problem: 'Nodes have rejected several Pods in a row, so their devices are quarantined for now.',
     remedy: 'Repair the devices or restart the device plugin, and see the runbook NodeRejectsPods.',
     needs: ['statuses', 'agents'],
     find: ({ agents }) =>

@@ -76,7 +76,7 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     name: 'EvictableDatabase',
     severity: 'serious',
     problem:
-      'Pods that look like databases can be evicted for other work, although they do not ask for that.',
+      'Pods that look like databases can be evicted for other workloads, although their own settings do not ask for that.',
     remedy: PROTECT_DATABASES,
     needs: ['namespaces', 'pods'],
     find({ pods }) {
@@ -91,7 +91,7 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     name: 'UnknownRole',
     severity: 'serious',
     problem:
-      'Namespaces name a role that they cannot use. If they are admitted, their new Pods stay gated.',
+      'Namespaces set a role that they cannot use. If they are managed, their new Pods stay gated.',
     remedy: 'Correct `mezzo.dev/role` of the namespace, or create or correct the Role.',
     needs: ['namespaces', 'roles'],
     find: (facts) => tenantsOf(facts).flatMap((tenant) => wrongRole(tenant, facts.roles)),
@@ -108,7 +108,8 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
   check({
     name: 'OutOfReach',
     severity: 'serious',
-    problem: 'Namespaces are admitted or have jobs, but the operator may not manage Pods there.',
+    problem:
+      'Namespaces are managed or have Mezzo jobs, but the operator may not manage Pods there.',
     remedy:
       "Add them to `operator.watchNamespaces`, and upgrade the release. Mezzo's own namespace and `kube-*` cannot be used.",
     needs: ['namespaces', 'grants', 'work'],
@@ -128,7 +129,7 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     severity: 'warning',
     problem: 'Namespaces run Pods and were given no role, so they can grow without a limit.',
     remedy:
-      "Run `kubectl annotate namespace NAME mezzo.dev/role=ROLE`. For a namespace that needs no limit, name the role `'*'`.",
+      "Run `kubectl annotate namespace NAME mezzo.dev/role=ROLE`. For a namespace that needs no limit, set the role `'*'`.",
     needs: ['namespaces', 'roles', 'pods', 'grants'],
     find(facts) {
       const may = operatorMay(facts);
@@ -149,7 +150,7 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     name: 'DefaultRoleClosed',
     severity: 'warning',
     problem:
-      'Jobs still run in `*` by an allowance, outside the limits of the role of their namespace.',
+      'Jobs still keep capacity in the default role `*`, from before their namespace got a role. The limits of that role do not apply to them.',
     remedy:
       'Check that the role has the quota and the tier for the job. Then delete the job with `--cascade=orphan` and create it again.',
     needs: ['statuses', 'work'],

@@ -21,7 +21,7 @@ export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
     name: 'NoScaleUp',
     severity: 'serious',
     problem:
-      "The node autoscaler does not see admitted Pods and Mezzo's jobs while they wait for room, so the cluster does not grow for them.",
+      'The node autoscaler does not see managed Pods and Mezzo jobs while they wait for capacity, so it adds no nodes for them.',
     remedy: "Set `placeholders.enabled` in the chart's values.",
     needs: SCALING,
     find(facts) {
@@ -37,7 +37,7 @@ export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
     name: 'AutoscalerUnknown',
     severity: 'warning',
     problem: 'Placeholders are off, and the command cannot tell whether a node autoscaler runs.',
-    remedy: "If one does, set `placeholders.enabled` in the chart's values.",
+    remedy: "If a node autoscaler runs, set `placeholders.enabled` in the chart's values.",
     needs: SCALING,
     find(facts) {
       const { unread } = facts.autoscalers;
@@ -50,7 +50,7 @@ export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
     name: 'OtherScheduler',
     severity: 'warning',
     problem:
-      'Admitted Pods name another scheduler. They count against limits, but never reclaim a share or a guarantee, and are not evicted for one.',
+      'Managed Pods use another scheduler. They count against limits. But Mezzo never reclaims a fair share or a guarantee for them, and never evicts them for those of other roles.',
     remedy:
       "Remove `schedulerName` from their template. In JupyterHub's chart, set `scheduling.userScheduler.enabled=false`.",
     needs: ['namespaces', 'pods'],

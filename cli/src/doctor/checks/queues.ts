@@ -14,9 +14,9 @@ export const QUEUE_CHECKS: readonly Check[] = [
     name: 'OutsideQueues',
     severity: 'warning',
     problem:
-      'In namespaces with queues, work runs in the role `*`, outside the limits of the queues.',
+      'In namespaces with queues, workloads run in the role `*`, outside the limits of the queues.',
     remedy:
-      'If it names a queue, add its kind to `guests.gangsOf` or put the label in its Pod templates, and restart it. To limit work without a queue, set `mezzo.dev/role` of the namespace.',
+      'If the workload has a queue label, add its kind to `guests.gangsOf` or put the label in its Pod templates, and restart it. To limit workloads without a queue, set `mezzo.dev/role` of the namespace.',
     needs: ['outsideQueues'],
     find: ({ outsideQueues }) =>
       outsideQueues.map(({ namespace, kind, job: name, tasks, allocated }) => ({
@@ -28,7 +28,7 @@ export const QUEUE_CHECKS: readonly Check[] = [
     name: 'SuspendedInQueue',
     severity: 'warning',
     problem:
-      'Objects that name a queue are suspended, and will not start. Mezzo resumes only Jobs and the kinds in `guests.gangsOf`, and only as they are created.',
+      'Objects with a queue label are suspended, and will not start. Mezzo resumes only Jobs and the kinds in `guests.gangsOf`, and only as they are created.',
     remedy: 'Once Kueue is stopped, resume those that should run.',
     needs: ['suspended'],
     find: ({ suspended }) =>

@@ -71,7 +71,7 @@ export const RESOURCE_QUOTA_CHECKS: readonly Check[] = [
     severity: 'advice',
     problem: "A PodDisruptionBudget can keep Pods above their role's limit.",
     remedy:
-      'Give the namespace a ResourceQuota for its requests, above the limit: waiting Pods count in it.',
+      "Give the namespace a ResourceQuota for its requests. Set it above the role's limit, because pending Pods count in a ResourceQuota too.",
     needs: ['namespaces', 'roles', 'quotas', 'resourceQuotas'],
     find: (facts) =>
       unguarded(limitedTenants(facts), facts.resourceQuotas, (specs) => specs.some(hasCeiling)).map(

@@ -52,7 +52,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
     name: 'PoliciesLapsed',
     severity: 'serious',
     problem:
-      "The operator's account may not update its Lease, so the gate and the policies for ordinary Pods have lapsed.",
+      "The operator's account may not update its Lease, so the gate and the policies for ordinary Pods no longer apply.",
     remedy:
       "Upgrade the release, which restores the operator's RoleBinding. If its namespace is gone, install it again under the same name.",
     needs: ['grants'],
@@ -112,7 +112,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
     name: 'ForeignLease',
     severity: 'warning',
     problem:
-      "A Lease `mezzo-operator` is renewed outside Mezzo's namespace. The watchdog takes it for a leader's, and would not release Pods in an outage.",
+      "A Lease `mezzo-operator` is renewed outside Mezzo's namespace. The watchdog mistakes it for the leader's Lease, and would not remove the gates from Pods in an outage.",
     remedy: 'Stop the program that renews it.',
     needs: ['leaders'],
     find: ({ leaders, release }) =>
@@ -157,7 +157,8 @@ export const SECURITY_CHECKS: readonly Check[] = [
   check({
     name: 'NotAdmitted',
     severity: 'advice',
-    problem: 'Namespaces have a role, but no share or limit holds back their Pods.',
+    problem:
+      'Namespaces have a role, but are not managed, so no fair share or limit holds back their Pods.',
     remedy:
       'Run `mezzo doctor --admit NAMESPACE`, and then label the namespace `mezzo.dev/admit=true`.',
     needs: ['namespaces', 'roles', 'quotas', 'pods'],
@@ -181,7 +182,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
   check({
     name: 'GateFailsOpen',
     severity: 'advice',
-    problem: 'While the operator is away, Pods start regardless of limits.',
+    problem: 'While the operator is down, Pods start regardless of limits.',
     remedy: 'Set `guests.releaseAfterSeconds: never` if limits matter more than availability.',
     needs: ['parts', 'namespaces', 'roles', 'quotas'],
     find: (facts) =>
@@ -208,7 +209,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
     severity: 'advice',
     problem: 'Roles can be used from every namespace.',
     remedy:
-      "Set `spec.namespaces` and `spec.tiers`. In a role that only groups others, list just Mezzo's namespace.",
+      "Set `spec.namespaces` and `spec.tiers`. In a role that only groups other roles, list just Mezzo's namespace.",
     needs: ['roles'],
     find: ({ roles }) =>
       roles.flatMap(({ spec }) =>

@@ -93,9 +93,9 @@ export const SERVICE_CHECKS: readonly Check[] = [
     name: 'ServiceDown',
     severity: 'warning',
     problem:
-      'Services have no ready Pod. Mezzo finds no room, or their Pods have spent two minutes without a node or ten minutes on one.',
+      'Services have no ready Pod. Mezzo finds no capacity for their Pods, or the Pods have spent two minutes without a node, or ten minutes on a node.',
     remedy:
-      'Remove the cause that the message names. If room is missing, stop other work of the role, give it a guarantee, or add nodes.',
+      'Remove the cause that the message gives. If capacity is missing, stop other workloads of the role, give the role a guarantee, or add nodes.',
     needs: NEEDS,
     find: downServices,
   }),
@@ -123,7 +123,7 @@ export const SERVICE_CHECKS: readonly Check[] = [
     severity: 'warning',
     problem: 'Rollouts make no progress, so Pods of the old version still serve.',
     remedy:
-      "If a new Pod waits, make room for it: stop other work of the role, raise the role's limit by one Pod, or add nodes. If it is not ready, correct the template or roll back.",
+      "If a new Pod is pending, free capacity for it: stop other workloads of the role, raise the role's limit by one Pod, or add nodes. If the new Pod is not ready, correct the template or roll back.",
     needs: NEEDS,
     find: (facts) =>
       servicesOf(facts)

@@ -56,7 +56,7 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'GuaranteeTooLarge',
     severity: 'serious',
-    problem: 'More is guaranteed than there is, so the guarantees cannot all be kept.',
+    problem: 'The guarantees exceed the available capacity, so Mezzo cannot keep all of them.',
     remedy: 'Lower `spec.guarantees` of these Quotas, or add nodes.',
     needs: ['statuses', 'quotas'],
     find: ({ quotas }) => withProblem('Quota', quotas, 'OverCommitted').filter(isAboutGuarantees),
@@ -65,9 +65,9 @@ export const SHARING_CHECKS: readonly Check[] = [
     name: 'GuaranteeOccupied',
     severity: 'serious',
     problem:
-      'Work waits within its guarantee, and the roles that hold the room do not give it back.',
+      "Workloads wait although they are within their role's guarantee, and the roles that hold the capacity do not give it back.",
     remedy:
-      'Do what the message says. `mezzo what-if --reclaim Guarantee` shows what reclaim would stop.',
+      'Do what the message says. `mezzo what-if --reclaim Guarantee` shows what reclaim would evict.',
     needs: ['statuses', 'quotas'],
     find: ({ quotas }) => withProblem('Quota', quotas, 'GuaranteeOccupied'),
   }),
@@ -75,7 +75,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     name: 'AboveLimit',
     severity: 'warning',
     problem: 'Roles hold more than their limit.',
-    remedy: 'Scale their work down, or raise the limit.',
+    remedy: 'Scale their workloads down, or raise the limit.',
     needs: ['statuses', 'quotas'],
     find: ({ quotas }) =>
       withProblem('Quota', quotas, 'OverCommitted').filter((each) => !isAboutGuarantees(each)),
@@ -83,17 +83,18 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'UnlimitedProduction',
     severity: 'warning',
-    problem: 'Production work holds more than its share while other roles wait.',
+    problem:
+      "The production workloads of a role hold more than the role's share while other roles wait.",
     remedy:
-      'Move work to the tier preemptible, or limit the tier. Pods of a namespace that is not admitted count as production.',
+      'Change workloads to the tier preemptible, or limit the production tier. Pods of a namespace that is counted but not managed count as production.',
     needs: ['statuses', 'roles'],
     find: ({ roles }) => withProblem('Role', roles, 'UnlimitedProduction'),
   }),
   check({
     name: 'WorkRefused',
     severity: 'warning',
-    problem: 'Work cannot start with its settings, however long it waits.',
-    remedy: 'Correct the work, its Role or its Quota, as the message says.',
+    problem: 'Workloads can never start with their present settings, however long they wait.',
+    remedy: 'Correct the workload, its Role or its Quota, as the message says.',
     needs: ['statuses', 'work'],
     find: ({ work }) =>
       work.flatMap((entry) => {
@@ -104,9 +105,9 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'ReclaimOff',
     severity: 'warning',
-    problem: 'Work waits below its share, because reclaim is off.',
+    problem: 'Workloads wait although their role is below its fair share, because reclaim is off.',
     remedy:
-      'Change the setting that the message names. `mezzo what-if --reclaim FairShare` shows what that would stop.',
+      'Change the setting that the message names. `mezzo what-if --reclaim FairShare` shows what that would evict.',
     needs: ['statuses', 'work'],
     find: ({ work }) =>
       work
@@ -116,9 +117,10 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'EssentialPodsKeepRoom',
     severity: 'warning',
-    problem: 'Work does not get its share or room back, because essential Pods hold it.',
+    problem:
+      'Workloads do not get their fair share or capacity back, because protected Pods hold it.',
     remedy:
-      "Label their namespace `mezzo.dev/tier=preemptible`, which can take its services to 0, or add nodes. The label does not give up a PodDisruptionBudget's last disruption: relax such a budget.",
+      'Add nodes, or label the namespace of those Pods `mezzo.dev/tier=preemptible`, which can take its services to 0. The label does not affect a PodDisruptionBudget: reclaim for a fair share never uses the last disruption that a budget allows, so relax such a budget too.',
     needs: ['statuses', 'work'],
     find: ({ work }) =>
       work
@@ -128,7 +130,7 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'PoolWouldHelp',
     severity: 'warning',
-    problem: 'Work waits for a kind of node of which other roles hold more than their share.',
+    problem: 'Workloads wait for a kind of node of which other roles hold more than their share.',
     remedy: 'Create a Pool with this `spec.byLabel`, so that each kind is shared on its own.',
     needs: ['statuses', 'work'],
     find: ({ work }) =>
@@ -140,7 +142,7 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'PoolWithoutNodes',
     severity: 'warning',
-    problem: 'Pools lack their nodes, or Quotas and waiting work name such pools.',
+    problem: 'Pools have no nodes, or Quotas and pending workloads refer to such pools.',
     remedy:
       'Correct the name or the label, as the message says. A pool that is scaled to zero needs nothing.',
     needs: ['statuses', 'pools', 'quotas', 'work'],
@@ -155,7 +157,8 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'QuotaWithoutNode',
     severity: 'warning',
-    problem: 'Pods that have no node count in a limit for which other work waits.',
+    problem:
+      'Pods that have no node count against a limit, and other workloads wait because of that limit.',
     remedy: 'Correct or delete their owner, add a node that suits them, or raise the limit.',
     needs: ['statuses', 'work', 'pods'],
     find({ work, pods, nowMs }) {
@@ -174,7 +177,8 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'WorkStarves',
     severity: 'warning',
-    problem: 'Work has waited for half an hour, and either is production or has nothing running.',
+    problem:
+      'Workloads have waited for half an hour, and either have the tier production or have no running Pod.',
     remedy: 'Remove the cause that the message names, give the role a guarantee, or add nodes.',
     needs: ['statuses', 'work', 'pods', 'namespaces'],
     find(facts) {
@@ -206,7 +210,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     name: 'UnusedRole',
     severity: 'warning',
     problem:
-      'No namespace, job or framework uses these roles. A guarantee of such a role can keep room empty.',
+      'No namespace, job or framework uses these roles. A guarantee of such a role can keep capacity idle.',
     remedy: 'Give the role to a namespace, or delete the Role and its Quota.',
     needs: ['statuses', 'roles', 'namespaces', 'work'],
     find(facts) {
