@@ -1,4 +1,4 @@
-import type { MetricEntry } from '../../common/ports/metricTable.ts';
+import type { MetricEntry } from '../../common/ports/metricEntry.ts';
 
 /** Parses `/metrics` output into each metric's type, help text and label names. */
 export function servedMetrics(text: string): { readonly [name: string]: MetricEntry } {

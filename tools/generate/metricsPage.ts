@@ -1,5 +1,6 @@
 import { AGENT_METRICS } from '../../agent-daemonset/src/telemetry/metricTable.ts';
-import { type MetricEntry, OPERATOR_METRICS } from '../../common/ports/metricTable.ts';
+import type { MetricEntry } from '../../common/ports/metricEntry.ts';
+import { OPERATOR_METRICS } from '../../common/ports/metricTable.ts';
 import { codeBlock } from './markdown.ts';
 import { usualFirst } from './usualFirst.ts';
 

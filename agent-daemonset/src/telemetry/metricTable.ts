@@ -1,4 +1,4 @@
-import type { MetricEntry } from '../../../common/ports/metricTable.ts';
+import type { MetricEntry } from '../../../common/ports/metricEntry.ts';
 
 const gauge = (help: string, ...labels: string[]): MetricEntry => ({ type: 'gauge', help, labels });
 const counter = (help: string, ...labels: string[]): MetricEntry => ({

@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { MetricEntry } from '../../../common/ports/metricTable.ts';
+import type { MetricEntry } from '../../../common/ports/metricEntry.ts';
 import type { ActuatorFigures } from '../actuator/figures.ts';
 import type { MemoryEstimate } from '../estimator/estimateMemory.ts';
 import type { Estimate } from '../estimator/types.ts';
