@@ -286,7 +286,7 @@ export const STEPS: readonly Step[] = [
     suite: 'extra',
     name: "the manual's diagrams",
     lane: 'browser',
-    after: ['browser'],
+    after: [...AFTER_GATES, 'browser'],
     command: ['node', 'test/diagrams/check.ts'],
     counts: 'lastLine',
     timeoutMinutes: 5,

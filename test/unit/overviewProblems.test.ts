@@ -56,7 +56,7 @@ const batch = (status: object, metadata = {}) => adhocJobRow(jobOf(status, metad
 const EVENT_SECTIONS = [
   'Tasks',
   'Events of jobs',
-  'Making room',
+  'Getting and losing capacity',
   ...OTHER_CODES.map(({ title }) => title),
 ];
 /** The reasons in other sections that only events have. */

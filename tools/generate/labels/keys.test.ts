@@ -1,7 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { fullKeyOf, KEY_SECTIONS } from './keys.ts';
+import { fullKeyOf } from './keySection.ts';
+import { KEY_SECTIONS } from './keys.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 

@@ -1,5 +1,6 @@
 import { code, generatedMark, pageOf } from '../markdown.ts';
-import { fullKeyOf, KEY_SECTIONS, type KeyRow } from './keys.ts';
+import { fullKeyOf, type KeyRow } from './keySection.ts';
+import { KEY_SECTIONS } from './keys.ts';
 
 const INTRODUCTION = `This page lists every label and annotation that Mezzo defines, with its scheduling gates, finalizers and extended resources.
 Mezzo also reads [Kueue's labels](kueue.md), and writes [hardware labels](hardware.md) on nodes.`;
@@ -11,7 +12,7 @@ export const labelsPage = (): string =>
   pageOf([
     '# Labels and annotations',
     '',
-    generatedMark('`tools/generate/labels/keys.ts`'),
+    generatedMark('`tools/generate/labels`'),
     '',
     INTRODUCTION,
     ...KEY_SECTIONS.flatMap(({ title, introduction, rows }) => [
