@@ -36,7 +36,6 @@ import { CASSANDRA, KAFKA, OPENSEARCH } from './stores/stores.ts';
 import { isWorker, supervise } from './supervise.ts';
 import { training } from './training/training.ts';
 import { unchanged } from './unchanged/unchanged.ts';
-import { upgrade } from './upgrade/upgrade.ts';
 import { waste } from './waste.ts';
 import { webhook } from './webhook.ts';
 import { why } from './why.ts';
@@ -73,7 +72,6 @@ const DRILLS: { readonly [name: string]: Drill } = {
   stage,
   training,
   unchanged,
-  upgrade,
   waste,
   webhook,
   why,
