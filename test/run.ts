@@ -7,7 +7,6 @@ import {
 } from '../local-cluster/assets/kubernetesVersions.ts';
 import { sweepOrphans } from '../local-cluster/nodes/orphans.ts';
 import { missingRequirementHere } from '../local-cluster/nodes/requirements.ts';
-import { RELEASES } from './compat/release.ts';
 import { endRunningSteps, type StepOutcome } from './gates/runStep.ts';
 import { runSteps } from './gates/runSteps.ts';
 import { type Step, stepsOf, TIERS, type Tier } from './gates/steps.ts';
@@ -60,8 +59,6 @@ async function runOnVersions(steps: readonly Step[]): Promise<number> {
   for (const version of [OLDEST_KUBERNETES, NEWEST_KUBERNETES]) {
     process.stdout.write(`\nKubernetes ${version}\n`);
     process.env['MEZZO_KUBERNETES'] = version;
-    // `npm run test:long` upgrades from the oldest release.
-    process.env['MEZZO_UPGRADE_FROM'] ??= RELEASES.at(-1);
     const outcomes = await runSteps(steps, { starts, ended });
     code = Math.max(code, report(outcomes));
     lastLines.push(`Kubernetes ${version}: ${summary(outcomes)}\n`);

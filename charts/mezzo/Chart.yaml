@@ -15,6 +15,8 @@ keywords:
   - quota
   - batch
 annotations:
+  # The oldest release whose operator may still run during an upgrade.
+  previousRelease: 0.6.0
   artifacthub.io/category: integration-delivery
   artifacthub.io/license: Apache-2.0
   artifacthub.io/operator: 'true'

@@ -5,7 +5,7 @@ import type { FrameworkObject } from './objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 import { withoutKind } from './reference.ts';
 
-/** See `FrameworkReasons` in the operator's source. Older operators report no waiting tasks. */
+/** See `FrameworkReasons` in the operator's source. */
 interface RoleReasons extends Partial<FrameworkWaits> {
   readonly role: string;
   readonly why: string;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { describeAnswer, type WhatIfAnswer } from '../../common/model/whatIfText.ts';
 import type { KubeObject } from './objects.ts';
-import { type Ask, OLD_OPERATOR } from './operator/askOperator.ts';
+import type { Ask } from './operator/askOperator.ts';
 import { type AskIn, answerManifest } from './whatIf.ts';
 import { questionsOf } from './whatIfQuestions.ts';
 
@@ -124,17 +124,6 @@ const operator =
   (reply: (path: string, body: Body, account?: string) => object): AskIn =>
   (account, work) =>
     work((async (path, body) => await Promise.resolve(reply(path, body as Body, account))) as Ask);
-
-test('an operator without the route for manifests is asked about each object, and the answers say so', async () => {
-  const old = operator((path) => {
-    if (path !== '/api/what-if') throw new Error(OLD_OPERATOR);
-    return answer({ starts });
-  });
-  const { text } = await answerManifest(TWO, old);
-  expect(text.match(/3 of 3 .*\n.*\n.*evaluated alone/g)).toHaveLength(2);
-  const one = await answerManifest({ ...TWO, questions: [serviceIn('shop')] }, old);
-  expect(one.text).not.toContain('evaluated alone');
-});
 
 test.each([
   { who: 'an account that sees all', sees: () => true, doubts: 0 },

@@ -26,7 +26,7 @@ export interface AskedManifest {
   readonly newNamespaces: ReadonlySet<string>;
 }
 
-export const isOfMezzo = ({ apiVersion }: KubeObject): boolean =>
+const isOfMezzo = ({ apiVersion }: KubeObject): boolean =>
   apiVersion?.startsWith('mezzo.dev/') === true;
 
 const isCron = (object: KubeObject): object is CronObject =>

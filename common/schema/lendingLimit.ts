@@ -25,7 +25,7 @@ const LENDING_LIMITS = [
   'stopped',
   // Reported for a node whose actuator was removed.
   'limitsLeft',
-  // Reported only by the node agents of 0.5.0 and earlier.
+  // No longer reported, but a stored Agent may have them.
   'slack',
   'notBestEffort',
 ] as const;

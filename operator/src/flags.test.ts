@@ -160,9 +160,6 @@ describe('flags', () => {
   test('--metrics-port 0 serves everything on one port', () => {
     expect(valueOf(['--metrics-port', '0']).metricsPort).toBe(0);
   });
-  test('--leader-elect is accepted', () => {
-    expect(flags(['--leader-elect']).ok).toBe(true);
-  });
 });
 
 test.each([

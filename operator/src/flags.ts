@@ -77,7 +77,6 @@ const FLAGS = {
     default: 'mezzo-system',
     help: 'Namespace of the lease.',
   },
-  'leader-elect': { type: SWITCH, help: 'Has no effect: leader election is always on.' },
   'lease-seconds': {
     type: integer(10, 3_600),
     variable: 'MEZZO_LEASE_SECONDS',
@@ -366,7 +365,6 @@ function conflictIn(flags: Values): string | undefined {
 }
 
 function settingsOf({
-  leaderElect: _ignored,
   fetchMaxMb,
   journalPasswordFile: passwordFile,
   journalTokenFile: tokenFile,

@@ -1,5 +1,4 @@
-import { globSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -7,25 +6,20 @@ import { promisify } from 'node:util';
 import { brotliCompress, constants, gzip } from 'node:zlib';
 import { build } from 'esbuild';
 import { pack } from 'tar-stream';
-import { programVersion } from '../../common/system/programVersion.ts';
 import { bundle } from '../../images/bundle.ts';
-import { writeBundles } from '../../images/bundler.mjs';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { answersOver } from './answers.ts';
-import { commandLines } from './commandLines.ts';
-import { metricLines } from './metricLines.ts';
-import { isRelease, RELEASES } from './release.ts';
+import { LAST_RELEASE, releasedFile } from './release.ts';
 
-// `node test/compat/keepRelease.ts NAME`, in a checkout of the release: what its users install, and what its programs answer
-// over the objects in `NAME/objects.json`. The same sources and dependencies give the same bytes.
+// Records the CRDs, the chart and the programs of this checkout as those of the last release.
+// The same sources and dependencies give the same bytes.
 
 type Files = readonly (readonly [path: string, content: Buffer])[];
 
-/** Returns the bundles that `write` puts into a folder, small enough for the repository. */
-async function minified(write: (folder: string) => Promise<unknown>): Promise<Files> {
+/** Returns the programs of the image, small enough for the repository. */
+async function programs(): Promise<Files> {
   const scratch = await mkdtemp(join(tmpdir(), 'mezzo-release-'));
   try {
-    await write(scratch);
+    await bundle(scratch);
     const names = (await readdir(scratch)).filter((file) => file.endsWith('.mjs'));
     await build({
       entryPoints: names.map((file) => join(scratch, file)),
@@ -49,21 +43,10 @@ async function minified(write: (folder: string) => Promise<unknown>): Promise<Fi
 const filesIn = (folder: string, paths: readonly string[]): Promise<Files> =>
   Promise.all(paths.map(async (path) => [path, await readFile(join(folder, path))] as const));
 
-/** What `cli/mezzo.mjs` does in an installed package. */
-const LAUNCHER =
-  "import { main } from './main.mjs';\nprocess.exitCode = await main(process.argv);\n";
-
-/** The command and the client, with the files that the command reads. */
-async function npmPackage(): Promise<Files> {
-  const sources = { main: 'cli/main.ts', client: 'client/index.ts' };
-  const data = globSync('{crds,cli/releases}/*.yaml', { cwd: REPOSITORY });
-  const manifest = { name: 'mezzo', version: programVersion(), type: 'module' };
-  return [
-    ...(await minified((folder) => writeBundles(folder, sources))),
-    ...(await filesIn(REPOSITORY, data)),
-    ['mezzo.mjs', Buffer.from(LAUNCHER)],
-    ['package.json', Buffer.from(JSON.stringify(manifest))],
-  ];
+async function crds(): Promise<string> {
+  const folder = join(REPOSITORY, 'crds');
+  const files = await filesIn(folder, (await readdir(folder)).toSorted());
+  return files.map(([, content]) => content.toString()).join('---\n');
 }
 
 async function chart(): Promise<Files> {
@@ -87,24 +70,14 @@ async function tarOf(files: Files): Promise<Buffer> {
   return await buffer(archive);
 }
 
-const [name] = process.argv.slice(2);
-if (!isRelease(name))
-  throw new Error(`usage: node test/compat/keepRelease.ts ${RELEASES.join('|')}`);
-const target = join(REPOSITORY, 'test', 'compat', name);
-await mkdir(target, { recursive: true });
 const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
-const answers = await answersOver(name, { master: '', agent: '' });
 const kept = {
-  'answers.json': Buffer.from(`${JSON.stringify(answers, null, 2)}\n`),
-  'commands.json': Buffer.from(`${JSON.stringify(commandLines(), null, 2)}\n`),
-  'metrics.json': Buffer.from(`${JSON.stringify(metricLines(), null, 2)}\n`),
-  'programs.tar.br': await promisify(brotliCompress)(await tarOf(await minified(bundle)), {
-    params,
-  }),
-  'package.tar.br': await promisify(brotliCompress)(await tarOf(await npmPackage()), { params }),
+  'crds.yaml.gz': await promisify(gzip)(await crds(), { level: 9 }),
   'chart.tgz': await promisify(gzip)(await tarOf(await chart()), { level: 9 }),
+  'programs.tar.br': await promisify(brotliCompress)(await tarOf(await programs()), { params }),
 };
-for (const [file, bytes] of Object.entries(kept)) {
-  await writeFile(join(target, file), bytes);
-  console.log(`${join(target, file)}: ${(bytes.length / 1e6).toFixed(2)} MB`);
+for (const [name, bytes] of Object.entries(kept)) {
+  const path = releasedFile(LAST_RELEASE, name);
+  await writeFile(path, bytes);
+  console.log(`${path}: ${(bytes.length / 1e6).toFixed(2)} MB`);
 }

@@ -10,14 +10,15 @@ import { directClient } from '../support/fakeApi/directTransport.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
 import { silentLog as log } from '../support/frameworkHarness.ts';
-import { NODE as node } from './requests.ts';
+
+export const NODE = 'mezzo-node-1';
 
 /** Today's node agent on an idle machine in memory; it writes the status of the stored Agent. */
 export function nodeAgentInMemory(api: FakeApiServer, clock: FakeClock): NodeAgent {
   const files = hostOf(v2Files(somePods(), 'systemd'), procFiles(2, 1_000));
   const paths = { proc: '/proc', sys: '/sys' };
   const agent: NodeAgent = new NodeAgent({
-    node,
+    node: NODE,
     paths,
     intervalMs: 5_000,
     estimator: DEFAULT_ESTIMATOR_CONFIG,
@@ -30,8 +31,8 @@ export function nodeAgentInMemory(api: FakeApiServer, clock: FakeClock): NodeAge
       kube: directClient(api),
       clock,
       log,
-      node,
-      backoff: new Backoff(clock, createSeededRng(node)),
+      node: NODE,
+      backoff: new Backoff(clock, createSeededRng(NODE)),
       onOutcome: () => undefined,
       learned: { cpuRises: { restore: (text) => agent.restore(text), save: () => agent.save() } },
     }),

@@ -19,10 +19,13 @@ export interface ServedCluster extends StoredCluster {
   whileTimePasses<T>(work: Promise<T>): Promise<T>;
 }
 
-/** The settings of the operator that stored the objects, where they were not the defaults. */
+const sharing = { ...DEFAULT_SHARING, reclaim: 'FairShare' } as const;
+
+/** The settings of the operator that stored the objects, where they were not those of the tests. */
 const SETTINGS: Partial<Record<Release, ConfigChanges>> = {
-  '12068233': { sharing: { ...DEFAULT_SHARING, reclaim: 'FairShare' } },
-  '11a7ca72d': { sharing: { ...DEFAULT_SHARING, reclaim: 'FairShare' } },
+  '12068233': { sharing },
+  '11a7ca72d': { sharing },
+  '7d3f41466': { sharing, frameworks: { defaultNamespace: 'default' } },
 };
 
 /** Today's operator over the objects and the journal of a release, with its HTTP API on loopback. */

@@ -2,8 +2,8 @@ import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { type Asked, send } from './asking.ts';
 import { type Release, storedObjects } from './release.ts';
+import { type Asked, send } from './requests.ts';
 import { type ServedCluster, serveStoredCluster } from './servedCluster.ts';
 import { storedChanges } from './storedChanges.ts';
 

@@ -52,7 +52,7 @@ const AGENT_ADDED_LATER = [
 export const ADOPTION_NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/first-hour.md': {
     commands: {
-      'npm run package…': { why: 'the drill `package` installs the command' },
+      'npm run package…': { why: 'test/e2e/install.test.ts installs the command' },
       'docker build…': BUILD,
       'docker push…': PUSH,
       'kubectl create namespace mezzo-system': {

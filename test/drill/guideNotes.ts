@@ -39,7 +39,6 @@ export const COURSES: readonly Course[] = [
       ['docs/guide/production.md'],
       ['docs/guide/monitoring.md'],
       ['docs/guide/gate.md'],
-      ['docs/reference/early-releases.md'],
       ['docs/guide/upgrade.md'],
       ['docs/guide/uninstall.md'],
     ],
@@ -86,11 +85,12 @@ export const NOTES: { readonly [page: string]: Notes } = {
     },
   },
   'docs/guide/gate.md': {},
-  'docs/reference/early-releases.md': {},
   'docs/guide/upgrade.md': {
-    values: { 'job NAME': 'job waited' },
     commands: {
-      'kubectl annotate job…': { first: 'kubectl create job waited --image=busybox -- true' },
+      'kubectl delete deployment mezzo-operator…': {
+        why: 'this cluster runs the current release',
+        instead: 'kubectl delete deployment mezzo-operator -n mezzo-system --dry-run=server',
+      },
       'helm upgrade mezzo…': { first: RETAG },
       'kubectl apply --server-side --force-conflicts -f crds/': {
         why: 'here Helm manages the CRDs, and would name the conflict in "Install again"',

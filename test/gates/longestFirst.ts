@@ -6,7 +6,7 @@ const LONGEST = [
   'e2e/chart',
   'e2e/localCluster',
   'e2e/frameworks',
-  'e2e/fullUpgrade',
+  'e2e/upgrade',
   'e2e/jobs',
   'e2e/chartDockerfile',
   'e2e/oldestVersion',

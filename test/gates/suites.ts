@@ -25,7 +25,7 @@ const ONE_FOR_EACH_FEATURE = `
 const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   // On real kubelets: the main job through the chart, and the promise that an upgrade stops no task.
   [within('test/e2e', 'mainJob'), 'short'],
-  [within('test/e2e', 'upgrade fullUpgrade'), 'long'],
+  [within('test/e2e', 'upgrade'), 'long'],
   [/^test\/e2e\//, 'extra'],
 
   // Only an API server can judge the CRDs, and show that the simulated one behaves like it. No test
@@ -38,10 +38,8 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [within('test/integration/cli', 'askOperator doctor survey'), 'extra'],
   [within('test/integration/operator', 'frameworkUpdates kueueFiles samePods sizing'), 'extra'],
   // These wait for minutes with two versions of Helm, or simulate hours for Prometheus.
-  [within('test/integration/chart', 'keptImage release unusedRunbooks'), 'extra'],
-  // It starts the command `mezzo` about 200 times.
-  [within('test/compat/integration', 'skew'), 'extra'],
-  [within('test', 'integration compat/integration'), 'long'],
+  [within('test/integration/chart', 'refusedUpgrades release unusedRunbooks'), 'extra'],
+  [within('test', 'integration'), 'long'],
 
   // Each stored story is the shortest form of a fault that the generator found.
   [within('test/simulation', `swarm/stories ${ONE_FOR_EACH_FEATURE}`), 'short'],

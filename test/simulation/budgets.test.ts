@@ -98,22 +98,3 @@ test("the budget is restored after an edit or deletion, and gives way to a user'
   await hasBudgets(shop, 'shop-mezzo-sla 1');
   await reports(shop, /^True BudgetKept/);
 });
-
-test("a job runs without the permission for budgets, and adds none beside a user's once it has it", async () => {
-  const shop = new Shop({ instances: 1, sla: { minAvailable: 1 } });
-  let asked = 0;
-  shop.refusal = (what) => {
-    if (!what.includes('poddisruptionbudgets')) return undefined;
-    asked += 1;
-    return 'User "mezzo" cannot list resource "poddisruptionbudgets" in API group "policy"';
-  };
-  await shop.untilReason('AllInstancesRunning');
-  expect(slaOf(shop)).toMatch(/^False BudgetRefused: .* Mezzo may not list poddisruptionbudgets/);
-  expect(asked).toBeLessThan(5);
-  shop.api.create(DISRUPTION_BUDGETS, MY_BUDGET);
-  shop.refusal = () => undefined;
-  await reports(shop, /^False OtherBudget/);
-  expect(budgetsOf(shop)).toEqual(['mine 2']);
-  shop.api.delete(DISRUPTION_BUDGETS, MINE);
-  await hasBudgets(shop, 'shop-mezzo-sla 1');
-});

@@ -294,7 +294,7 @@ describe('on a full cluster', () => {
     expect([running('a'), running('b')]).toEqual([5, 1]);
   });
 
-  test('many preemptions at a time are stored so that earlier releases can read them', async () => {
+  test('many preemptions at a time are stored in two lists', async () => {
     await start('Never');
     await addJob(64, '125m');
     (await subscribe({ cpus: 0.125, wanted: 64 }, { tier: 'production' })).request(64);

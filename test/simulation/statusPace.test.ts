@@ -122,7 +122,7 @@ test('the stops of an update are one TaskKilled event with a count', async () =>
 });
 
 test.each([{}, { batchSize: 3 }, { batchSize: 2, waitForBatch: true }])(
-  'the stored status names each stopped instance, which earlier releases rely on: %j',
+  'the stored status names each stopped instance: %j',
   async (update) => {
     const { shop } = await busyCluster(7);
     const named = new Set<boolean>();

@@ -11,7 +11,7 @@ const textOf = (path: string): string => readFileSync(join(REPOSITORY, path), 'u
 
 const SOURCES = globSync('**/*.{ts,tsx,mjs,yaml,tpl,txt}', {
   cwd: REPOSITORY,
-  exclude: ['**/node_modules', '**/dist', 'test/compat/*/**/*.yaml'],
+  exclude: ['**/node_modules', '**/dist'],
 });
 
 test('every page of the manual that a message, an alert or a comment names exists', () => {

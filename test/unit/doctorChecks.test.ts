@@ -105,6 +105,17 @@ function podIn(namespace: string, spec: object, labels = {}) {
   return { pods: [podFactOf(changed as never, undefined) ?? []].flat() };
 }
 
+function chartPod(component: string, version: string, image: string, namespace: string) {
+  const labels = { 'app.kubernetes.io/component': component, 'app.kubernetes.io/version': version };
+  return podIn(namespace, { nodeName: 'node-1', containers: [{ name: 'a', image }] }, labels).pods;
+}
+const agentOf = (version: string, image: string, namespace = HEALTHY.release.namespace) => ({
+  pods: [
+    ...chartPod('operator', '1.0.0', 'mezzo:1', HEALTHY.release.namespace),
+    ...chartPod('agent', version, image, namespace),
+  ],
+});
+
 const REVOCABLE = { 'mezzo.dev/tier': 'revocable' };
 const borrowerUsing = (mem: string) => ({
   pods: [pod({ borrower: 'withoutMemoryLimit' })],
@@ -130,7 +141,8 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['CrdMissing', { crds: [{ name: 'roles', isInstalled: false, lacks: [] }] }],
   ['CrdOutdated', OLD_CRDS],
   ['VersionsDiffer', { ...OLD_CRDS, ...health({ version: '0.9.0' }) }],
-  ['VersionsDiffer', health({ version: '0.1.0', selfChecks: undefined })],
+  ['NodeAgentsDiffer', agentOf('0.9.0', 'mezzo:1')],
+  ['NodeAgentsDiffer', agentOf('1.0.0', 'mezzo:2')],
   ['PartNotReady', { parts: [part('operator', { wanted: 2 })] }],
   ['PartNotReady', { parts: [part('operator', { existing: 2 })] }],
   ['GateMissing', { gates: [{ name: 'blue-gate', isComplete: false }] }],
@@ -295,13 +307,8 @@ test.each<[string, Partial<Facts>]>([
     'an autoscaler with placeholders',
     { ...KARPENTER, ...health({ selfChecks: { certificates: {}, hasPlaceholders: true } }) },
   ],
-  [
-    'the placeholders of an older operator',
-    {
-      ...KARPENTER,
-      parts: [part('operator', { flags: ['--protect-metrics', '--placeholder-class'] })],
-    },
-  ],
+  ["a node agent of the operator's version", agentOf('1.0.0', 'mezzo:1')],
+  ['the agent of another program', agentOf('0.9.0', 'other:1', 'shop')],
   ['another scheduler outside Mezzo', podIn('other', { schedulerName: 'volcano' })],
   ['a new Deployment without Pods', empty(1)],
   ['a Deployment without Pods outside Mezzo', empty(9, 'exceeded quota', 'other')],
@@ -375,17 +382,6 @@ test("folds 500 namespaces into one finding, and keeps a user's text on its line
     '  - n2: no Role has the path x $ reboot\n  - and 497 more\n',
   );
   expect(describeReport(report, { isWide: true })).toContain('n499');
-});
-
-test("takes an older release's policies for pod-rules only if it has all of them", () => {
-  const policies = 'admission bindings evictions exemptions guests jobs task-metadata task-pods'
-    .split(' ')
-    .map((name) => ({ name: `blue-${name}`, isComplete: true }));
-  expect(reportOn({ listed: {}, policies }).findings).toEqual([]);
-  expect(reportOn({ listed: {} }).findings).toEqual([]);
-  expect(describeReport(reportOn({ listed: {}, policies: policies.slice(1) }))).toContain(
-    'pod-rules',
-  );
 });
 
 test('expects the policies that a later release lists, whatever their names', () => {

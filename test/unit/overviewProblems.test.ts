@@ -114,6 +114,7 @@ function ofObject(kind: 'Role' | 'Quota', text: string, message?: string): Scene
     limit: {},
     reserved: {},
     consumed: {},
+    bounds: {},
   };
   return [
     kind === 'Role' ? { roles: [role({}, own)] } : { quotas: [quota({}, own)] },
@@ -207,6 +208,7 @@ const DOCTOR_ONLY = {
     'CrdMissing',
     'CrdOutdated',
     'VersionsDiffer',
+    'NodeAgentsDiffer',
     'PartNotReady',
     'GateMissing',
     'GateUntested',

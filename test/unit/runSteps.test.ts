@@ -185,7 +185,7 @@ describe('the suites', () => {
     ['test/e2e/mainJob.test.ts', 'short'],
     ['test/integration/chart/tenant.test.ts', 'long'],
     ['test/e2e/upgrade.test.ts', 'long'],
-    ['test/e2e/fullUpgrade.test.ts', 'long'],
+    ['test/e2e/upgrade.test.ts', 'long'],
   ])('CI runs %s, in the %s suite', (path, suite) => {
     expect(TEST_FILES.find((file) => file.path === path)?.suite).toBe(suite);
   });

@@ -104,7 +104,7 @@ export class Actuator {
   #checkedMs = -Infinity;
   /** When the actuator began to miss the cgroup of a Pod that the operator lists. */
   #unseenMs: number | undefined;
-  /** Whether the cgroups of Burstable Pods are writable. Older charts mount only those of BestEffort Pods. */
+  /** Whether the cgroups of Burstable Pods are writable. The chart mounts them only if it finds their path. */
   #reachesBurstable = false;
   #limitsBorrowers = false;
   /** The Pods that have a limit of this process. Undefined while it does not hold the lease. */
@@ -221,7 +221,7 @@ export class Actuator {
     const borrowers = pods.filter(({ uid }) => limits.has(uid));
     const limited = new Set<string>();
     for (const pod of borrowers) {
-      // An actuator of an earlier release ignores the lease. Then the stricter limit wins.
+      // Another program may write these limits too. Then the stricter limit wins.
       const mayRaise = this.#sinceSecondAgentMs() >= config.calmMs;
       const millis = limits.get(pod.uid);
       const { isLimited, change, write } = this.#writer.set(layout, pod, { millis, mayRaise });

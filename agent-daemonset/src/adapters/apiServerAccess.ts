@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { KubeConfig as Config, Credential } from '../../../common/kube/kubeConfig.ts';
+import type { Credential } from '../../../common/kube/kubeConfig.ts';
 
 /** Address of the API server, and credentials for it. */
 export interface ApiServerAccess extends Credential {
@@ -15,32 +15,7 @@ export async function readAccess(path: string | undefined): Promise<ApiServerAcc
   const { KubeConfig } = await import('../../../common/kube/kubeConfig.ts');
   const kubeConfig = new KubeConfig();
   kubeConfig.loadFromFile(path);
-  applyAgentRules(kubeConfig);
   return { server: kubeConfig.server(), ...(await kubeConfig.credential()) };
-}
-
-/**
- * Unlike the operator, the agent accepts plain HTTP, ignores `proxy-url` and `as`, and prefers
- * inline certificates over files. Kubeconfigs written for release 0.1.0 may rely on that.
- */
-function applyAgentRules(config: Config): void {
-  const cluster = config.getCurrentCluster();
-  if (cluster === null) return;
-  const user = config.getCurrentUser() ?? { name: '' };
-  config.loadFromClusterAndUser(
-    {
-      ...cluster,
-      proxyUrl: '',
-      skipTLSVerify: cluster.skipTLSVerify || cluster.server.startsWith('http:'),
-      ...(cluster.caData && { caFile: '' }),
-    },
-    {
-      ...user,
-      impersonateUser: '',
-      ...(user.certData && { certFile: '' }),
-      ...(user.keyData && { keyFile: '' }),
-    },
-  );
 }
 
 async function readServiceAccount(): Promise<ApiServerAccess> {

@@ -40,7 +40,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-async function configure(user: object, cluster: object = {}): Promise<void> {
+async function configure(user: object): Promise<void> {
   const config = {
     'current-context': 'here',
     contexts: [{ name: 'here', context: { cluster: 'c', user: 'u' } }],
@@ -49,7 +49,7 @@ async function configure(user: object, cluster: object = {}): Promise<void> {
         name: 'c',
         cluster: {
           server: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-          ...cluster,
+          'insecure-skip-tls-verify': true,
         },
       },
       { name: 'unused', cluster: { server: '' } },
@@ -110,24 +110,9 @@ test('gets the token from an exec credential plugin', async () => {
   expect((await readAccess(kubeconfig)).headers).toEqual({ authorization: 'Bearer of me' });
 });
 
-test('ignores proxy-url and impersonation settings in the kubeconfig', async () => {
-  await configure({ token: 'abc', as: 'other' }, { 'proxy-url': 'http://proxy.invalid' });
-  await apply();
-  expect(asked[0]?.headers).toMatchObject({ authorization: 'Bearer abc' });
-  expect(asked[0]?.headers).not.toHaveProperty('impersonate-user');
-});
-
 test('ignores an empty tokenFile', async () => {
   await configure({ token: 'abc', tokenFile: '' });
   expect((await readAccess(kubeconfig)).headers).toEqual({ authorization: 'Bearer abc' });
-});
-
-test('prefers inline certificates over files', async () => {
-  const both = (name: string): object => ({ [name]: 'missing', [`${name}-data`]: btoa(name) });
-  const cluster = { server: 'https://api.test', ...both('certificate-authority') };
-  await configure({ ...both('client-certificate'), ...both('client-key') }, cluster);
-  const { tls } = await readAccess(kubeconfig);
-  expect(Object.values(tls).join()).toBe('certificate-authority,client-certificate,client-key');
 });
 
 test('reports a clear error for a kubeconfig that has no cluster', async () => {

@@ -105,20 +105,19 @@ describe('HttpReportSender', () => {
   });
 
   test.each([
-    { status: 400, headers: {}, retryAfterMs: undefined, isInvalid: true },
+    { status: 400, headers: {}, retryAfterMs: undefined },
     { status: 401, headers: {}, retryAfterMs: undefined },
     { status: 500, headers: {}, retryAfterMs: undefined },
     { status: 429, headers: { 'retry-after': '7' }, retryAfterMs: 7000 },
     { status: 429, headers: { 'retry-after': 'soon' }, retryAfterMs: undefined },
   ])(
     'reports HTTP status $status as a failure with that status',
-    async ({ status, headers, retryAfterMs, isInvalid }) => {
+    async ({ status, headers, retryAfterMs }) => {
       leader.answer = (response) => response.writeHead(status, headers).end('no');
       expect(await senderTo(leader.url).send(REPORT)).toEqual({
         kind: 'failed',
         reason: `the operator answered ${status}: no`,
         retryAfterMs,
-        isInvalid,
       });
     },
   );

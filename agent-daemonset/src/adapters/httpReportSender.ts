@@ -36,7 +36,6 @@ export class HttpReportSender<Report extends object = AgentReport> implements Re
         kind: 'failed',
         reason: errorMessage(error),
         retryAfterMs: refusal?.retryAfterMs,
-        ...(refusal?.status === 400 && { isInvalid: true }),
       };
     }
   }

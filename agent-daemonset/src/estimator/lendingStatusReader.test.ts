@@ -83,7 +83,7 @@ test('the node agent reads the statistics of a running actuator', async () => {
   expect(reader.figures()).toEqual(figures);
   await clock.advance(16_000);
   expect(reader.figures()).toBeUndefined();
-  // The format of earlier versions, which has no statistics.
+  // A line without statistics.
   files.write({ [PATH]: 'ok 7\n' });
   expect([reader.refusal(), reader.figures()]).toEqual([undefined, undefined]);
 });

@@ -7,8 +7,6 @@ export type SendOutcome =
       readonly kind: 'failed';
       readonly reason: string;
       readonly retryAfterMs: number | undefined;
-      /** Set if the receiver refused the content of the report. */
-      readonly isInvalid?: true;
     };
 
 /** Delivers one report. Never rejects, and every call finishes within the adapter's timeout. */

@@ -181,54 +181,8 @@ describe('UsageReporter', () => {
   });
 });
 
-// The operator of an earlier release offers pauses.
-test.each(['<html>', 'null', '{"pause":{"forMs":9000,"ceilings":[999,9999],"fullMillis":99999}}'])(
-  'the answer %s pauses no report',
-  async (answer) => {
-    const { sender, reporter } = scene();
-    sender.answers.push({ kind: 'accepted', answer });
-    await reporter.offer(sample());
-    await reporter.offer(sample());
-    expect(sender.sent).toHaveLength(2);
-  },
-);
-
-describe('the peaks of Pods', () => {
+test('a report has the peak of a Pod only if the kernel counts one', () => {
+  const peakOf = (of: UsageSample) => AgentReport.parse(buildReport('n', of)).pods[0]?.peakBytes;
   const peaked = withPods(pod({ peakBytes: 9000 }));
-  const INVALID = {
-    kind: 'failed',
-    reason: 'the operator answered 400',
-    retryAfterMs: undefined,
-    isInvalid: true,
-  } as const;
-
-  test('are optional, so that the reports of older node agents are accepted', () => {
-    const peaksOf = (of: UsageSample) => AgentReport.parse(buildReport('n', of)).pods[0]?.peakBytes;
-    expect([peaksOf(peaked), peaksOf(sample())]).toEqual([9000, undefined]);
-  });
-
-  test('cost no report if the operator is too old for them, and return after its upgrade', async () => {
-    const { sender, reporter, outcomes, log } = scene();
-    sender.answers.push(INVALID);
-    for (let count = 0; count < 62; count += 1) await reporter.offer(peaked);
-    const pods = sender.sent.map((report) => report.pods[0]);
-    const plain = { uid: UID, cpuMillis: 250, memoryBytes: 4096 };
-    expect(pods).toStrictEqual([
-      { ...plain, peakBytes: 9000 },
-      ...Array.from({ length: 61 }, () => plain),
-      { ...plain, peakBytes: 9000 },
-    ]);
-    expect(new Set(outcomes)).toEqual(new Set(['accepted']));
-    expect(log.messages('warn')).toEqual([]);
-  });
-
-  test('stay in the reports if the operator refuses those for another reason', async () => {
-    const { clock, sender, reporter, outcomes } = scene();
-    sender.answers.push(INVALID, INVALID);
-    await reporter.offer(peaked);
-    await clock.advance(60_000);
-    await reporter.offer(peaked);
-    expect(outcomes).toEqual(['failed', 'accepted']);
-    expect(sender.sent.at(-1)?.pods[0]?.peakBytes).toBe(9000);
-  });
+  expect([peakOf(peaked), peakOf(sample())]).toEqual([9000, undefined]);
 });

@@ -40,7 +40,7 @@ groups:
               or mezzo_role_limit_resource_units
             ) and on (instance) (mezzo_leader == 1)
           )
-      # The allocation of the tasks whose usage is known. Operators of earlier versions export no `unmeasured`.
+      # The allocation of the tasks whose usage is known. A role that only a Reservation names has no `unmeasured`.
       - record: role:mezzo_measured_cpu_cores:max
         expr: >-
           clamp_min(
@@ -60,22 +60,13 @@ groups:
         expr: quantile_over_time(0.95, role:mezzo_used_cpu_cores:max[1d])
       - record: role:mezzo_used_memory_bytes:max_1d
         expr: max_over_time(role:mezzo_used_memory_bytes:max[1d])
-      # The room in a role's Reservations that no task occupies. Operators of earlier versions do not export it. For them
-      # it is what the role consumes beyond its tasks, unless there are sub-roles, whose tasks are consumed too.
+      # The room in a role's Reservations that no task occupies.
       - record: role:mezzo_idle_reserved_cpu_cores:max
         expr: >-
           max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_idle_reserved_cpu_cores and on (instance) (mezzo_leader == 1))
-          or (
-            clamp_min(role:mezzo_consumed_cpu_cores:max - role:mezzo_allocated_cpu_cores:max, 0)
-            unless on () role:mezzo_allocated_cpu_cores:max{role=~".+/.+"}
-          )
       - record: role:mezzo_idle_reserved_memory_bytes:max
         expr: >-
           max without (instance, pod, container, endpoint, service, job, namespace) (mezzo_role_idle_reserved_memory_bytes and on (instance) (mezzo_leader == 1))
-          or (
-            clamp_min(role:mezzo_consumed_memory_bytes:max - role:mezzo_allocated_memory_bytes:max, 0)
-            unless on () role:mezzo_allocated_memory_bytes:max{role=~".+/.+"}
-          )
       # What a role holds: its measured tasks, and that idle room. A moment in which it holds nothing, or in which none of
       # its tasks is measured, says nothing about waste and has no sample.
       - record: role:mezzo_held_cpu_cores:max

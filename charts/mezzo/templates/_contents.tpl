@@ -1,7 +1,6 @@
 {{/*
-The annotation from which `mezzo doctor` learns what this release needs, so that a command of another version judges it rightly.
-It is on the two cluster-wide objects by which the command finds a release, and which tenants cannot write. Keys may be added, but
-older commands rely on the meaning of these.
+The annotation from which `mezzo doctor` learns what this release needs.
+It is on the two cluster-wide objects by which the command finds a release, and which tenants cannot write.
 
 - crds: the names of the CRDs, also if they are applied by hand.
 - gate: the name of the policy or webhook that sets the gate.

@@ -1,4 +1,10 @@
+{{/* Every template asks for the name first, so the values are checked here. --reuse-values drops the defaults of a new chart. */}}
 {{- define "mezzo.name" -}}
+{{- range list "podSecurityContext" "containerSecurityContext" "openshift" "guests" "journal" "console" "placeholders" "stages" "logUrl" -}}
+{{- if not (hasKey $.Values .) -}}
+{{- fail (printf "the value %s is missing. Do not set it to null, and upgrade with --reset-then-reuse-values in place of --reuse-values" .) -}}
+{{- end -}}
+{{- end -}}
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
@@ -42,15 +48,14 @@
 
 {{/* The settings of placeholder Pods, or empty. The value of a PriorityClass cannot change, so it is part of the name. */}}
 {{- define "mezzo.placeholders" -}}
-{{- $given := .Values.placeholders | default dict -}}
-{{- if $given.enabled -}}
-{{- $priority := dig "priority" -10 $given | int -}}
+{{- if .Values.placeholders.enabled -}}
+{{- $priority := int .Values.placeholders.priority -}}
 {{- if or (lt $priority -10) (gt $priority -1) -}}
 {{- fail "placeholders.priority must be from -10 to -1: Cluster Autoscaler adds no node for a Pod below -10, and real Pods must rank higher" -}}
 {{- end -}}
 class: {{ printf "%s-placeholder%d" (include "mezzo.clusterName" .) $priority }}
 priority: {{ $priority }}
-maxPods: {{ dig "maxPods" 1000 $given }}
+maxPods: {{ .Values.placeholders.maxPods }}
 {{- end -}}
 {{- end -}}
 
@@ -130,26 +135,26 @@ app.kubernetes.io/component: {{ .component }}
 {{- define "mezzo.journal.size" -}}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (include "mezzo.journal.name" .) | default dict -}}
 {{- $existing := dig "spec" "resources" "requests" "storage" "" $claim -}}
-{{- ((.Values.journal).store).size | default $existing | default "10Gi" -}}
+{{- .Values.journal.store.size | default $existing | default "10Gi" -}}
 {{- end -}}
 
 {{- define "mezzo.journal.url" -}}
 {{- $name := printf "%s.%s" (include "mezzo.journal.name" .) .Release.Namespace -}}
-{{- $host := default $name ((.Values.journal).store).clusterIP -}}
+{{- $host := default $name .Values.journal.store.clusterIP -}}
 {{- printf "%s://%s:8080" (include "mezzo.scheme" .) (ternary (printf "[%s]" $host) $host (contains ":" $host)) -}}
 {{- end -}}
 
 {{/*
 Not empty when the release keeps the journal itself: when that is enabled or, if the value is neither true nor false, where the default
-storage class makes volumes. After an upgrade with --reuse-values these values may be missing.
+storage class makes volumes.
 */}}
 {{- define "mezzo.journal.isStored" -}}
-{{- $enabled := ((.Values.journal).store).enabled -}}
-{{- if and $enabled (.Values.journal).secret -}}
+{{- $enabled := .Values.journal.store.enabled -}}
+{{- if and $enabled .Values.journal.secret -}}
 {{- fail "journal.secret and journal.store.enabled are both set, but the journal is kept in one place: unset one of them" -}}
 {{- else if kindIs "bool" $enabled -}}
 {{- if $enabled -}}true{{- end -}}
-{{- else if not (or (.Values.journal).secret (include "mezzo.journal.isNamed" .)) -}}
+{{- else if not (or .Values.journal.secret (include "mezzo.journal.isNamed" .)) -}}
 {{- include "mezzo.journal.isThere" . -}}
 {{- end -}}
 {{- end -}}
@@ -173,7 +178,7 @@ let the journal review tokens. `helm template` sees no cluster, and finds neithe
 {{- if .Release.IsUpgrade -}}
 {{- if lookup "v1" "ServiceAccount" .Release.Namespace (include "mezzo.journal.name" .) -}}true{{- end -}}
 {{- else if .Values.rbac.create -}}
-{{- $class := ((.Values.journal).store).storageClassName | default "" -}}
+{{- $class := .Values.journal.store.storageClassName | default "" -}}
 {{- range (lookup "storage.k8s.io/v1" "StorageClass" "" "" | default dict).items -}}
 {{- $isDefault := eq (dig "metadata" "annotations" "storageclass.kubernetes.io/is-default-class" "" .) "true" -}}
 {{- if $class -}}
@@ -216,11 +221,9 @@ true
 {{- end }}
 {{- end -}}
 
-{{/* An upgrade with --reuse-values lacks newer values, so the defaults of values.yaml are repeated here. */}}
 {{- define "mezzo.podSecurityContext" -}}
-{{- $default := dict "runAsNonRoot" true "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532 "seccompProfile" (dict "type" "RuntimeDefault") -}}
-{{- $context := ternary .Values.podSecurityContext $default (hasKey .Values "podSecurityContext") -}}
-{{- if (.Values.openshift).enabled }}{{ $context = omit (default dict $context) "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
+{{- $context := .Values.podSecurityContext -}}
+{{- if .Values.openshift.enabled }}{{ $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
 {{- toYaml $context -}}
 {{- end -}}
 
@@ -232,7 +235,7 @@ true
 {{/* A NetworkPolicy sees the port of the DNS server's Pod, which is 5353 on OpenShift. */}}
 {{- define "mezzo.dnsPorts" -}}
 [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}
-{{- if (.Values.openshift).enabled }}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}{{ end }}]
+{{- if .Values.openshift.enabled }}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}{{ end }}]
 {{- end -}}
 
 {{/*
@@ -241,7 +244,7 @@ A file of rules or a dashboard; takes `root` and `path`. OpenShift's Prometheus 
 */}}
 {{- define "mezzo.monitoringFile" -}}
 {{- $text := .root.Files.Get .path -}}
-{{- if (.root.Values.openshift).enabled -}}
+{{- if .root.Values.openshift.enabled -}}
 {{- range $label := list "namespace" "job" -}}
 {{- range list `(\$labels\.)%s(\b)` `(\b(?:by|on) \((?:\w+, )*)%s([,)])` `([{ ])%s(=~)` `(label_values\(.*, )%s(\))` `(\{\{)%s(\}\})` -}}
 {{- $text = regexReplaceAll (printf . $label) $text (printf "${1}exported_%s${2}" $label) -}}
@@ -249,11 +252,6 @@ A file of rules or a dashboard; takes `root` and `path`. OpenShift's Prometheus 
 {{- end -}}
 {{- end -}}
 {{- $text -}}
-{{- end -}}
-
-{{- define "mezzo.containerSecurityContext" -}}
-{{- $default := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
-{{- toYaml (ternary .Values.containerSecurityContext $default (hasKey .Values "containerSecurityContext")) -}}
 {{- end -}}
 
 {{/* Jobs are deleted only on request: by deleting their CRDs, or by uninstall.tasks. */}}
@@ -284,11 +282,7 @@ imagePullSecrets:
 {{- end -}}
 {{- end -}}
 
-{{/* The values of `stages` as YAML, with defaults: `--reuse-values` from an older release has none. */}}
-{{- define "mezzo.stages" -}}
-{{- $given := .Values.stages | default dict -}}
-createsNamespaces: {{ and (dig "createNamespaces" true $given) .Values.admissionPolicy.enabled (empty .Values.operator.watchNamespaces) }}
-ownerRole: {{ dig "ownerRole" "edit" $given | quote }}
-namespaceLabels: {{ dig "namespaceLabels" (dict "pod-security.kubernetes.io/enforce" "baseline") $given | toJson }}
-clusterDomain: {{ dig "clusterDomain" "cluster.local" $given | quote }}
+{{/* Not empty if the operator may create the namespaces of stages. */}}
+{{- define "mezzo.stages.createsNamespaces" -}}
+{{- if and .Values.stages.createNamespaces .Values.admissionPolicy.enabled (empty .Values.operator.watchNamespaces) -}}true{{- end -}}
 {{- end -}}

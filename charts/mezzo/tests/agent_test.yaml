@@ -117,12 +117,6 @@ tests:
           path: spec.template.spec.volumes
           content: {name: cgroups}
           any: true
-  - it: gives the actuator its CPU also where an upgrade reuses the values of a release that had none
-    set: {agent.actuator: {enabled: true, resources: null}}
-    asserts:
-      - equal:
-          path: 'spec.template.spec.containers[1].resources'
-          value: {requests: {cpu: 100m, memory: 60Mi}, limits: {memory: 128Mi}}
   - it: lends memory only with lendMemory
     set: {agent.actuator: {enabled: true, lendMemory: true}}
     asserts:

@@ -10,38 +10,9 @@ tests:
     templates: [templates/console/deployment.yaml, templates/console/service.yaml, templates/rbac/console.yaml]
     asserts:
       - hasDocuments: {count: 0}
-  - it: is not there after an upgrade that reuses values of a release without it
-    templates: [templates/console/deployment.yaml, templates/console/service.yaml, templates/rbac/console.yaml]
-    set: {console: null}
-    asserts:
-      - hasDocuments: {count: 0}
-  - it: runs after an upgrade that reuses such values and turns it on
-    template: templates/console/deployment.yaml
-    set: &turnedOn
-      console:
-        enabled: true
-        clusterName: null
-        readOnly: null
-        tlsSecretName: null
-        prometheusUrl: null
-        service: null
-        logLevel: null
-        extraArgs: null
-        extraEnv: null
-        resources: null
-        podAnnotations: null
-        podLabels: null
-        nodeSelector: null
-        tolerations: null
-        affinity: null
-        priorityClassName: null
-    asserts:
-      - equal: {path: 'spec.template.spec.containers[0].env[0]', value: {name: LOG_LEVEL, value: info}}
-      - equal: {path: 'spec.template.spec.containers[0].readinessProbe.httpGet.scheme', value: HTTP}
-      - equal: {path: 'spec.template.spec.containers[0].resources.limits.memory', value: 768Mi}
-  - it: is reached after such an upgrade
+  - it: has a Service
     template: templates/console/service.yaml
-    set: *turnedOn
+    set: {console.enabled: true}
     asserts:
       - equal: {path: spec.type, value: ClusterIP}
       - equal: {path: 'spec.ports[0]', value: {name: http, port: 8090, targetPort: http, appProtocol: http}}

@@ -171,12 +171,6 @@ tests:
       - equal: {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}
       - equal: {path: spec.resources.requests.storage, value: 20Gi}
       - equal: {path: spec.storageClassName, value: fast}
-  - it: has a size when an upgrade reuses values that know of none
-    template: templates/journal/store.yaml
-    set: {journal: {store: {enabled: true, size: null, resources: null}, days: null}}
-    documentSelector: {path: kind, value: PersistentVolumeClaim}
-    asserts:
-      - equal: {path: spec.resources.requests.storage, value: 10Gi}
   - it: keeps the size of a claim that exists
     template: templates/journal/store.yaml
     set: {journal.store.enabled: true}
@@ -261,45 +255,3 @@ tests:
     set: {journal: {store: {enabled: true}, secret: journal}}
     asserts:
       - failedTemplate: {errorPattern: journal.secret and journal.store.enabled are both set}
-  - it: stays behind while an operator of 0.5.0 runs
-    template: templates/journal/store.yaml
-    set: {journal.store.enabled: true}
-    kubernetesProvider: &earlier
-      scheme: &withPods
-        <<: *kinds
-        v1/Pod: {gvr: {version: v1, resource: pods}, namespaced: true}
-      objects:
-        - &readyJournal
-          apiVersion: apps/v1
-          kind: StatefulSet
-          metadata: {name: mezzo-journal, namespace: mezzo-system}
-          spec: {template: {spec: {containers: [{args: [--client, 'system:serviceaccount:mezzo-system:mezzo-operator']}]}}}
-          status: {readyReplicas: 1.0}
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: old, namespace: mezzo-system, labels: {app.kubernetes.io/component: operator, app.kubernetes.io/version: 0.5.0}}
-          status: {phase: Running}
-    documentSelector: {path: kind, value: StatefulSet}
-    asserts:
-      - equal: {path: spec.updateStrategy.rollingUpdate.partition, value: 1}
-  - it: is replaced beside that operator if the new ones could not call it
-    template: templates/journal/store.yaml
-    set: {journal.store.enabled: true, tls: {enabled: true, secretName: own}}
-    kubernetesProvider: *earlier
-    documentSelector: {path: kind, value: StatefulSet}
-    asserts:
-      - equal: {path: spec.updateStrategy.rollingUpdate.partition, value: 0}
-  - it: is replaced once only later operators run
-    template: templates/journal/store.yaml
-    set: {journal.store.enabled: true}
-    kubernetesProvider:
-      scheme: *withPods
-      objects:
-        - *readyJournal
-        - apiVersion: v1
-          kind: Pod
-          metadata: {name: new, namespace: mezzo-system, labels: {app.kubernetes.io/component: operator, app.kubernetes.io/version: 0.6.0}}
-          status: {phase: Running}
-    documentSelector: {path: kind, value: StatefulSet}
-    asserts:
-      - equal: {path: spec.updateStrategy.rollingUpdate.partition, value: 0}

@@ -7,7 +7,6 @@ tests:
   - it: runs restricted, as two replicas that elect a leader
     asserts:
       - equal: {path: spec.replicas, value: 2}
-      - contains: {path: 'spec.template.spec.containers[0].args', content: --leader-elect}
       - contains: {path: 'spec.template.spec.containers[0].args', content: --fetcher-image}
       - equal: {path: spec.template.spec.securityContext.runAsNonRoot, value: true}
       - equal: {path: spec.template.spec.securityContext.seccompProfile.type, value: RuntimeDefault}
@@ -73,10 +72,6 @@ tests:
     asserts:
       - notContains: {path: 'spec.template.spec.containers[0].env', any: true, content: {name: KUBERNETES_SERVICE_HOST}}
   - it: does not reclaim by default
-    asserts:
-      - notContains: {path: 'spec.template.spec.containers[0].args', content: --reclaim}
-  - it: accepts the reused values of a release without operator.sharing
-    set: {operator.sharing: null}
     asserts:
       - notContains: {path: 'spec.template.spec.containers[0].args', content: --reclaim}
   - it: passes the reclaim policy and its times as whole numbers, including zero

@@ -7,7 +7,7 @@ tests:
       - equal: {path: metadata.name, value: mezzo-system-mezzo-revocable}
       - equal: {path: value, value: -1000}
       - equal: {path: preemptionPolicy, value: Never}
-  - it: passes it to the operator in a variable, since an older image refuses flags that it does not know
+  - it: passes it to the operator in a variable
     template: templates/operator/deployment.yaml
     asserts:
       - contains:

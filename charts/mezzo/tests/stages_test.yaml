@@ -14,7 +14,3 @@ tests:
     set: {operator.watchNamespaces: [web]}
     asserts:
       - {template: rbac/operator-stages.yaml, hasDocuments: {count: 0}}
-  - it: uses the defaults with the values of an older release
-    set: {stages: null}
-    asserts:
-      - {template: rbac/operator-stages.yaml, hasDocuments: {count: 2}}

@@ -31,7 +31,7 @@ export const shellWord = (text: string): string =>
 
 /** Returns the command that restores the objects of a release. */
 export const upgradeCommand = ({ name, namespace }: Release): string | undefined =>
-  name && `helm upgrade ${name} charts/mezzo -n ${namespace} --reuse-values`;
+  name && `helm upgrade ${name} charts/mezzo -n ${namespace} --reset-then-reuse-values`;
 
 /** Returns the one case of a problem that concerns the whole release. */
 export const inRelease = (

@@ -54,17 +54,13 @@ async function previewAdmission(call: Call, names: readonly string[]): Promise<A
   if (facts.leaders !== undefined && unread.statuses !== undefined)
     fail(`${unread.statuses}; run \`mezzo doctor\``);
   const [namespace, ...others] = names;
-  // An older operator refuses the field `others`.
-  const preview = await askLeader<AdmissionPreview>(call, facts.release, '/api/what-if/admit', {
-    namespace,
-    ...(others.length > 0 && { others }),
-  }).catch((error: unknown) =>
-    fail(
-      !/unrecognized/i.test(errorMessage(error))
-        ? error
-        : `${errorMessage(error)}; an older operator takes only one namespace`,
-    ),
-  );
+  const question = { namespace, others };
+  const preview = await askLeader<AdmissionPreview>(
+    call,
+    facts.release,
+    '/api/what-if/admit',
+    question,
+  ).catch(fail);
   const admission = decideAdmission(snapshot, namespaces, preview);
   return answerOf(call, admission, describeAdmission(admission, call.style));
 }

@@ -84,6 +84,8 @@ export interface PodFact
   /** True for a guest that may be evicted for other roles. */
   readonly isPreemptible: boolean;
   readonly replica?: Replica | undefined;
+  /** Set for a Pod with the recommended label of a component. `build` names its version and image. */
+  readonly part?: { readonly component: string; readonly build: string } | undefined;
   /** Set for a Pod of tier revocable. Only Mezzo's own tasks count as `withoutMemoryLimit`. */
   readonly borrower?: 'ordinary' | 'withoutMemoryLimit' | 'requestsCpu' | undefined;
 }
@@ -126,7 +128,7 @@ export interface Basics {
 /** The facts that may be unavailable. */
 export interface Facts {
   readonly releases: readonly Release[];
-  /** What the release says that it needs. The releases up to 0.5.0 say nothing. */
+  /** What the release says that it needs. */
   readonly listed: { readonly contents?: Contents | undefined };
   /** The namespaces in which a Lease `mezzo-operator` is being renewed. */
   readonly leaders: readonly string[];

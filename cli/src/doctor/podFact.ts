@@ -58,11 +58,18 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
     isPreemptible: !isTask && node !== undefined && home !== undefined && isPreemptible(pod, home),
     borrower: tier === 'revocable' ? borrowerOf(pod, isTask) : undefined,
+    part: partOf(pod),
     replica:
       !isSystem && serves(pod)
         ? replicaOf(pod, titleOf(namespace, gangOwnerOf(pod) ?? owner))
         : undefined,
   };
+}
+
+function partOf({ metadata: { labels = {} }, spec }: Pod): PodFact['part'] {
+  const { 'app.kubernetes.io/component': component, 'app.kubernetes.io/version': version } = labels;
+  if (component === undefined) return undefined;
+  return { component, build: `${version} with the image ${spec.containers[0]?.image}` };
 }
 
 function borrowerOf({ spec }: Pod, isTask: boolean): PodFact['borrower'] {

@@ -95,12 +95,6 @@ async function viewOf<T>(call: Call, view: 'jobs' | 'tasks' | 'agents'): Promise
   return { rows: reply[view] ?? [], proviso };
 }
 
-/** Operators of earlier versions ignore the parameter `namespace`. */
-const inNamespace =
-  ({ options }: Call) =>
-  ({ namespace }: { readonly namespace: string }): boolean =>
-    options['namespace'] === undefined || options['namespace'] === namespace;
-
 /** Leaves out sub-roles, as the alerts on unused allocations do. */
 const inRole =
   ({ options }: Call) =>
@@ -113,9 +107,9 @@ const placeOf = ({ options: { role } }: Call): string =>
 function subRoleLines(call: Call, rows: readonly JobUse[]): readonly string[] {
   const { role: parent } = call.options;
   if (parent === undefined || call.style?.hasHeaders === false) return [];
-  const busy = rows
-    .filter(inNamespace(call))
-    .filter(({ role, tasks }) => tasks > 0 && role !== parent && isWithin(role, String(parent)));
+  const busy = rows.filter(
+    ({ role, tasks }) => tasks > 0 && role !== parent && isWithin(role, String(parent)),
+  );
   if (busy.length === 0) return [];
   const roles = [...new Set(busy.map(({ role }) => role))].toSorted().join(', ');
   return [
@@ -131,7 +125,7 @@ const itself = (row: ResourceUsage): ResourceUsage => row;
 
 async function topJobs({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
-  const uses = usesOf(rows.filter(inNamespace(call)).filter(inRole(call)), itself, order);
+  const uses = usesOf(rows.filter(inRole(call)), itself, order);
   const jobs = uses.map(({ of }) => of);
   const text =
     uses.length === 0
@@ -158,10 +152,7 @@ function gatedLines(jobs: readonly JobUse[]): readonly string[] {
 
 async function topSizes({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
-  const sized = rows
-    .filter(inNamespace(call))
-    .filter(inRole(call))
-    .filter(({ sizing }) => sizing !== undefined);
+  const sized = rows.filter(inRole(call)).filter(({ sizing }) => sizing !== undefined);
   const jobs = usesOf(sized, itself, order).map(({ of }) => of);
   const none = `no running job has been measured ${placeOf(call)}${proviso}`;
   const text =
@@ -172,7 +163,7 @@ async function topSizes({ call, order }: TopRequest): Promise<Answer> {
 async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
   const isWanted = name === undefined ? () => true : isOfJob(name);
   const { rows, proviso } = await viewOf<TaskUse>(call, 'tasks');
-  const uses = usesOf(rows.filter(inNamespace(call)).filter(isWanted), itself, order);
+  const uses = usesOf(rows.filter(isWanted), itself, order);
   const none = name === undefined ? 'no tasks here' : `no job ${name} has tasks here`;
   const text =
     uses.length === 0

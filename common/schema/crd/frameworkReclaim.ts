@@ -45,7 +45,7 @@ export const ReclaimBackOff = z.object({
   search: SizeSearch.optional(),
 });
 
-/** Earlier releases cannot read a Framework with more entries in `preemptions`. */
+/** The stored bound of `preemptions`. Further records go into `morePreemptions`. */
 export const MAX_FIRST_RECORDS = 10;
 export const MAX_BACK_OFFS = 64;
 

@@ -27,7 +27,7 @@ const PodUsage = z.strictObject({
   memoryBytes: MemoryBytes,
   /**
    * The highest memory usage in the Pod's life, without any cache, from the kernel's counter.
-   * Absent if the kernel has none, and in the reports of node agents up to 0.5.0.
+   * Absent if the kernel has none.
    */
   peakBytes: MemoryBytes.optional(),
 });

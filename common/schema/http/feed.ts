@@ -50,7 +50,7 @@ interface RoleRow extends FeedSums, VersionedRow {
   readonly reserved: Resources;
   readonly consumed: Resources;
   /** The limits in effect, including those of ancestors. An absent resource is unlimited. */
-  readonly bounds?: RoleBounds | undefined;
+  readonly bounds: RoleBounds;
   /** The message of the Quota's condition OverCommitted, while that is True. */
   readonly overCommitted?: string | undefined;
   /** The first receiver in `spec.notify` that cannot be notified, and why. */

@@ -27,7 +27,7 @@ export interface OperatorHealth {
   readonly quarantineSeconds: number;
   /** How long entries have waited for the journal. Absent if there is no journal. */
   readonly journalBehindSeconds?: number | undefined;
-  /** Absent in earlier releases. */
+  /** Absent in the sandbox. */
   readonly selfChecks?: SelfChecks | undefined;
   /** The template of `--log-url`. */
   readonly logUrl?: string | undefined;
@@ -37,7 +37,7 @@ export interface OperatorHealth {
 export interface SelfChecks {
   /** The last dry run of a Pod in an admitted namespace. Absent if there was none. */
   gate?: 'gated' | 'failed' | 'inconclusive';
-  /** True if placeholder Pods are turned on. Absent in earlier releases. */
+  /** True if placeholder Pods are turned on. */
   readonly hasPlaceholders?: boolean;
   /** When the certificate of each server (`api`, `webhook`) expires. */
   readonly certificates: { [server: string]: number };

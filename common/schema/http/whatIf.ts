@@ -22,8 +22,6 @@ export const ImaginedHead = z.object({
   metadata: z.object({ name: Name, namespace: Name, uid: Name.optional() }),
 });
 
-export const WHAT_IF_WORKLOAD_PATH = `${WHAT_IF_PATH}/workload`;
-
 const Texts = z.record(z.string(), z.string()).optional();
 
 /** A Pod, or a workload of another controller. */

@@ -26,6 +26,7 @@ const role = (path: string, more: Partial<FeedRows['roles']> = {}): FeedRows['ro
   limit: {},
   reserved: {},
   consumed: {},
+  bounds: {},
   ...more,
 });
 const agent = (name: string, closed?: string, tasks = 0): FeedRows['agents'] => ({

@@ -11,6 +11,7 @@ const role = (path: string, more: object) => ({
   limit: {},
   reserved: {},
   consumed: {},
+  bounds: {},
   ...more,
 });
 
@@ -57,8 +58,8 @@ test.each([
     { lent: 6_000, borrowed: 4_000, used: 1_500, unmeasured: 2_000 },
   ],
   [
-    'the operator does not tell their use',
-    [BORROWED],
+    'no borrower is measured',
+    [{ ...BORROWED, borrowers: { unmeasured: { cpus: 2_000 } } }],
     { lent: 3_000, borrowed: 2_000, used: null, unmeasured: 2_000 },
   ],
 ])('adds up lent CPU if %s', (_when, agents, lending) => {

@@ -33,10 +33,7 @@ export function decideLending(agents: readonly FeedRows['agents'][]): Lending | 
     agents.reduce((sum, agent) => sum + amountOf(partOf(agent) ?? {}, 'cpus'), 0);
   const [lent, borrowed] = [cpusOf((agent) => agent.lent), cpusOf((agent) => agent.revocable)];
   if (lent === 0 && borrowed === 0) return null;
-  // An operator of an earlier release does not tell what borrowers use.
-  const unmeasured = cpusOf(({ borrowers, revocable }) =>
-    borrowers === undefined ? revocable : borrowers.unmeasured,
-  );
+  const unmeasured = cpusOf(({ borrowers }) => borrowers?.unmeasured);
   const isKnown = borrowed === 0 || unmeasured < borrowed;
   const used = isKnown ? cpusOf(({ borrowers }) => borrowers?.used) : null;
   return { lent, borrowed, used, unmeasured };

@@ -18,8 +18,7 @@ export const cursorOf = ({ timestampMs, id }: JournalPosition): string =>
 
 /**
  * Returns the query with the hashed id in `after` replaced by the real id. The real id is found
- * among the entries with the same timestamp. A cursor with a plain id, as written by earlier
- * versions, is used unchanged.
+ * among the entries with the same timestamp. A cursor with a plain id is used unchanged.
  */
 export async function resolveCursor(
   journal: Pick<Journal, 'read'>,

@@ -21,8 +21,7 @@ type SavedMap = KubeObject & { readonly binaryData?: { readonly journal?: string
 
 /**
  * Keeps the checkpoint in Kubernetes, which is there when the journal is not. It shares the
- * ConfigMap of past use under its own field manager. With a ConfigMap of its own, a rollback to
- * 0.5.0 would withdraw the permission just before the leader stops.
+ * ConfigMap of past use under its own field manager.
  */
 export class CheckpointStore {
   readonly #options: Options;

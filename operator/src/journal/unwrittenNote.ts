@@ -8,10 +8,7 @@ import { gapEntry, type JournalGap } from './journalGap.ts';
  * this moment.
  */
 const ANNOTATION = 'mezzo.dev/journal-unwritten';
-/**
- * How many of those entries are in the leader's checkpoint. It is a second annotation, because
- * releases up to 0.5.0 read no checkpoint and must report the whole number.
- */
+/** How many of those entries are in the leader's checkpoint, from which the next leader writes them. */
 const SAVED_ANNOTATION = 'mezzo.dev/journal-saved';
 const CHECK_MS = 5_000;
 

@@ -4,7 +4,6 @@ import { DEFAULT_STAGE_CONFIG, type StageConfig } from '../platform/stage/stageC
 
 const entriesIn = (list: string): readonly string[] => list.split(',').filter(Boolean);
 
-/** The chart sets the variables: images of older releases refuse flags that they do not know. */
 export const STAGE_FLAGS = {
   'cluster-domain': {
     type: NAME,

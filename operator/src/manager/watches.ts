@@ -307,7 +307,7 @@ export class Watches {
   /** Wraps the API to count watch terminations by reason. The reflector restarts the watches. */
   #counted(ref: ResourceRef, cache: Cache<KubeObject>): Pick<KubeApi, 'list' | 'watch'> {
     const { clock, metrics } = this.#options;
-    const api = MAY_BE_FORBIDDEN.has(ref)
+    const api = OPTIONAL_KINDS.has(ref)
       ? whereAllowed(this.#options.api, cache, clock)
       : this.#options.api;
     return {
@@ -326,15 +326,8 @@ export class Watches {
   }
 }
 
-/** The kinds that the RBAC roles of an earlier release do not cover, or that a cluster may lack. */
-const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([
-  kinds.POD_SETS,
-  kinds.POOLS,
-  kinds.STAGES,
-  NAMESPACES,
-  DISRUPTION_BUDGETS,
-  POD_AUTOSCALERS,
-  SERVICES,
+/** The kinds that a cluster may lack. */
+const OPTIONAL_KINDS: ReadonlySet<ResourceRef> = new Set([
   DEVICE_CLASSES,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,

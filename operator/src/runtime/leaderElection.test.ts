@@ -111,18 +111,6 @@ describe('LeaderElection', () => {
     expect([next.election.isLeader(), next.election.leaderAddress()]).toEqual([true, 'http://a']);
   });
 
-  test.each([false, true])('a stop writes the last notes (keepsLease: %s)', async (keepsLease) => {
-    const { world, server, lease } = setUp();
-    const { election } = new Contender(world, server, 'a');
-    election.note('unwritten', '2');
-    await world.advance(5_000);
-    election.note('unwritten', '13');
-    await election.stop({ keepsLease });
-    const { metadata, spec } = await lease();
-    expect(metadata.annotations?.['unwritten']).toBe('13');
-    expect(spec?.holderIdentity).toBe(keepsLease ? 'a' : undefined);
-  });
-
   test('exactly one of many simultaneously started processes becomes the leader', async () => {
     const { world, server } = setUp();
     const all = ['a', 'b', 'c', 'd', 'e'].map((name) => new Contender(world, server, name));
@@ -259,22 +247,16 @@ describe('LeaderElection', () => {
     expect(a.calls).toEqual(['leading 1']);
   });
 
-  test.each([
-    { how: 'released its lease', keepsLease: false, afterMs: 0 },
-    { how: 'kept its lease', keepsLease: true, afterMs: 10_000 },
-  ])(
-    'a leader that $how cannot have led $afterMs ms after its last write',
-    async ({ keepsLease, afterMs }) => {
-      const { world, server, lease } = setUp();
-      const a = new Contender(world, server, 'a');
-      await world.advance(5_000);
-      const b = new Contender(world, server, 'b');
-      await a.election.stop({ keepsLease });
-      const writtenMs = Date.parse((await lease()).spec?.renewTime ?? '');
-      await world.advance(30_000);
-      expect(b.election.formerTerm()?.latestEndMs).toBe(writtenMs + afterMs);
-    },
-  );
+  test('a leader that released its lease cannot have led after its last write', async () => {
+    const { world, server, lease } = setUp();
+    const a = new Contender(world, server, 'a');
+    await world.advance(5_000);
+    const b = new Contender(world, server, 'b');
+    await a.election.stop();
+    const writtenMs = Date.parse((await lease()).spec?.renewTime ?? '');
+    await world.advance(30_000);
+    expect(b.election.formerTerm()?.latestEndMs).toBe(writtenMs);
+  });
 
   test('a note added just before stopping is written when the lease is released', async () => {
     const { world, server, lease } = setUp();

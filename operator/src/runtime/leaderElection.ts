@@ -147,14 +147,14 @@ export class LeaderElection implements Leadership {
 
   /**
    * Ends the term immediately, then releases the lease, so that a standby need not wait for its
-   * expiry. With `keepsLease`, the standbys wait as after a crash. The notes are written either way.
+   * expiry. The last notes are written with it.
    */
-  async stop({ keepsLease = false } = {}): Promise<void> {
+  async stop(): Promise<void> {
     const wasLeading = this.#state.kind === 'leading';
     this.#end('stopped');
     this.#stopping.abort(new Error('leader election was stopped'));
     await this.#running;
-    if (wasLeading) await this.#writeLast(keepsLease ? (held) => held : releasedLease);
+    if (wasLeading) await this.#release();
   }
 
   isLeader(): boolean {
@@ -401,14 +401,14 @@ export class LeaderElection implements Leadership {
     this.#term.abort(new Error(`no longer leading: ${LOSS_MESSAGES[reason]}`));
   }
 
-  async #writeLast(change: (held: Lease, nowMs: number) => Lease): Promise<void> {
+  async #release(): Promise<void> {
     const { api, clock, log } = this.#options;
     const deadline = new AbortController();
     const cancel = clock.setTimer(this.#renewDeadlineMs / 2, () => deadline.abort());
     try {
       const held = this.#lease ?? (await this.#read(deadline.signal));
       if (held?.spec?.holderIdentity !== this.#claim.identity) return;
-      const last = notedLease(change(held, clock.nowMs()), this.#notes);
+      const last = notedLease(releasedLease(held, clock.nowMs()), this.#notes);
       await api.update(LEASES, last, { signal: deadline.signal });
     } catch (error) {
       log.info('could not release the lease; it will expire', {

@@ -5,8 +5,8 @@ import type { Cache } from './cache.ts';
 type Reading = Pick<KubeApi, 'list' | 'watch'>;
 
 /**
- * Wraps list and watch for a kind that the RBAC roles of an earlier release do not cover, or that
- * the cluster lacks. The kind is then treated as empty, so that nothing waits for its cache to sync.
+ * Wraps list and watch for a kind that the cluster lacks, or that the operator need not be allowed
+ * to read. The kind is then treated as empty, so that nothing waits for its cache to sync.
  * The reflector lists again later.
  */
 export function whereAllowed(

@@ -66,8 +66,8 @@ export function withYieldingNames(kube: KubeApi, keptPods: CacheReader<Pod>): Ku
 }
 
 /**
- * Returns the kept Pod of the same name, and the later generations of the instance. The console and
- * earlier releases take the highest generation for the instance's current task.
+ * Returns the kept Pod of the same name, and the later generations of the instance. The console
+ * takes the highest generation for the instance's current task.
  */
 function podsInTheWay(keptPods: CacheReader<Pod>, pod: Pod): readonly Pod[] {
   const slot = jobOfPod(pod);

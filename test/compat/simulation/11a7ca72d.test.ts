@@ -38,17 +38,11 @@ async function start(): Promise<void> {
   const info = {
     name: 'workers',
     role: 'batch',
-    user: 'nobody',
-    failover_timeout: 604_800,
     capabilities: [{ type: 'PARTITION_AWARE' }],
-  };
-  const withoutId = {
-    ...keeper,
-    body: { type: 'SUBSCRIBE', subscribe: { framework_info: info, suppressed_roles: ['batch'] } },
   };
   streams = {
     keeper: await cluster.subscribe(keeper, KEEPER),
-    workers: await cluster.subscribe(withoutId, KEEPER),
+    workers: await cluster.subscribe(resubscription(undefined, info, ['batch']), KEEPER),
   };
 }
 

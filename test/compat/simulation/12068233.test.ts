@@ -19,10 +19,9 @@ import {
   SERVICE_JOBS,
   STAGES,
 } from '../../../common/schema/mezzoKinds.ts';
-import { send } from '../asking.ts';
 import { clusterSteps, keyOf } from '../clusterSteps.ts';
 import { storedObjects } from '../release.ts';
-import { resubscription, usageReport } from '../requests.ts';
+import { resubscription, send, usageReport } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
 import { LONGER_THAN_ANY_TIMEOUT_MS, WITHOUT_MEZZOS_PODS } from '../storedChanges.ts';
 import { openShortlyBefore, openStoredCluster } from '../storedCluster.ts';

@@ -17,9 +17,9 @@ import {
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import { nodeAgentInMemory } from '../nodeAgentInMemory.ts';
+import { NODE, nodeAgentInMemory } from '../nodeAgentInMemory.ts';
 import { storedObjects } from '../release.ts';
-import { NODE, resubscription } from '../requests.ts';
+import { resubscription } from '../requests.ts';
 import { LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 

@@ -21,6 +21,7 @@ const JOURNALS = [
   { release: '8c42a8d9', count: 446, histories: 5, job: 'urgent' },
   { release: '12068233', count: 224, histories: 5, job: 'embed' },
   { release: '11a7ca72d', count: 326, histories: 5, job: 'release' },
+  { release: '7d3f41466', count: 394, histories: 3, job: 'hello' },
 ] as const;
 
 const ALL = { limit: 1_000 };
@@ -93,6 +94,23 @@ test('mezzo usage prints what it printed from the journal of 11a7ca72d', async (
   const answer = await runCommand(cluster, line.split(' '));
   await cluster.stop();
   expect(written(answer, undefined)).toBe(printed);
+});
+
+test('the leader records the usage that 7d3f41466 handed over, and only once', async () => {
+  const cluster = await serveStoredCluster('7d3f41466');
+  await cluster.clock.advance(120_000);
+  const { entries } = await cluster.journal.read(ALL);
+  await cluster.stop();
+  const stored = new Set(
+    (await storedEntries('7d3f41466')).map((entry) => (entry as { id: string }).id),
+  );
+  const handedOver = entries.filter(
+    ({ id, scheduler }) => !stored.has(id) && scheduler !== WHOLE_CONFIG.identity,
+  );
+  expect(handedOver).toHaveLength(13);
+  expect(handedOver.find(({ role }) => role === 'data')?.message).toMatch(
+    /^held 0.02345 CPU hours/,
+  );
 });
 
 describe('journal copy and backup', () => {

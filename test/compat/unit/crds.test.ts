@@ -12,7 +12,7 @@ import { processRules } from '../../../common/schema/crd/processes.ts';
 import type { StructuralSchema } from '../../../common/schema/structuralSchema.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
-import { isSince, KIND_COUNTS, RELEASES, type Release, releasedChartFiles } from '../release.ts';
+import { isSince, KIND_COUNTS, RELEASES, type Release, releasedCrds } from '../release.ts';
 
 const IMAGE_RULE = `there is a new rule, self.matches(${celString(PULLABLE.source)})`;
 const NEVER_PULLED = 'no node has ever pulled what it refuses, and stored objects may keep it';
@@ -204,7 +204,7 @@ const PER_AGENT_RULES = [
   'adhocjobs.mezzo.dev: spec: there is a new rule, (has(self.perAgent) && self.perAgent) == (has(oldSelf.perAgent) && oldSelf.perAgent)',
 ];
 
-const SINCE_ALL_RELEASES: Findings = {
+const CHANGED_IN_7D3F41466: Findings = {
   'agents.mezzo.dev: spec.overcommit.maxRevocableCpuPercent: default was 50 and is 60':
     'the API server has stored the former default in every existing Agent',
 };
@@ -249,27 +249,25 @@ const HARMLESS: Readonly<Record<Release, Findings>> = {
     'frameworks.mezzo.dev: spec.templates: there is a new rule, self.filter(t, has(t.default) && t.default).size() <= 1':
       'it concerns only a new field',
   },
+  '7d3f41466': {},
 };
+
+const todaysCrd = async (plural: string): Promise<Crd> =>
+  load(await readFile(join(REPOSITORY, 'crds', `mezzo.dev_${plural}.yaml`), 'utf8')) as Crd;
 
 test.each(RELEASES)(
   'every field of the CRDs of %s is there, with its type, and takes what it took',
   async (release) => {
-    const released = [...(await releasedChartFiles(release))].filter(([path]) =>
-      path.startsWith('files/crds/'),
-    );
+    const released = await releasedCrds(release);
     expect(released).toHaveLength(KIND_COUNTS[release]);
-    const losses: string[] = [];
-    for (const [path, text] of released) {
-      const file = join(REPOSITORY, 'crds', path.slice('files/crds/'.length));
-      const today = await readFile(file, 'utf8').catch(() => undefined);
-      losses.push(
-        ...crdLosses(load(text) as Crd, today === undefined ? undefined : (load(today) as Crd)),
-      );
-    }
-    const changed = isSince(release, '11a7ca72d') ? {} : CHANGED_IN_11A7CA72D;
-    expect(losses.toSorted()).toEqual(
-      Object.keys({ ...HARMLESS[release], ...changed, ...SINCE_ALL_RELEASES }).toSorted(),
-    );
+    const today = await Promise.all(released.map(({ spec }) => todaysCrd(spec.names.plural)));
+    const losses = released.flatMap((crd, at) => crdLosses(crd, today[at]));
+    const harmless = {
+      ...HARMLESS[release],
+      ...(!isSince(release, '11a7ca72d') && CHANGED_IN_11A7CA72D),
+      ...(!isSince(release, '7d3f41466') && CHANGED_IN_7D3F41466),
+    };
+    expect(losses.toSorted()).toEqual(Object.keys(harmless).toSorted());
   },
 );
 
@@ -290,13 +288,12 @@ function fieldsOf(schema: StructuralSchema, path = ''): ReadonlyMap<string, bool
 test.each(RELEASES)(
   'no new field of a template is filled in for jobs of %s: their tasks would all be replaced',
   async (release) => {
-    const name = 'mezzo.dev_servicejobs.yaml';
-    const released = (await releasedChartFiles(release)).get(`files/crds/${name}`) ?? '';
-    const today = await readFile(join(REPOSITORY, 'crds', name), 'utf8');
-    const [before, now] = [released, today].map((text) => {
-      const { spec } = load(text) as Crd;
-      return fieldsOf(spec.versions[0]?.schema.openAPIV3Schema ?? {});
-    });
+    const released = (await releasedCrds(release)).find(
+      ({ spec }) => spec.names.kind === 'ServiceJob',
+    );
+    const [before, now] = [released, await todaysCrd('servicejobs')].map((crd) =>
+      fieldsOf(crd?.spec.versions[0]?.schema.openAPIV3Schema ?? {}),
+    );
     const parentOf = (path: string): string => path.replace(/(\.[^.[]+|\[\])$/, '');
     const filledIn = [...(now ?? [])].filter(
       ([path, isFilled]) =>

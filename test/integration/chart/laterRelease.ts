@@ -1,10 +1,9 @@
 import { cp, readFile, writeFile } from 'node:fs/promises';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { dump, load } from 'js-yaml';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
-import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
-import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
+import { type ExecResult } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
@@ -142,32 +141,5 @@ function testTodaysChart(
       if (!isRight) wrong.push(`${example.name}: ${message}`);
     }
     expect(wrong).toEqual([]);
-  }, 120_000);
-
-  test('mezzo check-rollback names what a rollback to 0.2.0 would harm, and exits with 1', async () => {
-    const template = { ...TEMPLATE, processes: [{ name: 'main', shell: 'true' }] };
-    expect(await refusalOf(jobOf('site', { template }))).toBe('');
-    const spec = {
-      containers: [{ name: 'app', image: 'app:1' }],
-      schedulingGates: [{ name: 'mezzo.dev/admission' }],
-    };
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'waits' }, spec };
-    expect(await refusalOf(pod)).toBe('');
-    const { kubectl } = await ensureAssets(['kubectl']);
-    const PATH = `${dirname(kubectl)}${delimiter}${process.env['PATH']}`;
-    const { code, stdout } = await tryExec(
-      process.execPath,
-      [join(REPOSITORY, 'cli', 'mezzo.mjs'), 'check-rollback', '0.2.0', '-o', 'json'],
-      { env: { ...process.env, PATH, KUBECONFIG: cluster().kubeconfigPath } },
-    );
-    expect(JSON.parse(stdout).harms).toEqual(
-      expect.arrayContaining([
-        expect.objectContaining({ name: 'site', fields: ['spec.template.processes'] }),
-        expect.objectContaining({ name: 'waits', reason: 'StaysGated' }),
-      ]),
-    );
-    expect(stdout).toMatch(/all call themselves 0\.1\.0.* for 0\.2\.0 \(d61e1363\)/);
-    expect(code).toBe(1);
-    await cluster().kubectl(['delete', 'sj/site', 'pod/waits']);
   }, 120_000);
 }

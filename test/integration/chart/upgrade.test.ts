@@ -4,7 +4,6 @@ import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { releasedChart } from '../../compat/release.ts';
 
 /** Tests what Helm reports about an upgrade. The cluster has no node, so no operator starts. */
 
@@ -75,24 +74,8 @@ describe.each(['helm', 'helm3'] as const)('%s', (program) => {
           operator: 'NotIn',
           values: expect.arrayContaining(['kube-system']),
         });
-
-      // Earlier releases lack the annotation, so the enforcer already manages their selectors.
-      const kind = 'mutatingwebhookconfigurations';
-      await run('kubectl', 'annotate', kind, '--all', 'admissions.enforcer/disabled-');
-      await enforce();
-      if (program === 'helm') await expect(apply()).rejects.toThrow('admissionsenforcer');
-      await apply(...(program === 'helm' ? ['--force-conflicts'] : []));
-      await enforce();
-      await apply();
     } finally {
       await run(program, 'uninstall', 'mezzo', '-n', 'aks', '--no-hooks');
     }
-  }, 120_000);
-
-  test('an upgrade from 0.4.0 with --wait fails while no new operator is ready', async () => {
-    const values = '--set=guests.gate=none,guests.releaseAfterSeconds=never';
-    await upgrade(program, releasedChart('12068233'), values);
-    const waiting = upgrade(program, CHART, values, '--wait', '--timeout=8s');
-    await expect(waiting).rejects.toThrow(/timed out waiting|deadline exceeded/);
   }, 120_000);
 });

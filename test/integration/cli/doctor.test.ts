@@ -236,7 +236,7 @@ const untilRunning = (namespace: string, count: number) =>
           ...['shop', 'team'].map(
             (name) => `kubectl create quota ceiling -n ${name} --hard=requests.cpu=20`,
           ),
-          "helm upgrade blue charts/mezzo -n platform --reuse-values --set 'operator.watchNamespaces={shop,team,default},guests.releaseAfterSeconds=never,operator.extraArgs={--protect-metrics}'",
+          "helm upgrade blue charts/mezzo -n platform --reset-then-reuse-values --set 'operator.watchNamespaces={shop,team,default},guests.releaseAfterSeconds=never,operator.extraArgs={--protect-metrics}'",
         );
         await stage.until((report) => expect(report).toEqual(SILENT));
       },

@@ -1,17 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Lease } from '../../../operator/src/runtime/lease.ts';
 import { BatchJob, DaemonSet, Deployment } from './controllers.ts';
-import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const component = (name: string) => ({ labels: { 'app.kubernetes.io/component': name } });
-
-const early = (name: string, plan: GuestPlan = {}) => ({
-  ...plan,
-  labels: { ...component(name).labels, 'app.kubernetes.io/version': '0.1.0' },
-});
 
 /** One node has a single replica, which is the youngest Pod, and three Pods of a backlog. */
 async function fullCluster() {
@@ -69,7 +61,6 @@ test('a replaced operator takes the room of its predecessor, and evicts nothing'
 
 test.each([
   { pod: 'in another namespace', path: 'plain/own', plan: {} },
-  { pod: 'of a chart up to 0.4.0', path: 'mezzo-system/own', plan: early('operator') },
   { pod: 'that fits on no node', path: 'mezzo-system/own', plan: { cpus: 5 } },
   {
     pod: 'that selects no node',
@@ -138,49 +129,6 @@ test('the extra Pods of a rollout take the room of the old ones, the operators l
   await world.pass(60);
   expect([operator.renewed.length, web.renewed.length, backlog.created]).toEqual([2, 1, 6]);
 });
-
-test('in a rollback, the operators stop for a console whose room an early operator took', async () => {
-  const world = await GuestWorld.start({ nodes: [5] });
-  const operator = await world.deploy('mezzo-system/own', 2, component('operator'));
-  const web = await world.deploy('mezzo-system/web', 1, component('console'));
-  const backlog = world.run(Deployment, 'batch/backlog', 6);
-  await world.until(() => backlog.running.length === 2);
-  for (const own of [operator, web]) {
-    own.strategy = { maxSurge: 1, maxUnavailable: 0 };
-    own.watchReplicaSets();
-  }
-  // The priority gives the new operator the room of the old console.
-  const first = { podSpec: { priority: 1, preemptionPolicy: 'Never' } };
-  operator.rollOut(guestTemplate('own', early('operator', first)));
-  web.rollOut(guestTemplate('web', early('console')));
-  await world.pass(30);
-  const placed = [...operator.pods, ...web.pods].filter(({ spec }) => spec.nodeName);
-  expect(placed.map(({ metadata }) => metadata.labels?.['app.kubernetes.io/version'])).toEqual([
-    '0.1.0',
-    '0.1.0',
-    '0.1.0',
-  ]);
-  expect(backlog.created).toBe(6);
-});
-
-test.each([
-  { beside: 'an operator of its own release', plan: component('operator'), leads: true },
-  { beside: 'an early console', plan: early('console'), leads: true },
-  { beside: 'an early operator', plan: early('operator'), leads: false },
-])(
-  'beside $beside, a standby follows a stopped leader at once: $leads',
-  async ({ plan, leads }) => {
-    const world = await GuestWorld.start({ nodes: [2] });
-    await world.deploy('mezzo-system/own', 1, plan);
-    const epoch = () =>
-      (world.get(LEASES, 'mezzo-system/mezzo-operator') as Lease).spec?.leaseTransitions ?? 0;
-    const before = epoch();
-    void world.leader.operator.stop();
-    await world.pass(4);
-    expect(epoch()).toBe(leads ? before + 1 : before);
-    await world.until(() => epoch() === before + 1, 15);
-  },
-);
 
 test.each([
   { that: 'is too large', spec: requesting('8') },

@@ -318,15 +318,4 @@ describe('an incomplete upgrade', () => {
     await cluster.settle(6_000);
     expect(reason()).toBe('Ready');
   });
-
-  test('runs jobs while Stages cannot be listed, and finds the Stages later', async () => {
-    cluster.killOperator();
-    cluster = new StageCluster();
-    cluster.forbidden = /stages/;
-    cluster.startOperator();
-    await cluster.settle();
-    expect([cluster.leadsTo('shared/cart'), reason('shared')]).toEqual(['shared', undefined]);
-    cluster.forbidden = undefined;
-    await waitFor(cluster.clock, () => reason('shared') === 'Ready', 900_000);
-  });
 });

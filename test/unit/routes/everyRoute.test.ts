@@ -12,7 +12,7 @@ import { READ_CALLS } from '../../../operator/src/api/mesos/operatorApi/replies.
 import { SCHEDULER_PATHS } from '../../../operator/src/api/mesos/scheduler.ts';
 import { REPORT_PATHS } from '../../../operator/src/api/routes/agent.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
-import { send } from '../../compat/asking.ts';
+import { send } from '../../compat/requests.ts';
 import { until } from '../../support/apiHarness.ts';
 import { ConsoleHarness } from '../../support/consoleHarness.ts';
 import { MesosHttpClient } from '../../support/mesosHttpClient.ts';

@@ -1,4 +1,4 @@
-import type { Asked } from '../../compat/asking.ts';
+import type { Asked } from '../../compat/requests.ts';
 
 /**
  * Names of objects in the hidden namespace. The test's restricted callers may not list objects
@@ -134,12 +134,6 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
     'POST /api/what-if/manifest': [
       { body: { workloads: [workload('sales'), workload('sales', 'empty')] }, ...FILTERED },
       { body: { workloads: [workload('finance')] }, reveals: true },
-    ],
-    'POST /api/what-if/workload': [
-      { body: workload('sales'), ...FILTERED },
-      { body: workload('sales', 'empty'), ...FILTERED },
-      { body: workload('finance'), reveals: true },
-      { body: workload('finance', 'payroll'), status: 403 },
     ],
     'POST /api/what-if': [
       { body: whatIf({ role: 'sales', tier: 'production' }), ...FILTERED },

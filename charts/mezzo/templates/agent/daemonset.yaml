@@ -1,13 +1,11 @@
 {{- if .Values.agent.enabled }}
-{{- /* An upgrade that reuses the values of an older release lacks these. */}}
-{{- $actuator := .Values.agent.actuator | default dict }}
-{{- $hostCgroups := $actuator.hostCgroups | default "/sys/fs/cgroup/kubepods.slice/kubepods-besteffort.slice" }}
+{{- $actuator := .Values.agent.actuator }}
+{{- $hostCgroups := $actuator.hostCgroups }}
 {{- /* The cgroups of Burstable Pods lie beside those of BestEffort Pods. */}}
 {{- $burstableCgroups := regexReplaceAll "besteffort(\\.slice)?/?$" $hostCgroups "burstable${1}" }}
 {{- if and $actuator.lendMemory (not $actuator.enabled) }}
 {{- fail "agent.actuator.lendMemory needs agent.actuator.enabled: only the actuator can reclaim memory" }}
 {{- end }}
-{{- $actuatorNeeds := dict "requests" (dict "cpu" "100m" "memory" "60Mi") "limits" (dict "memory" "128Mi") }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -85,7 +83,7 @@ spec:
             - --report-url
             - {{ default (printf "%s/agent/v1/report" (include "mezzo.url" .)) .Values.agent.reportUrl | quote }}
             - --log-level
-            - {{ default "info" .Values.agent.logLevel }}
+            - {{ .Values.agent.logLevel }}
             - --token-file
             - /var/run/secrets/mezzo/token
             {{- if and .Values.tls.enabled .Values.tls.caKey }}
@@ -164,7 +162,7 @@ spec:
               drop: [ALL]
               add: [DAC_READ_SEARCH]
             {{- else }}
-            {{- include "mezzo.containerSecurityContext" . | nindent 12 }}
+            {{- toYaml .Values.containerSecurityContext | nindent 12 }}
             {{- end }}
           volumeMounts:
             {{- with .Values.agent.extraVolumeMounts }}
@@ -224,7 +222,7 @@ spec:
             - --lending-file
             - /run/mezzo/lending
             - --log-level
-            - {{ default "info" .Values.agent.logLevel }}
+            - {{ .Values.agent.logLevel }}
             {{- range $actuator.extraArgs }}
             - {{ . | quote }}
             {{- end }}
@@ -237,7 +235,7 @@ spec:
                 fieldRef:
                   fieldPath: spec.nodeName
           resources:
-            {{- toYaml (ternary $actuator.resources $actuatorNeeds (hasKey $actuator "resources")) | nindent 12 }}
+            {{- toYaml $actuator.resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

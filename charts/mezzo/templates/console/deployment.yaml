@@ -1,6 +1,4 @@
-{{- if (default dict .Values.console).enabled }}
-{{- /* An upgrade with --reuse-values may set only this value and lack the others. */}}
-{{- $resources := dict "requests" (dict "cpu" "50m" "memory" "256Mi") "limits" (dict "memory" "768Mi") }}
+{{- if .Values.console.enabled }}
 {{- $scheme := empty .Values.console.tlsSecretName | ternary "HTTP" "HTTPS" }}
 apiVersion: apps/v1
 kind: Deployment
@@ -85,7 +83,7 @@ spec:
             {{- end }}
           env:
             - name: LOG_LEVEL
-              value: {{ .Values.console.logLevel | default "info" }}
+              value: {{ .Values.console.logLevel }}
             {{- with include "mezzo.apiServerEnv" . }}
             {{- . | nindent 12 }}
             {{- end }}
@@ -111,9 +109,9 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
-            {{- toYaml (ternary .Values.console.resources $resources (hasKey .Values.console "resources")) | nindent 12 }}
+            {{- toYaml .Values.console.resources | nindent 12 }}
           securityContext:
-            {{- include "mezzo.containerSecurityContext" . | nindent 12 }}
+            {{- toYaml .Values.containerSecurityContext | nindent 12 }}
           volumeMounts:
             {{- with .Values.console.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}

@@ -1,6 +1,5 @@
-{{- if (default dict .Values.console).enabled }}
-{{- /* Values reused from an older release may lack it. */}}
-{{- $service := default dict .Values.console.service }}
+{{- if .Values.console.enabled }}
+{{- $service := .Values.console.service }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,12 +12,12 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  type: {{ $service.type | default "ClusterIP" }}
+  type: {{ $service.type }}
   selector:
     {{- include "mezzo.selectorLabels" (dict "root" . "component" "console") | nindent 4 }}
   ports:
     - name: http
-      port: {{ $service.port | default 8090 }}
+      port: {{ $service.port }}
       targetPort: http
       appProtocol: {{ empty .Values.console.tlsSecretName | ternary "http" "https" }}
 {{- end }}

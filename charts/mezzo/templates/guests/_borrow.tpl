@@ -1,6 +1,6 @@
 {{/* Not empty if the CPU requests of revocable guests are moved. Without an actuator, no node would take such a Pod. */}}
 {{- define "mezzo.borrow.isEnabled" -}}
-{{- if and .Values.agent.enabled (.Values.agent.actuator).enabled }}true{{ end -}}
+{{- if and .Values.agent.enabled .Values.agent.actuator.enabled }}true{{ end -}}
 {{- end -}}
 
 {{/*

@@ -1,11 +1,8 @@
-{{/*
-A guest is a Pod of another controller that a role pays for. An upgrade with --reuse-values lacks the values `guests`, so their
-defaults are repeated here.
-*/}}
+{{/* A guest is a Pod of another controller that a role pays for. */}}
 
 {{/* What sets the gate: policy, webhook or none. `helm template` may know the version of Kubernetes without its kinds. */}}
 {{- define "mezzo.guests.gate" -}}
-{{- $gate := (.Values.guests).gate | default "auto" -}}
+{{- $gate := .Values.guests.gate -}}
 {{- $hasPolicies := or (include "mezzo.mutatingPolicyVersion" .) (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version) -}}
 {{- if eq $gate "auto" -}}
 {{- if $hasPolicies -}}policy{{- else -}}webhook{{- end -}}
@@ -18,23 +15,19 @@ defaults are repeated here.
 
 {{/* Seconds after which Pods start without the operator. Empty for never. */}}
 {{- define "mezzo.guests.releaseAfter" -}}
-{{- $after := (.Values.guests).releaseAfterSeconds | default 300 -}}
+{{- $after := .Values.guests.releaseAfterSeconds -}}
 {{- if not (kindIs "string" $after) -}}{{ int64 $after }}{{- end -}}
 {{- end -}}
 
 {{/* The account of the watchdog. Empty if no watchdog runs. */}}
 {{- define "mezzo.watchdog.serviceAccount" -}}
 {{- if include "mezzo.guests.releaseAfter" . -}}
-{{- ((.Values.guests).watchdog).serviceAccountName | default (ternary (printf "%s-watchdog" (include "mezzo.fullname" .)) "" .Values.rbac.create) -}}
+{{- .Values.guests.watchdog.serviceAccountName | default (ternary (printf "%s-watchdog" (include "mezzo.fullname" .)) "" .Values.rbac.create) -}}
 {{- end -}}
-{{- end -}}
-
-{{- define "mezzo.webhook.port" -}}
-{{- ((.Values.guests).webhook).port | default 10250 -}}
 {{- end -}}
 
 {{- define "mezzo.webhook.secret" -}}
-{{- ((.Values.guests).webhook).secretName | default (printf "%s-webhook" (include "mezzo.fullname" .)) -}}
+{{- .Values.guests.webhook.secretName | default (printf "%s-webhook" (include "mezzo.fullname" .)) -}}
 {{- end -}}
 
 {{/* The annotations that record a release, as a CEL list. The label mezzo.dev/admitted belongs to the record too. */}}

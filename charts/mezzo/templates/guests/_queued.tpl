@@ -2,7 +2,7 @@
 {{- define "mezzo.queued.customKinds" -}}
 {{- $others := dict "JobSet" (list "jobset.x-k8s.io/jobsets" "trainer.kubeflow.org/trainjobs") "RayCluster" (list "ray.io/rayclusters" "ray.io/rayjobs") -}}
 {{- $kinds := list -}}
-{{- range without ((.Values.guests).gangsOf | default list) "LeaderWorkerSet" -}}
+{{- range without .Values.guests.gangsOf "LeaderWorkerSet" -}}
 {{- range get $others . | default (list (printf "kubeflow.org/%ss" (lower .))) -}}
 {{- $kinds = append $kinds (dict "apiGroups" (list (dir .)) "resources" (list (base .))) -}}
 {{- end -}}

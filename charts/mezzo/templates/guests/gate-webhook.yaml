@@ -1,5 +1,5 @@
 {{- if eq (include "mezzo.guests.gate" .) "webhook" }}
-{{- $values := (.Values.guests).webhook | default dict }}
+{{- $values := .Values.guests.webhook }}
 {{- $name := printf "%s-webhook" (include "mezzo.fullname" .) }}
 {{- $cluster := include "mezzo.clusterName" . }}
 {{- $host := printf "%s.%s.svc" $name .Release.Namespace }}
@@ -191,7 +191,7 @@ spec:
     - expression: "false"
       message: >-
         Mezzo's webhook did not gate this Pod, so it starts without waiting for its role's share or limit. Check that the operator in
-        namespace {{ .Release.Namespace }} is ready, and that the API server reaches its port {{ include "mezzo.webhook.port" . }}
+        namespace {{ .Release.Namespace }} is ready, and that the API server reaches its port {{ .Values.guests.webhook.port }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

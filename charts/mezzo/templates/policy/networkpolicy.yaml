@@ -22,7 +22,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "test") | nindent 14 }}
-        {{- if (default dict .Values.console).enabled }}
+        {{- if .Values.console.enabled }}
         - podSelector:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "console") | nindent 14 }}
@@ -48,8 +48,8 @@ spec:
         {{- range .Values.networkPolicy.apiServerPorts }}
         - port: {{ . }}
         {{- end }}
-        {{- if (.Values.journal).secret }}
-        - port: {{ .Values.journal.port | default 5432 }}
+        {{- if .Values.journal.secret }}
+        - port: {{ .Values.journal.port }}
         {{- end }}
         {{- range concat (.Values.operator.updateWebhooks | default list) (.Values.operator.noticeWebhooks | default list) }}
         {{- $url := urlParse . }}
@@ -143,9 +143,9 @@ spec:
         - port: {{ . }}
         {{- end }}
         # A PostgreSQL into which `journal copy` moves the journal.
-        - port: {{ (.Values.journal).port | default 5432 }}
+        - port: {{ .Values.journal.port }}
 {{- end }}
-{{- if (default dict .Values.console).enabled }}
+{{- if .Values.console.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -1,6 +1,6 @@
 {{- if .Values.admissionPolicy.enabled }}
 {{- $cluster := include "mezzo.clusterName" . -}}
-{{- $stages := include "mezzo.stages" . | fromYaml -}}
+{{- $stages := .Values.stages -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $operator := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "mezzo.operator.serviceAccount" .) -}}
 {{- $rbac := "authorizer.group('rbac.authorization.k8s.io')" -}}
@@ -39,7 +39,7 @@ spec:
     - name: setsBase
       expression: object != null && has(object.spec.base) && (oldObject == null || object.spec.?base != oldObject.spec.?base)
   validations:
-    {{- if not $stages.createsNamespaces }}
+    {{- if not (include "mezzo.stages.createsNamespaces" $) }}
     - expression: "!variables.createsNamespace"
       reason: Forbidden
       message: >-

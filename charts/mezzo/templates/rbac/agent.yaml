@@ -32,7 +32,7 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [agents/status]
     verbs: [patch]
-  {{- if (.Values.openshift).enabled }}
+  {{- if .Values.openshift.enabled }}
   # The agent needs host paths together with a seccomp profile, and root for some features.
   - apiGroups: [security.openshift.io]
     resources: [securitycontextconstraints]

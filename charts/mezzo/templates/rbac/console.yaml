@@ -1,4 +1,4 @@
-{{- if (default dict .Values.console).enabled }}
+{{- if .Values.console.enabled }}
 {{- $cluster := include "mezzo.clusterName" . -}}
 {{- $account := printf "%s-console" (include "mezzo.fullname" .) -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "console") -}}

@@ -1,9 +1,9 @@
 {{- /* Only policy/stages.yaml confines these permissions, so they do not exist without it. */ -}}
 {{- if and .Values.rbac.create .Values.admissionPolicy.enabled }}
 {{- $cluster := include "mezzo.clusterName" . -}}
-{{- $stages := include "mezzo.stages" . | fromYaml -}}
+{{- $stages := .Values.stages -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
-{{- if $stages.createsNamespaces }}
+{{- if include "mezzo.stages.createsNamespaces" $ }}
 # The operator cannot change or delete a namespace: the garbage collector deletes it with its Stage.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -223,7 +223,7 @@ rules:
     resources: [podgroups]
     verbs: [get]
   {{- $groups := dict "JobSet" "jobset.x-k8s.io" "LeaderWorkerSet" "leaderworkerset.x-k8s.io" "RayCluster" "ray.io" }}
-  {{- range (.Values.guests).gangsOf }}
+  {{- range .Values.guests.gangsOf }}
   # To read the parts of its gangs.
   - apiGroups: [{{ get $groups . | default "kubeflow.org" }}]
     resources: [{{ lower . }}s{{ if eq . "RayCluster" }}, rayjobs{{ end }}]
@@ -421,7 +421,13 @@ rules:
     resources: [configmaps]
     resourceNames: [mezzo-past-use]
     verbs: [get, create, patch]
-  {{- include "mezzo.rolloutRules" . | nindent 2 }}
+  # To stop the old Pods of Mezzo's own Deployments if a new one finds no room beside them.
+  - apiGroups: [apps]
+    resources: [replicasets]
+    verbs: [get]
+  - apiGroups: [apps]
+    resources: [replicasets/scale]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -2,7 +2,7 @@
 {{- if and $account .Values.rbac.create }}
 {{- $name := printf "%s-watchdog" (include "mezzo.clusterName" .) -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "watchdog") -}}
-{{- if not ((.Values.guests).watchdog).serviceAccountName }}
+{{- if not .Values.guests.watchdog.serviceAccountName }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -105,7 +105,7 @@ spec:
         requests: {cpu: 10m, memory: 64Mi}
         limits: {memory: 256Mi}
       securityContext:
-        {{- include "mezzo.containerSecurityContext" . | nindent 8 }}
+        {{- toYaml .Values.containerSecurityContext | nindent 8 }}
       {{- if and .Values.tls.enabled .Values.tls.caKey }}
       volumeMounts:
         - name: ca

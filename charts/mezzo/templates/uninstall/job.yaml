@@ -144,7 +144,7 @@ metadata:
 spec:
   backoffLimit: 2
   # Time for the Pod to start; the program then raises it to MEZZO_UNINSTALL_JOB_SECONDS.
-  activeDeadlineSeconds: {{ .Values.uninstall.startTimeoutSeconds | default 60 }}
+  activeDeadlineSeconds: {{ .Values.uninstall.startTimeoutSeconds }}
   template:
     metadata:
       labels:
@@ -186,7 +186,6 @@ spec:
           env:
             - name: LOG_LEVEL
               value: {{ .Values.operator.logLevel }}
-            # Not flags: images of older releases refuse those that they do not know.
             - name: MEZZO_UNINSTALL_JOB
               value: {{ $name }}
             - name: MEZZO_UNINSTALL_JOB_SECONDS
@@ -203,5 +202,5 @@ spec:
             requests: {cpu: "0", memory: "0"}
             limits: {memory: 256Mi}
           securityContext:
-            {{- include "mezzo.containerSecurityContext" . | nindent 12 }}
+            {{- toYaml .Values.containerSecurityContext | nindent 12 }}
 {{- end }}

@@ -4,17 +4,12 @@ import { type Check, check, countPods, upgradeCommand } from '../check.ts';
 import type { Facts } from '../facts.ts';
 import { isAdmitted } from '../tenants.ts';
 
-const SCALING = ['health', 'parts', 'namespaces', 'work', 'autoscalers'] as const;
+const SCALING = ['health', 'namespaces', 'work', 'autoscalers'] as const;
 
 /** True if work can wait for Mezzo without a Pod that a node autoscaler would notice. */
-function hidesDemand({ health, parts, namespaces, work }: Pick<Facts, (typeof SCALING)[number]>) {
-  const hasPlaceholders =
-    health.selfChecks?.hasPlaceholders ??
-    parts.some(({ flags }) => flags.includes('--placeholder-class'));
-  return (
-    !hasPlaceholders && (namespaces.some(isAdmitted) || work.some(({ kind }) => kind !== 'PodSet'))
-  );
-}
+const hidesDemand = ({ health, namespaces, work }: Pick<Facts, (typeof SCALING)[number]>) =>
+  !health.selfChecks?.hasPlaceholders &&
+  (namespaces.some(isAdmitted) || work.some(({ kind }) => kind !== 'PodSet'));
 
 export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
   check({

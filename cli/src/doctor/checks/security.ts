@@ -2,7 +2,6 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { type Case, type Check, check, inRelease, upgradeCommand } from '../check.ts';
 import type { Basics, Facts } from '../facts.ts';
 import { allows, type Grant, grantsOfUsers, type Request, subjectTitle } from '../rbac.ts';
-import { absentPolicies } from '../releaseContents.ts';
 import { createPodsIn, limitedTenants, operatorMay, tenantsOf } from '../tenants.ts';
 import { RESOURCE_QUOTA_CHECKS } from './resourceQuotas.ts';
 
@@ -42,11 +41,14 @@ export const SECURITY_CHECKS: readonly Check[] = [
       "Admission policies of the chart, or their bindings, are missing. They keep users from forging tasks and admissions, and confine the operator's account.",
     remedy: 'Upgrade the release, with `admissionPolicy.enabled=true`.',
     needs: ['listed', 'policies'],
-    find: ({ listed, policies, release }) =>
-      [
-        ...absentPolicies(listed.contents, policies),
-        ...policies.flatMap(({ name, isComplete }) => (isComplete ? [] : name)),
-      ].map((where) => ({ where, command: upgradeCommand(release) })),
+    find({ listed, policies, release }) {
+      const complete = new Set(
+        policies.flatMap(({ name, isComplete }) => (isComplete ? name : [])),
+      );
+      return (listed.contents?.policies ?? [])
+        .filter((name) => !complete.has(name))
+        .map((where) => ({ where, command: upgradeCommand(release) }));
+    },
   }),
   check({
     name: 'PoliciesLapsed',

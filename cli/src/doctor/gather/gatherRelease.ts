@@ -3,7 +3,7 @@ import { LEASES } from '../../../../common/schema/kubeKinds.ts';
 import type { KubeObject } from '../../objects.ts';
 import type { Facts, Metadata, Part, Policy, Release } from '../facts.ts';
 import type { Subject } from '../rbac.ts';
-import { type Contents, contentsOf, isGateOf } from '../releaseContents.ts';
+import { type Contents, contentsOf } from '../releaseContents.ts';
 import { kindOf, type List } from './lister.ts';
 
 const COMPONENT = 'app.kubernetes.io/component';
@@ -165,7 +165,7 @@ export async function gatherGates(
     const expiresMs = expiryOf(webhook?.clientConfig.caBundle);
     return { name, isComplete: expiresMs !== undefined, expiresMs };
   });
-  return [...webhooks, ...policies.flat()].filter(({ name }) => isGateOf(contents, name));
+  return [...webhooks, ...policies.flat()].filter(({ name }) => name === contents?.gate);
 }
 
 /** Returns when the last certificate of a bundle expires; undefined if it has no readable one. */

@@ -52,7 +52,7 @@ export function stepsOf(facts: Facts): readonly string[] {
     ...differences,
     '',
     '1. Let Mezzo read the kinds that you queue, or their Pods start one by one and outside their queue. JobSet covers TrainJob, and RayCluster covers RayJob. Adjust the release and its namespace:',
-    `    helm upgrade mezzo charts/mezzo -n mezzo-system --reuse-values --wait --set 'guests.gangsOf={${GANG_OWNER_KINDS.join()}}'`,
+    `    helm upgrade mezzo charts/mezzo -n mezzo-system --reset-then-reuse-values --wait --set 'guests.gangsOf={${GANG_OWNER_KINDS.join()}}'`,
     '2. Apply the output, and map the queues. The Roles close role * for their namespaces, until a namespace names it:',
     ...tenants.flatMap(annotationsOf),
     ...(priorities.size === 0

@@ -16,9 +16,8 @@ export function Bound({
   readonly resource: string;
   readonly kind: 'limit' | 'headroom';
 }) {
-  const bound = row.bounds?.[resource]?.[kind];
-  // An operator of an earlier release sends no bounds.
-  if (bound === undefined) return <span class="muted">{row.bounds ? 'no limit' : '–'}</span>;
+  const bound = row.bounds[resource]?.[kind];
+  if (bound === undefined) return <span class="muted">no limit</span>;
   return (
     <>
       {amountText(resource, bound.amount)}

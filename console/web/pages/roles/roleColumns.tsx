@@ -72,7 +72,7 @@ export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
         <Bar
           resource={resource}
           total={scale}
-          limit={role.bounds?.[resource]?.limit.amount}
+          limit={role.bounds[resource]?.limit.amount}
           {...barAmounts(role, resource)}
         />
       ),

@@ -50,7 +50,7 @@ import { Borrowed, Bound } from './roleCells.tsx';
 type RoleRow = FeedRows['roles'];
 
 /** The limits in effect, including inherited ones. */
-const limitsOf = ({ bounds = {} }: RoleRow) =>
+const limitsOf = ({ bounds }: RoleRow) =>
   Object.fromEntries(Object.entries(bounds).map(([name, { limit }]) => [name, limit.amount]));
 
 const AmountsHead = () => (

@@ -12,6 +12,7 @@ const role = (path: string, weight: number, cpus: number, more = {}): FeedRows['
     offered: {},
     guaranteed: {},
     limit: {},
+    bounds: {},
     ...more,
   }) as unknown as FeedRows['roles'];
 

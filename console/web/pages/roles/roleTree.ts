@@ -45,7 +45,7 @@ function scaleOf(siblings: readonly RoleRow[], resource: string): number {
   );
   const most = Math.max(1, ...held);
   const limits = siblings
-    .map(({ bounds }) => bounds?.[resource]?.limit.amount ?? 0)
+    .map(({ bounds }) => bounds[resource]?.limit.amount ?? 0)
     .filter((limit) => limit <= most * MAX_LIMIT_FACTOR);
   return Math.max(most, ...limits) * 1.02;
 }

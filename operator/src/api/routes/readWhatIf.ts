@@ -45,7 +45,7 @@ export function readJob(body: unknown): Question | string {
   return { workloads: [{ ref, namespace: metadata.namespace, imagined: { kind, job, ...run } }] };
 }
 
-export function readWorkload(body: unknown): Question | string {
+function readWorkload(body: unknown): Question | string {
   const read = ImaginedWorkload.safeParse(body);
   if (!read.success) return faultOf(read.error, 'workload');
   const object = read.data as ImaginedOwner['object'];

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import { CONFIG_MAPS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
@@ -17,16 +16,7 @@ const OPTIONS = {
   stopTimeoutMs: 0,
 } as const;
 
-test("uninstall works with an older chart's permissions, which do not allow listing Leases", async () => {
-  const clock = new FakeClock();
-  const all = new OperatorWorld(clock);
-  all.pod(taskPod({}));
-  const api = directClient(all.api, 'hook', (what) => (what === 'list leases' ? 'no' : undefined));
-  const report = await uninstall({ api, clock, log: silentLog }, OPTIONS);
-  expect(report.finalizersRemoved).toBe(1);
-});
-
-test('reads options from environment variables, which are used because older images lack those flags', () => {
+test('reads options from environment variables', () => {
   const args = ['--namespace', 'ns', '--deployment', 'd'];
   const environment = {
     MEZZO_OPERATOR_PODS: 'a=b',

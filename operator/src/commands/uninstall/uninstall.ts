@@ -111,12 +111,9 @@ export async function uninstall(
   return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned, gatesRemoved };
 }
 
-/** Older charts permit neither storing nor deleting them. */
 async function deleteMeasurements({ api }: CommandTools, namespace: string): Promise<void> {
   for (const name of [...SIZING_MAPS, PAST_USE_MAP])
-    await api.delete(CONFIG_MAPS, { namespace, name }).catch((error: unknown) => {
-      if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
-    });
+    await ignoreMissing(api.delete(CONFIG_MAPS, { namespace, name }));
 }
 
 /** Returns the lease of another running Mezzo installation in any namespace, if there is one. */
@@ -124,22 +121,11 @@ async function findOther(
   { api, clock }: CommandTools,
   { namespace, deployment, lease: leaseName }: UninstallOptions,
 ): Promise<Lease | undefined> {
-  const { own, working } = await findMezzos({ api, clock, leaseName, namespace }).catch(
-    ifForbidden,
-  );
+  const { own, working } = await findMezzos({ api, clock, leaseName, namespace });
   // A lease's holder identity begins with the holder's Pod name. A released lease has no holder.
   const holder = own?.spec?.holderIdentity ?? '';
   const isOurs = holder === '' || holder.startsWith(`${deployment}-`);
   return working.find((lease) => lease !== own || !isOurs);
-}
-
-/**
- * Older charts do not grant permission to list leases. In that case, assume that no other Mezzo
- * runs.
- */
-function ifForbidden(error: unknown): Awaited<ReturnType<typeof findMezzos>> {
-  if (!isKubeError(error, 'forbidden')) throw error;
-  return { own: undefined, working: [] };
 }
 
 async function deleteAll(

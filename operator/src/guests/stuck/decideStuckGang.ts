@@ -156,11 +156,7 @@ function decideStop(facts: Facts, record: StuckRecord, stoppedMs: number): Stuck
     (ms, pod) => Math.max(ms, killRequestedMs(pod) ?? 0),
     Math.max(stoppedMs, leadsSinceMs),
   );
-  // An older release leaves the record as it is, and may have started the gang again.
-  const isOutdated = staying.some(
-    ({ guest }) => (guest.releasedAtMs ?? 0) > stoppedMs + STOPPING_MS,
-  );
-  if (isOutdated || (staying.length > 0 && nowMs >= lastMs + STOPPING_MS))
+  if (staying.length > 0 && nowMs >= lastMs + STOPPING_MS)
     return decideStuckGang({ ...facts, record: { message, timeouts } });
   return {
     record,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
@@ -29,9 +29,4 @@ test("a node at its driver's attach limit accepts only volumes that are already 
   expect(await nodesFullFor(kube, volume('new'))).toEqual(['full']);
   expect(await nodesFullFor(kube, volume('a'))).toEqual([]);
   expect(await nodesFullFor(kube, volume('new', 'files.example.com'))).toEqual([]);
-});
-
-test('treats no node as full if the operator may not list volume attachments', async () => {
-  const list = () => Promise.reject(new KubeApiError('forbidden', 'no'));
-  expect(await nodesFullFor({ list } as Pick<KubeApi, 'list'>, volume('new'))).toEqual([]);
 });

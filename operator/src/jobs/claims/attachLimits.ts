@@ -1,9 +1,4 @@
-import {
-  isKubeError,
-  type KubeApi,
-  type KubeObject,
-  type ResourceRef,
-} from '../../../../common/ports/kubeApi.ts';
+import { type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../../../common/schema/kubeKinds.ts';
 import type {
   CsiNode,
@@ -23,9 +18,9 @@ export async function nodesFullFor(
 ): Promise<readonly string[]> {
   const driver = volume.spec.csi?.driver;
   if (driver === undefined) return [];
-  const [nodes, attachments] = await Promise.all([
-    listIfAllowed<CsiNode>(kube, CSI_NODES),
-    listIfAllowed<VolumeAttachment>(kube, VOLUME_ATTACHMENTS),
+  const [{ items: nodes }, { items: attachments }] = await Promise.all([
+    kube.list<CsiNode>(CSI_NODES, {}),
+    kube.list<VolumeAttachment>(VOLUME_ATTACHMENTS, {}),
   ]);
   const attached = Map.groupBy(
     attachments.filter(({ spec }) => spec.attacher === driver),
@@ -41,20 +36,4 @@ export async function nodesFullFor(
       return most !== undefined && !isHere && here.length >= most;
     })
     .map(({ metadata }) => metadata.name);
-}
-
-/**
- * Lists objects, or returns an empty list if listing is forbidden, as it is with the operator's
- * older RBAC roles. Kubelets then reject the Pods that exceed the attach limit.
- */
-async function listIfAllowed<T extends KubeObject>(
-  kube: Pick<KubeApi, 'list'>,
-  ref: ResourceRef,
-): Promise<readonly T[]> {
-  try {
-    return (await kube.list<T>(ref, {})).items;
-  } catch (error) {
-    if (isKubeError(error, 'forbidden')) return [];
-    throw error;
-  }
 }

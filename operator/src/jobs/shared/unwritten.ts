@@ -12,7 +12,7 @@ import type { JobFacts, JobPlan, JobStatus } from './types.ts';
 
 /**
  * Adds the upcoming stops to `status.update.replaced`, so that they need no write of their own.
- * Earlier releases know a stop only from that field, and ignore the instances in it that still run.
+ * Readers of that field ignore the instances in it that still run.
  */
 export function withUpcomingStops<Status extends JobStatus>({
   status,

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import { Migrator } from 'kysely/migration';
 import { type JournalTables, MIGRATIONS } from './tables.ts';
 
-/** The key of Kysely's advisory lock, so that older releases wait for this one too. */
+/** The key of Kysely's advisory lock. */
 const LOCK = 3_853_314_791_062_309_107n;
 
 /** Applies the missing migrations. */

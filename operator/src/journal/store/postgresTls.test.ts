@@ -28,7 +28,7 @@ test.each([
   { query: 'channel_binding=require', tries: ['encrypted'] },
   { query: 'ssl_min_protocol_version=TLSv1.3', tries: ['encrypted'] },
 ])(
-  'the parameters "$query" try $tries, with a warning if 0.2.0 verified more',
+  'the parameters "$query" try $tries, with a warning: $warns',
   ({ query, PGSSLMODE, tries, warns = false }) => {
     const url = `${URL}?${query}`;
     const parameters = readParameters(url, { PGSSLMODE });

@@ -85,7 +85,7 @@ export function protectionsOf(
   return ok(needsTls ? tries.filter((protection) => protection !== 'plain') : tries);
 }
 
-/** Returns a warning if the mode verified more in release 0.2.0 than it does now. */
+/** Returns a warning if the URL names a mode that does not verify the server fully. */
 export function tlsWarningOf(place: JournalPlace, env: Environment): string | undefined {
   const parameters = place.kind === 'postgres' ? readParameters(place.url, env) : undefined;
   if (!parameters?.ok) return undefined;

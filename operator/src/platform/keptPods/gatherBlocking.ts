@@ -1,5 +1,4 @@
 import {
-  isKubeError,
   type KubeApi,
   type KubeObject,
   type ResourceRef,
@@ -23,18 +22,12 @@ export async function gatherBlocking(
 ): Promise<readonly Pod[]> {
   const list = async <T extends KubeObject>(ref: ResourceRef): Promise<readonly T[]> =>
     (await kube.list<T>(ref, { namespace, resourceVersion: '0' })).items;
-  try {
-    const quotas = await list<ResourceQuota>(RESOURCE_QUOTAS);
-    if (quotas.some(({ status }) => status?.hard?.['count/pods'] !== undefined)) return pods;
-    if (pods.every((pod) => claimsOf(pod).length === 0)) return [];
-    const claims = await list(PERSISTENT_VOLUME_CLAIMS);
-    const deleted = new Set(
-      claims.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [metadata.name] : [])),
-    );
-    return pods.filter((pod) => claimsOf(pod).some((claim) => deleted.has(claim)));
-  } catch (error) {
-    // With the RBAC roles of an earlier release, any Pod could block something unnoticed.
-    if (isKubeError(error, 'forbidden')) return pods;
-    throw error;
-  }
+  const quotas = await list<ResourceQuota>(RESOURCE_QUOTAS);
+  if (quotas.some(({ status }) => status?.hard?.['count/pods'] !== undefined)) return pods;
+  if (pods.every((pod) => claimsOf(pod).length === 0)) return [];
+  const claims = await list(PERSISTENT_VOLUME_CLAIMS);
+  const deleted = new Set(
+    claims.flatMap(({ metadata }) => (metadata.deletionTimestamp ? [metadata.name] : [])),
+  );
+  return pods.filter((pod) => claimsOf(pod).some((claim) => deleted.has(claim)));
 }

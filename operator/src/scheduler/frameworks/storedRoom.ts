@@ -65,7 +65,7 @@ export function reclaimStatus(
     role: roleOf(placesOf(gathering)[0]?.instance ?? 0),
   };
   return {
-    // Earlier releases continue only the first open record, in this role.
+    // The default for stored records that name no role.
     role: (preemptions.find(isOpen) ?? preemptions.at(-1) ?? gathered)?.role ?? roleOf(0),
     tier: frameworkTierOf(object),
     preemptions: preemptions.slice(0, MAX_FIRST_RECORDS),

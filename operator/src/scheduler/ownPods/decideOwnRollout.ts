@@ -64,7 +64,7 @@ export function decideOwnRollout(facts: Facts): OwnRollout | undefined {
   const wanted = from.set.spec?.replicas ?? bound.length;
   const keep = Math.min(wanted, mustStay(facts, from));
   if (keep >= bound.length) return { kind: 'wait', why: whyItStays(facts, from) };
-  // The charts up to 0.4.0 have no PriorityClass. A rival could leave the cluster without an operator.
+  // A rival of the same priority could leave the cluster without an operator.
   const rival = others.find(
     (other) => (other.spec.priority ?? 0) >= (pod.spec.priority ?? 0) && canStart(other, from),
   );
@@ -77,9 +77,7 @@ export function decideOwnRollout(facts: Facts): OwnRollout | undefined {
 /**
  * Returns how many Pods of the old ReplicaSet must stay. A Pod gives up its room only while an
  * operator remains, or, if it is the only operator, once the new image runs on its node.
- *
- * Once a new operator is ready, all old ones stop together: a leader up to 0.4.0 would make no room
- * for the rest of its release.
+ * Once a new operator is ready, all old ones may stop.
  */
 function mustStay({ set, predecessors, successors }: Facts, from: Predecessor): number {
   if (componentOf(from.pod) !== 'operator' || successors.some(isReady)) return 0;

@@ -1,5 +1,5 @@
 import type { PendingTask, PriorityClasses } from '../../../../common/model/job.ts';
-import { ignoring, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
@@ -132,12 +132,7 @@ function promisedToOthers(sources: AdmissionSources, { key, object }: Workload):
   });
 }
 
-/**
- * Lists the ResourceQuotas of the workload's namespace. Returns an empty list if the request fails,
- * for example because the operator still has the RBAC rules of an earlier release.
- */
 async function quotasOf({ kube }: AdmissionSources, { object }: Workload) {
   const { namespace = '' } = object.metadata;
-  const quotas = await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace }).catch(ignoring());
-  return quotas?.items ?? [];
+  return (await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items;
 }

@@ -103,7 +103,7 @@ function deletedUntilMs(
   return Math.max(readyMs, guardedMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
 }
 
-/** True if the Pod has a failure count. Earlier releases read that count only from the Pod. */
+/** True if the Pod has a failure count. Its successor continues from that count. */
 function countsFailures({ restart }: SlotsInput, { state, failures }: SlotPod): boolean {
   return restart.kind === 'completion' && (state === 'FAILED' || failures > 0);
 }

@@ -1,11 +1,10 @@
-import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import type { Metadata } from '../../../cli/src/doctor/facts.ts';
 import { contentsOf } from '../../../cli/src/doctor/releaseContents.ts';
 import { renderChart } from '../../../local-cluster/up/renderChart.ts';
 
-// Commands of other versions rely on the list in `_contents.tpl`, so it must say what the chart installs.
+// `mezzo doctor` relies on the list in `_contents.tpl`, so it must say what the chart installs.
 
 interface Manifest {
   readonly kind: string;
@@ -26,16 +25,13 @@ async function render(...flags: readonly string[]) {
   };
 }
 
-const valuesIn = (file: string): string =>
-  `--values=${join(import.meta.dirname, '..', 'values', file)}`;
-
 test.each([
   '--set=guests.gate=policy',
   '--set=guests.gate=webhook',
   '--set=guests.gate=none,crds.enabled=false,agent.enabled=false,rbac.markAgentGone=false',
   '--set=rbac.create=false,rbac.markAgentGone=true',
   '--set=rbac.markAgentGone=false,agent.labelNodes=true',
-  valuesIn('on.yaml'),
+  '--set=console.enabled=true,placeholders.enabled=true,agent.actuator.enabled=true,rbac.impersonate.enabled=true',
 ])('the release lists exactly its policies and their bindings with %s', async (flag) => {
   const { contents, names } = await render(flag);
   expect(contents?.policies).toEqual(names('ValidatingAdmissionPolicy'));

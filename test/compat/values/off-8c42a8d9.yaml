@@ -1,2 +1,0 @@
-# Applied over off.yaml.
-guests: {gate: none}
