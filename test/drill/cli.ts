@@ -14,12 +14,10 @@ import { history } from './history.ts';
 import { imports } from './imports.ts';
 import { ipv6 } from './ipv6/ipv6.ts';
 import { karpenter } from './karpenter/karpenter.ts';
-import { kill } from './kill.ts';
 import { kueue } from './kueue/kueue.ts';
 import { move } from './move.ts';
 import { newMachine } from './newMachine/newMachine.ts';
 import { operatorLogs } from './operatorLogs.ts';
-import { installed } from './package.ts';
 import { platforms } from './platforms.ts';
 import { poolDrill } from './pools/poolDrill.ts';
 import { WORK_QUEUE, YARN } from './pools/queues.ts';
@@ -30,7 +28,6 @@ import { restore } from './restore.ts';
 import { secondDay } from './secondDay/secondDay.ts';
 import { soak } from './soak/soak.ts';
 import { sparkFlink } from './sparkFlink/sparkFlink.ts';
-import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA, OPENSEARCH } from './stores/stores.ts';
 import { isWorker, supervise } from './supervise.ts';
@@ -38,7 +35,6 @@ import { training } from './training/training.ts';
 import { unchanged } from './unchanged/unchanged.ts';
 import { waste } from './waste.ts';
 import { webhook } from './webhook.ts';
-import { why } from './why.ts';
 
 const DRILLS: { readonly [name: string]: Drill } = {
   alerts,
@@ -54,12 +50,10 @@ const DRILLS: { readonly [name: string]: Drill } = {
   ipv6,
   kafka: storeDrill(KAFKA),
   karpenter,
-  kill,
   kueue,
   move,
   'new-machine': newMachine,
   opensearch: storeDrill(OPENSEARCH),
-  package: installed,
   platforms,
   postgres,
   processes,
@@ -69,12 +63,10 @@ const DRILLS: { readonly [name: string]: Drill } = {
   soak,
   spark,
   'spark-flink': sparkFlink,
-  stage,
   training,
   unchanged,
   waste,
   webhook,
-  why,
   workqueue: poolDrill(WORK_QUEUE),
   yarn: poolDrill(YARN),
 };

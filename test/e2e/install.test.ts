@@ -7,7 +7,7 @@ import { programVersion } from '../../common/system/programVersion.ts';
 import { ensureAssets } from '../../local-cluster/assets/ensure.ts';
 import { exec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { environmentOutside } from '../drill/outside.ts';
+import { environmentOutside } from '../support/outside.ts';
 
 /** Installs the command in each way that the manual offers, with npm and its registry. */
 

@@ -1,4 +1,13 @@
-import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  copyFile,
+  mkdir,
+  mkdtemp,
+  readFile,
+  rename,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -6,7 +15,6 @@ import { ensureAssets } from '../../local-cluster/assets/ensure.ts';
 import { kubectlFor } from '../../local-cluster/kubectl.ts';
 import { type ExecResult, exec, tryExec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { clusterIn } from '../drill/outside.ts';
 import {
   GUIDE_FILES,
   HELLO_OUTPUT,
@@ -15,14 +23,23 @@ import {
   saveGuideFiles,
 } from '../support/frameworkGuide.ts';
 import { deadLinksIn } from '../support/markdownLinks.ts';
+import { clusterIn } from '../support/outside.ts';
 
 /**
- * Tests the package as users install it: outside the checkout, with only its declared dependencies.
+ * Tests the package as users install it: outside the checkout, with only its declared dependencies,
+ * and on the oldest Node that the manual allows.
  */
 
 const MINUTE = 60_000;
+const MEZZO = 'node_modules/mezzo/cli/mezzo.mjs';
 const NAME = `package-${process.pid}`;
+/** The local cluster and the sandbox need a newer Node than the client and the other commands. */
+const OLDEST_NODE = { cluster: '22.19.0', client: '20.3.0' };
 let folder: string;
+
+const NODE_PACKAGE = `node-${process.platform}-${process.arch}`;
+const nodeFor = (use: keyof typeof OLDEST_NODE): string =>
+  join(folder, OLDEST_NODE[use], 'node_modules', NODE_PACKAGE, 'bin/node');
 
 interface Manifest {
   readonly version: string;
@@ -32,7 +49,7 @@ const manifestIn = async (path: string): Promise<Manifest> =>
   JSON.parse(await readFile(join(path, 'package.json'), 'utf8')) as Manifest;
 
 const mezzo = (...args: readonly string[]): Promise<ExecResult> =>
-  tryExec(process.execPath, [join(folder, 'node_modules/mezzo/cli/mezzo.mjs'), ...args], {
+  tryExec(nodeFor('cluster'), [MEZZO, ...args], {
     cwd: folder,
     timeoutMs: 8 * MINUTE,
   });
@@ -50,6 +67,12 @@ beforeAll(async () => {
   for (const name of Object.keys(dependencies))
     await symlink(join(REPOSITORY, 'node_modules', name), join(modules, name));
   saveGuideFiles(folder);
+  for (const node of Object.values(OLDEST_NODE))
+    await exec(
+      'npm',
+      ['install', '--prefix', join(folder, node), `${NODE_PACKAGE}@${node}`],
+      packing,
+    );
 }, 6 * MINUTE);
 
 afterAll(async () => {
@@ -79,12 +102,21 @@ test('"mezzo sandbox" runs the first program and the test of that guide', async 
   });
 });
 
+test(`Node ${OLDEST_NODE.client} runs the command and the client`, async () => {
+  const node = nodeFor('client');
+  expect(await exec(node, [MEZZO, 'job', '--help'], { cwd: folder })).toContain('Usage: mezzo job');
+  // This Node runs no TypeScript, and the program has no type annotations.
+  await copyFile(join(folder, 'hello.ts'), join(folder, 'hello.mjs'));
+  const hello = await mezzo('sandbox', '--run', `'${node}' hello.mjs $MEZZO_URL`);
+  expect(hello).toMatchObject({ code: 0, stdout: HELLO_OUTPUT });
+});
+
 test('"mezzo framework why" asks the operator of a sandbox', async () => {
   const { kubectl } = await ensureAssets(['kubectl']);
   const script = `export PATH="${dirname(kubectl)}${delimiter}$PATH" KUBECACHEDIR=cache
     node render.ts &
     for try in $(seq 30); do
-      node node_modules/mezzo/cli/mezzo.mjs framework why render -n team | grep '^role' && break
+      node ${MEZZO} framework why render -n team | grep '^role' && break
       sleep 1
     done`;
   const { stdout } = await mezzo('sandbox', 'framework.yaml', '--nodes', '0', '--run', script);

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { MAINTENANCE_WINDOWS } from '../../common/schema/mezzoKinds.ts';
+import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
+import { MAINTENANCE_WINDOWS, STAGES } from '../../common/schema/mezzoKinds.ts';
 import { runCommand } from '../compat/runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../compat/servedCluster.ts';
 
@@ -94,4 +95,18 @@ test('job pause, resume and kill work on a CronJob', async () => {
   expect((await run('job resume tick')).data).toMatchObject({ spec: { suspend: false } });
   await run('job kill cronjob/tick');
   await expect(run('job status tick')).rejects.toThrow('there is no job tick');
+});
+
+test('a stage is listed, extended and deleted, and its base cannot be deleted before it', async () => {
+  const expiresAt = new Date(cluster.clock.nowMs() + 3_600_000).toISOString();
+  const specs = { shop: {}, 'stage-try': { base: 'shop', owner: 'ann', role: 'shop', expiresAt } };
+  cluster.api.create(NAMESPACES, { metadata: { name: 'shop' } });
+  const stages = Object.entries(specs).map(([name, spec]) => ({ metadata: { name }, spec }));
+  for (const stage of stages) cluster.api.create(STAGES, stage);
+  await cluster.clock.advance(2_000);
+  expect(await mezzo('stage extend try --ttl 3d')).toMatch(/^stage-try expires at /);
+  expect(await mezzo('stage list')).toMatch(/^stage-try +shop +ann .* in (2d23h|3d0h)/m);
+  await expect(run('stage delete shop')).rejects.toThrow('shop is the base of stage-try');
+  await run('stage delete try');
+  expect(await mezzo('stage list')).not.toMatch(/^stage-try/m);
 });

@@ -117,6 +117,7 @@ const CASES: { readonly [user: string]: readonly [string, Request, string][] } =
     ['names another owner', create('stage-a', ANN), 'spec.owner must be bob'],
     ["uses ann's namespace", create('team', {}), 'in namespace team'],
     ["edits ann's stage", edit('stage-ann', { parameters: { a: 'b' } }), 'belongs to ann'],
+    ["deletes ann's stage", remove(STAGES, 'stage-ann'), 'belongs to ann'],
     ['edits the shared stage', edit('shared', { parameters: { a: 'b' } }), 'in namespace shared'],
     ['deletes the shared stage', remove(STAGES, 'shared'), 'in namespace shared'],
   ],

@@ -25,15 +25,6 @@ export function environmentOutside(
   };
 }
 
-/**
- * Returns a page's first program, which is the first TypeScript block that starts with an import.
- */
-export function programIn(page: string): string {
-  const [, program] = /^```ts\n(import .*?\n)```$/ms.exec(page) ?? [];
-  if (program === undefined) throw new Error('the page has no program in TypeScript');
-  return program;
-}
-
 /** Parses the final report of `mezzo up`. Throws if no jobs are running. */
 export function clusterIn(text: string): { readonly url: string; readonly kubeconfig: string } {
   const [, url] = /^ +scheduler API +(\S+)\/api\/v1\/scheduler$/m.exec(text) ?? [];

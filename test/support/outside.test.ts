@@ -1,8 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { clusterIn, environmentOutside, programIn } from './outside.ts';
+import { clusterIn, environmentOutside } from './outside.ts';
 
 test('environmentOutside removes all variables and paths that refer to the checkout', () => {
   const inside = {
@@ -21,17 +18,6 @@ test('environmentOutside removes all variables and paths that refer to the check
     npm_config_registry: 'https://npm.example.com',
     npm_config_https_proxy: 'http://proxy.example.com',
   });
-});
-
-test("programIn returns a page's first code block that contains an import", () => {
-  const page =
-    '```sh\nls\n```\n```ts\nidStore: x\n```\n```ts\nimport a\n\nrun()\n```\n```ts\nimport b\n```\n';
-  expect(programIn(page)).toBe('import a\n\nrun()\n');
-  expect(() => programIn('```ts\nidStore: x\n```\n')).toThrow('has no program');
-  const guide = readFileSync(join(REPOSITORY, 'docs/guide/frameworks.md'), 'utf8');
-  expect(programIn(guide)).toMatch(
-    /^import .* from 'mezzo\/client';\n.*\nawait runner\.run\(\);\n$/s,
-  );
 });
 
 const REPORT = `Mezzo "x", since 2026-01-01T00:00:00.000Z
