@@ -5,8 +5,9 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { LendingNode } from '../support/lendingNode.ts';
 import { runMezzo } from '../support/mezzoCommand.ts';
+import { ClusterWatch } from './clusterWatch.ts';
 import { type Drill, equal, type Finding, none } from './drill.ts';
-import { PodRecord } from './podRecord.ts';
+import { everSeen, inNamespace, type Snapshot } from './guests/podHistory.ts';
 
 const EXAMPLE = new URL('../../examples/jobs/pipeline.yaml', import.meta.url);
 const PARENTS = {
@@ -32,20 +33,21 @@ const SETTINGS = '\nspec:\n  historyLimits: {succeeded: 0}\n  catchUp: All\n';
 
 const runOf = ({ metadata }: Pod): string => metadata.labels?.[LABEL.job] ?? '';
 const endOf = (pod: Pod | undefined) => pod?.status?.containerStatuses?.[0]?.state?.terminated;
-const podsOf = (record: PodRecord, run: string): readonly Pod[] =>
-  record.all.filter((pod) => runOf(pod) === run);
+const podsOf = (history: readonly Snapshot[], run: string): readonly Pod[] =>
+  everSeen(history, (pod) => runOf(pod) === run);
 
 export const diamond: Drill = {
   judges:
     'four cron jobs in a diamond, ten scheduled times, five times kill -9 of the operator: each run has exactly one Pod, created after its parents ended',
   async run(say) {
     const node = await LendingNode.start();
-    const record = new PodRecord(node.kube, 'default');
+    const watch = new ClusterWatch(node.kube);
+    const history = watch.recordPods();
     try {
       await node.cluster.apply((await readFile(EXAMPLE, 'utf8')).replaceAll('\nspec:\n', SETTINGS));
-      return judge(record, await play(node, record, say));
+      return judge(history, await play(node, history, say));
     } finally {
-      await record.stop();
+      await watch.stop();
       await node.stop();
     }
   },
@@ -54,7 +56,7 @@ export const diamond: Drill = {
 /** Follows the rounds, kills the operator, and returns the scheduled minutes. */
 async function play(
   node: LendingNode,
-  record: PodRecord,
+  history: readonly Snapshot[],
   say: (line: string) => void,
 ): Promise<readonly number[]> {
   const reaches = (run: string, phase: string): Promise<Pod> =>
@@ -62,11 +64,15 @@ async function play(
       `a Pod of ${run} to be ${phase}`,
       () =>
         Promise.resolve(
-          podsOf(record, run).find(({ status }) => phase === 'Pending' || status?.phase === phase),
+          podsOf(history, run).find(({ status }) => phase === 'Pending' || status?.phase === phase),
         ),
       PATIENCE,
     );
-  const first = await waitFor('the first run', () => Promise.resolve(record.all[0]), PATIENCE);
+  const first = await waitFor(
+    'the first run',
+    () => Promise.resolve(everSeen(history, inNamespace('default'))[0]),
+    PATIENCE,
+  );
   const minutes = Array.from(
     { length: TIMES },
     (_, index) => Number(runOf(first).split('-')[1]) + index,
@@ -82,7 +88,7 @@ async function play(
     }
     await reaches(`publish-${minute}`, 'Succeeded');
     const spans = Object.keys(PARENTS).map((name) => {
-      const { startedAt, finishedAt } = endOf(podsOf(record, `${name}-${minute}`)[0]) ?? {};
+      const { startedAt, finishedAt } = endOf(podsOf(history, `${name}-${minute}`)[0]) ?? {};
       return `${name} ${startedAt?.slice(14, 19)}-${finishedAt?.slice(14, 19)}`;
     });
     say(`${isoTime(minute * 60_000)}  ${spans.join('  ')}`);
@@ -92,13 +98,13 @@ async function play(
   return minutes;
 }
 
-function judge(record: PodRecord, minutes: readonly number[]): readonly Finding[] {
+function judge(history: readonly Snapshot[], minutes: readonly number[]): readonly Finding[] {
   const runs = minutes.flatMap((minute) =>
     Object.entries(PARENTS).map(([job, parents]) => ({
       name: `${job}-${minute}`,
-      pods: podsOf(record, `${job}-${minute}`),
+      pods: podsOf(history, `${job}-${minute}`),
       parentEnds: parents.map(
-        (parent) => endOf(podsOf(record, `${parent}-${minute}`)[0])?.finishedAt,
+        (parent) => endOf(podsOf(history, `${parent}-${minute}`)[0])?.finishedAt,
       ),
     })),
   );

@@ -1,5 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LABEL } from '../../common/model/labels.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import {
   eventually,
@@ -7,8 +9,9 @@ import {
   OperatorCluster,
   template,
 } from '../integration/operator/operatorCluster.ts';
+import { ClusterWatch } from './clusterWatch.ts';
 import { atMost, type Drill, type Finding, LEASE_LOST, none, wrongInTheEnd } from './drill.ts';
-import { PodRecord, taskOf } from './podRecord.ts';
+import { everSeen, isRunning } from './guests/podHistory.ts';
 import { Replicas } from './replicas.ts';
 
 const ROLE = 'web';
@@ -24,6 +27,9 @@ const READY_WITHIN_MS = 180_000;
 /** Desired instance counts at the end of the drill (`WRITTEN`) and in the backup (`BACKED_UP`). */
 const WRITTEN = { steady: 6, shrinking: 2 };
 const BACKED_UP = { steady: 6, shrinking: 6 };
+
+const jobOf = ({ metadata }: Pod): string => metadata.labels?.[LABEL.job] ?? '';
+const taskOf = (pod: Pod): string => `${jobOf(pod)}#${pod.metadata.labels?.[LABEL.instance]}`;
 
 export const restore: Drill = {
   judges:
@@ -67,7 +73,9 @@ async function judge(
 ): Promise<readonly Finding[]> {
   const restoredMs = performance.now();
   const secondsSince = (): number => (performance.now() - restoredMs) / 1_000;
-  const record = new PodRecord(all.kube, NAMESPACE);
+  const watch = new ClusterWatch(all.kube);
+  const history = watch.recordPods();
+  const running = () => watch.podsIn(NAMESPACE).filter(isRunning);
   try {
     await eventually('somebody to notice', () => noticed(all), 120_000).catch(() => undefined);
     const noticedAfter = secondsSince();
@@ -78,18 +86,23 @@ async function judge(
     await replicas.leader();
     say(`another one leads after ${Math.round(secondsSince())} s`);
     while (secondsSince() < noticedAfter + QUARANTINE_SECONDS - 3) await sleep(200);
+    const survivors = new Set(running().map(({ metadata }) => metadata.uid));
     // Kubernetes garbage-collects the Pods of jobs that are not in the backup.
-    const killed = [...record.stopped].filter((pod) => !pod.startsWith('young-'));
-    const wrong = await wrongInTheEnd(READY_WITHIN_MS, () => wrongJobs(record));
+    const killed = everSeen(history, isRunning).filter(
+      (pod) => jobOf(pod) !== 'young' && !survivors.has(pod.metadata.uid),
+    );
+    const wrong = await wrongInTheEnd(READY_WITHIN_MS, () => wrongJobs(running()));
+    const repeated = everSeen(history, isRunning)
+      .map(taskOf)
+      .filter((task, at, tasks) => tasks.indexOf(task) < at);
     return [
       atMost('until the restore was noticed', noticedAfter, NOTICED_WITHIN_SECONDS, 's'),
-      none(`tasks killed within ${QUARANTINE_SECONDS} s`, killed),
-      none('tasks two Pods ran at once', [...record.doubled]),
-      none('tasks restarted', record.restarted),
+      none(`tasks killed within ${QUARANTINE_SECONDS} s`, killed.map(taskOf)),
+      none('tasks that ran in a second Pod', repeated),
       none('jobs that are not as written', wrong),
     ];
   } finally {
-    await record.stop();
+    await watch.stop();
   }
 }
 
@@ -99,8 +112,8 @@ async function noticed({ cluster }: OperatorCluster): Promise<true | undefined> 
   return (await Promise.all(logs)).join().includes('HistoryWentBackwards') || undefined;
 }
 
-function wrongJobs(record: PodRecord): readonly string[] {
-  const counts = Map.groupBy(record.running, (pod) => taskOf(pod).replace(/#.*/, ''));
+function wrongJobs(running: readonly Pod[]): readonly string[] {
+  const counts = Map.groupBy(running, jobOf);
   const names = [...new Set([...counts.keys(), ...Object.keys(WRITTEN)])];
   return names
     .filter((name) => counts.get(name)?.length !== (WRITTEN as { [job: string]: number })[name])

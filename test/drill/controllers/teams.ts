@@ -3,6 +3,7 @@ import { NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, type OperatorCluster } from '../../integration/operator/operatorCluster.ts';
+import { ClusterWatch } from '../clusterWatch.ts';
 import {
   heldCpuMillis,
   inNamespace,
@@ -13,7 +14,6 @@ import {
   type PodFilter,
   podNames,
 } from '../guests/podHistory.ts';
-import { ClusterWatch } from '../unchanged/clusterWatch.ts';
 import { ignoreNotFound } from '../unchanged/storyCluster.ts';
 import { ENDS_SOON } from './manifests.ts';
 
@@ -52,7 +52,7 @@ export class Teams {
   constructor(all: OperatorCluster, print: (line: string) => void) {
     this.#all = all;
     this.#print = print;
-    this.#watch = new ClusterWatch(all.kube);
+    this.#watch = new ClusterWatch(all.kube, [NODES]);
     for (const team of TEAMS)
       this.#watch.listen(team, () => {
         const evicted = this.#watch.podsIn(team).filter(isStep).filter(isEvicted);

@@ -1,6 +1,4 @@
 import { join } from 'node:path';
-import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Kubectl } from '../../../local-cluster/kubectl.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
@@ -9,9 +7,8 @@ import { startTestCluster, type TestCluster } from '../../../local-cluster/testC
 import { admitNamespace } from '../../../local-cluster/up/gate.ts';
 import { type OperatorEndpoints, startOperator } from '../../../local-cluster/up/hostProcesses.ts';
 import { installRelease } from '../../../local-cluster/up/release.ts';
-import { Cache } from '../../../operator/src/runtime/cache.ts';
-import { Reflector } from '../../../operator/src/runtime/reflector.ts';
-import { clientFor, clock, MemoryLog } from '../../integration/kube/harness.ts';
+import { clientFor } from '../../integration/kube/harness.ts';
+import { ClusterWatch } from '../clusterWatch.ts';
 import type { Drill, Finding } from '../drill.ts';
 import type { Snapshot } from './podHistory.ts';
 
@@ -69,7 +66,8 @@ export async function watchRun(
   say: ExampleRun['say'],
   play: Example['play'],
 ): Promise<readonly Finding[]> {
-  const { history, reflector } = recordPods(cluster);
+  const watch = new ClusterWatch(clientFor(cluster));
+  const history = watch.recordPods();
   const { kubectl } = cluster;
   const until: ExampleRun['until'] = async (state, isReached) => {
     const startMs = performance.now();
@@ -87,17 +85,6 @@ export async function watchRun(
     say(await kubectl(['get', 'events,mrole,pods', '--all-namespaces']).catch(String));
     throw error;
   } finally {
-    await reflector.stop();
+    await watch.stop();
   }
-}
-
-function recordPods(cluster: TestCluster) {
-  const history: Snapshot[] = [];
-  const log = new MemoryLog();
-  const cache = new Cache<Pod>({ log });
-  cache.subscribe(() => history.push({ atMs: performance.now(), pods: [...cache.list()] }));
-  const rng = createSeededRng('drill');
-  const reflector = new Reflector({ api: clientFor(cluster), ref: PODS, cache, clock, rng, log });
-  reflector.start();
-  return { history, reflector };
 }

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { ClusterWatch } from '../clusterWatch.ts';
 import { type Chapter, type Statuses, statusOf } from './chapter.ts';
-import type { ClusterWatch } from './clusterWatch.ts';
 import { judgeChapter, PROMISES, type Verdict } from './judgeChapter.ts';
 import { namespaceOf } from './manifests.ts';
 import { describeCluster, describeStep, type Step, type Story } from './story.ts';

@@ -8,8 +8,8 @@ import { EVENTS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKind
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
+import type { ClusterWatch } from '../clusterWatch.ts';
 import { isEvicted, isGated } from '../guests/podHistory.ts';
-import type { ClusterWatch } from './clusterWatch.ts';
 import { idOf, namespaceOf, nodeOf, unitOf } from './manifests.ts';
 import { NODE_COUNT, type Story, type Team, workloadsAfter } from './story.ts';
 

@@ -1,13 +1,15 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
 import { bundle, PROGRAMS } from '../../../images/bundle.ts';
 import { describeEnd } from '../../../local-cluster/support/managedProcess.ts';
 import { eventually, OperatorCluster } from '../../integration/operator/operatorCluster.ts';
+import { ClusterWatch } from '../clusterWatch.ts';
 import { type Drill, type Finding, none } from '../drill.ts';
-import { ClusterWatch } from './clusterWatch.ts';
 import { drawStory } from './drawStory.ts';
 import { PROMISES } from './judgeChapter.ts';
+import { OWNER_REFS } from './manifests.ts';
 import { type Outcome, playStory, type Stage, timeOfDay } from './playStory.ts';
 
 const OPTIONS = {
@@ -42,7 +44,7 @@ export const unchanged: Drill = {
       // The default of 20 calls a second for each controller would be shared by all stories.
       controllerManagerArgs: ['--kube-api-qps=200', '--kube-api-burst=400'],
     });
-    const watch = new ClusterWatch(all.kube);
+    const watch = new ClusterWatch(all.kube, [NODES, ...Object.values(OWNER_REFS)]);
     const over = new AbortController();
     try {
       const operator = { awayUntilMs: Infinity, kills: 0 };

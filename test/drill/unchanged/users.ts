@@ -3,9 +3,9 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
+import type { ClusterWatch } from '../clusterWatch.ts';
 import { isRunning } from '../guests/podHistory.ts';
 import { ABSENT, type OwnerStatus, type Statuses } from './chapter.ts';
-import type { ClusterWatch } from './clusterWatch.ts';
 import {
   firstRevision,
   namespaceOf,

@@ -1,32 +1,27 @@
-import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { Cache } from '../../../operator/src/runtime/cache.ts';
-import { Reflector } from '../../../operator/src/runtime/reflector.ts';
-import { clock, MemoryLog } from '../../integration/kube/harness.ts';
-import { OWNER_REFS } from './manifests.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { Cache } from '../../operator/src/runtime/cache.ts';
+import { Reflector } from '../../operator/src/runtime/reflector.ts';
+import { clock, MemoryLog } from '../integration/kube/harness.ts';
+import type { Snapshot } from './guests/podHistory.ts';
 
-/** Watches Nodes, Pods and their owners once for all stories, so that no story polls the server. */
+/** Watches all Pods, and the objects of `otherKinds`, so that a drill need not poll the server. */
 export class ClusterWatch {
   /** Objects by kind and namespace, then by name. */
   readonly #objects = new Map<string, Map<string, KubeObject>>();
   readonly #listeners = new Map<string, () => void>();
+  readonly #pods = new Cache<KubeObject>({ log: new MemoryLog() });
   readonly #reflectors: readonly Reflector<KubeObject>[];
 
-  constructor(api: KubeApi) {
-    this.#reflectors = [NODES, PODS, ...Object.values(OWNER_REFS)].map((ref) => {
+  constructor(api: KubeApi, otherKinds: readonly ResourceRef[] = []) {
+    this.#reflectors = [PODS, ...otherKinds].map((ref) => {
       const log = new MemoryLog();
-      const cache = new Cache<KubeObject>({ log });
+      const cache = ref === PODS ? this.#pods : new Cache<KubeObject>({ log });
       cache.subscribe(({ kind, object }) => this.#see(ref, object, kind === 'deleted'));
-      const reflector = new Reflector({
-        api,
-        ref,
-        cache,
-        clock,
-        rng: createSeededRng('drill'),
-        log,
-      });
+      const rng = createSeededRng('drill');
+      const reflector = new Reflector({ api, ref, cache, clock, rng, log });
       reflector.start();
       return reflector;
     });
@@ -38,6 +33,15 @@ export class ClusterWatch {
 
   podsIn(namespace: string): readonly Pod[] {
     return this.list(PODS, namespace) as readonly Pod[];
+  }
+
+  /** Returns a history that grows by one snapshot with each change of a Pod. */
+  recordPods(): readonly Snapshot[] {
+    const history: Snapshot[] = [];
+    this.#pods.subscribe(() =>
+      history.push({ atMs: performance.now(), pods: [...this.#pods.list()] as Pod[] }),
+    );
+    return history;
   }
 
   /** Calls the listener after every change in the namespace. */
