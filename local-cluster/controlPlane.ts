@@ -69,8 +69,6 @@ export interface ControlPlane {
   restartApiServer(extraArgs?: readonly string[]): Promise<void>;
   /** Compacts etcd: deletes all old revisions. */
   compactEtcd(): Promise<void>;
-  /** Deletes all objects below a path in etcd, such as `/registry/pods/a/`; ignores finalizers. */
-  emptyEtcd(path: string): Promise<void>;
   /** Backs up all objects. */
   backUpEtcd(): Promise<void>;
   /** Restores the last backup; kills and restarts the API server and etcd. */
@@ -171,7 +169,6 @@ async function startOn(
       running.api = await serve(extraArgs);
     },
     compactEtcd: () => etcd.compact(),
-    emptyEtcd: (path) => etcd.deleteUnder(path),
     backUpEtcd: () => etcd.backUp(),
     restoreEtcd: async () => {
       await running.api?.kill('SIGKILL');

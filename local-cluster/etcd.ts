@@ -9,8 +9,6 @@ export interface Etcd {
   readonly process: ManagedProcess;
   /** Deletes all old revisions: watches and lists from earlier versions then get 410. */
   compact(): Promise<void>;
-  /** Deletes every key with this prefix; ignores finalizers. */
-  deleteUnder(prefix: string): Promise<void>;
   /** Backs up all data; replaces an earlier backup. */
   backUp(): Promise<void>;
 }
@@ -53,7 +51,6 @@ export async function startEtcd(options: EtcdOptions): Promise<Etcd> {
     url,
     process: child,
     compact: () => compact(url),
-    deleteUnder: (prefix) => deleteUnder(url, prefix),
     backUp: () => backUp(child, options.dir),
   };
 }
@@ -96,16 +93,6 @@ async function compact(url: string): Promise<void> {
   const revision = (range as { header?: { revision?: string } }).header?.revision;
   if (revision === undefined) throw new Error('the range response from etcd has no revision');
   await post(url, '/v3/kv/compaction', { revision, physical: true });
-}
-
-async function deleteUnder(url: string, prefix: string): Promise<void> {
-  const key = Buffer.from(prefix);
-  const end = Buffer.from(prefix);
-  // In etcd, the key range for a prefix ends at the first key that sorts after all keys with that
-  // prefix.
-  end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;
-  const range = { key: key.toString('base64'), range_end: end.toString('base64') };
-  await post(url, '/v3/kv/deleterange', range);
 }
 
 async function post(url: string, path: string, body: object): Promise<unknown> {

@@ -1,9 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
 import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
 import { launchBrowser } from '../../test/console/browser.ts';
 import type { BusySize } from '../feed/busyFeed.ts';
-import { memoryOf } from '../jobs/phase.ts';
 import { round } from '../statistics.ts';
 import { BusyConsole } from './busyConsole.ts';
 import {
@@ -77,9 +77,14 @@ async function measure(
       ...frames,
       sameCells,
       heapMb: await heapOf(tasks),
-      consoleMb: memoryOf(process.pid).peakMb,
+      consoleMb: peakMbOf(process.pid),
     };
   } finally {
     closing.abort();
   }
+}
+
+function peakMbOf(pid: number): number {
+  const [, kib] = /^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
+  return Math.round((Number(kib) * 1024) / 1e6);
 }

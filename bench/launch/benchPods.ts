@@ -38,7 +38,9 @@ export async function countOf(asking: ApiConnection, namespace: string): Promise
   return items.length + (metadata.remainingItemCount ?? 0);
 }
 
-type Selectors = { readonly [selector in 'fieldSelector' | 'labelSelector']?: string };
+interface Selectors {
+  readonly fieldSelector?: string;
+}
 
 /** Returns the name of an unscheduled Pod in the namespace, if any. */
 export const firstUnscheduled = (
@@ -54,7 +56,7 @@ export const firstPending = (
   firstOf(asking, namespace, { fieldSelector: 'status.phase=Pending' });
 
 /** The name of the first Pod that the selectors find. */
-export const firstOf = async (
+const firstOf = async (
   asking: ApiConnection,
   namespace: string,
   which: Selectors = {},

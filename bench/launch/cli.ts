@@ -1,10 +1,13 @@
 import type { FlagValues } from '../../common/system/commandLine.ts';
-import { SWITCH } from '../../common/system/flagTypes.ts';
+import { SWITCH, someOf } from '../../common/system/flagTypes.ts';
 import { COUNT, COUNT_OR_ZERO, FAKE_NODES, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
 import { throughGate, withoutMezzo } from './gatedLegs.ts';
 import type { LegSize } from './legs.ts';
+import { measureJob } from './measureJob.ts';
 import { measureTasks } from './measureTasks.ts';
+
+const PARTS = ['tasks', 'gated', 'job'];
 
 const FLAGS = {
   tasks: { type: COUNT, default: 5000, help: 'Pods per measurement.' },
@@ -12,24 +15,22 @@ const FLAGS = {
   'warm-up': {
     type: COUNT_OR_ZERO,
     fallback: 'a tenth of the tasks',
-    help: 'Number of warm-up Pods created before each measurement.',
+    help: 'Warm-up Pods before each measurement of tasks and of gated Pods.',
   },
-  'only-mezzo': { type: SWITCH, help: 'Skip the comparisons with raw creates and kube-scheduler.' },
-  'only-tasks': { type: SWITCH, help: 'Measure only tasks and their comparisons.' },
-  'only-gated': { type: SWITCH, help: 'Measure only gated Pods and their comparison.' },
+  'only-mezzo': { type: SWITCH, help: 'Skip the comparisons for tasks and gated Pods.' },
+  parts: { type: someOf('PART', PARTS), help: 'Measure only these parts.' },
   owners: { type: COUNT, default: 10, help: 'Controllers that own the gated Pods.' },
 } as const;
 
 type Flags = FlagValues<typeof FLAGS>;
 
 async function measure(flags: Flags): Promise<object> {
-  const { tasks, warmUp = Math.ceil(tasks / 10) } = flags;
-  if (flags.onlyTasks && flags.onlyGated)
-    throw new Error('--only-tasks and --only-gated exclude each other; omit both to measure all');
+  const { tasks, warmUp = Math.ceil(tasks / 10), parts = PARTS } = flags;
   const size = { tasks, warmUp };
   return {
-    ...(!flags.onlyGated && (await measureTasks({ ...flags, ...size }))),
-    ...(!flags.onlyTasks && (await measureGuests(flags, size))),
+    ...(parts.includes('tasks') && (await measureTasks({ ...flags, ...size }))),
+    ...(parts.includes('gated') && (await measureGuests(flags, size))),
+    ...(parts.includes('job') && { job: await measureJob(flags) }),
   };
 }
 

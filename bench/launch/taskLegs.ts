@@ -24,17 +24,20 @@ const TASK_NAMESPACE = 'bench-mezzo';
 /** The lease and the offers must outlast the time for which the operator is suspended. */
 const TIMEOUTS = ['--lease-seconds=600', '--offer-timeout-seconds=3600'];
 
-/** Starts the operator of the image, and a framework that launches tasks through it. */
-export async function mezzoLeg(all: OperatorCluster) {
-  await all.cluster.kubectl(['create', 'namespace', TASK_NAMESPACE]);
+/** Starts the operator of the image, with the heap of the chart's container. */
+export async function startBundledOperator(all: OperatorCluster, flags: readonly string[]) {
   const [program] = await bundle(join(all.cluster.dir, 'dist'), {
     operator: 'operator/src/main.ts',
   });
-  const { url, metricsUrl, process } = await all.startOperator(
-    'operator',
-    ['--framework-namespace', TASK_NAMESPACE, ...TIMEOUTS],
-    { flags: [CONTAINER_HEAP, ...NODE_FLAGS], program: program?.path ?? '' },
-  );
+  const node = { flags: [CONTAINER_HEAP, ...NODE_FLAGS], program: program?.path ?? '' };
+  return await all.startOperator('operator', flags, node);
+}
+
+/** Starts the operator, and a framework that launches tasks through it. */
+export async function mezzoLeg(all: OperatorCluster) {
+  await all.cluster.kubectl(['create', 'namespace', TASK_NAMESPACE]);
+  const flags = ['--framework-namespace', TASK_NAMESPACE, ...TIMEOUTS];
+  const { url, metricsUrl, process } = await startBundledOperator(all, flags);
   await requestsWhenIdle(metricsUrl, MAX_RESTS_AT_FIRST);
   const framework = new LaunchingFramework(url);
   await framework.subscribed;

@@ -7,7 +7,6 @@ import { waitForStart } from '../../local-cluster/support/waitForStart.ts';
 import type { TestCluster, TestClusterOptions } from '../../local-cluster/testCluster.ts';
 import { clientFor } from '../../test/integration/kube/harness.ts';
 import { report } from '../harness.ts';
-import { readServerRequests } from '../jobs/serverRequests.ts';
 import { type CpuMs, cpuPerTask, readCpu } from '../launch/cpuClock.ts';
 import { REST_MS, type Requests, requestsPerTask } from '../launch/operatorRequests.ts';
 import { quantile, round } from '../statistics.ts';
@@ -15,6 +14,7 @@ import { type Figures, figuresOf } from './figures.ts';
 import { WORKERS } from './kueueManager.ts';
 import { Play } from './play.ts';
 import { queuesOf, type Scale, workloadsOf } from './recipe.ts';
+import { readServerRequests } from './serverRequests.ts';
 import type { StartSystem } from './system.ts';
 
 export interface Measurement extends Figures {

@@ -24,7 +24,7 @@ interface StopOptions {
  * batches, deletions would have less write concurrency than launches, and a busy server could miss
  * the request's deadline.
  */
-export const MAX_DELETE_BATCH = 25;
+const MAX_DELETE_BATCH = 25;
 
 const SERVER_UNAVAILABLE = ['tooManyRequests', 'unavailable', 'unauthorized'] as const;
 

@@ -13,7 +13,7 @@ apiserver_request_duration_seconds_count{resource="pods",verb="DELETE"} 27
 `;
 
 test('counts Pod requests by verb, subresource and error code', () => {
-  expect(Object.fromEntries(serverRequestsIn(METRICS))).toEqual({
+  expect(Object.fromEntries(serverRequestsIn(METRICS, (resource) => resource === 'pods'))).toEqual({
     'watch pods 0': 4,
     'delete pods': 20,
     'delete pods 404': 7,

@@ -6,22 +6,21 @@ const COUNTER = /^apiserver_request_total\{(.+)\} (\S+)$/gm;
 const LABEL = /(\w+)="(.*?)"/g;
 
 type IsCounted = (resource: string, verb: string) => boolean;
-const isPodOrEvent: IsCounted = (resource) => resource === 'pods' || resource === 'events';
 
 /**
- * Reads from the API server how many requests all clients have made, by default about Pods and
- * events. For failed requests, the key includes the status code.
+ * Reads from the API server how many requests all clients have made. For failed requests, the key
+ * includes the status code.
  */
 export async function readServerRequests(
   { access, agent }: ApiConnection,
-  isCounted?: IsCounted,
+  isCounted: IsCounted,
 ): Promise<Requests> {
   const { status, body } = await apiCall(access, { path: '/metrics', agent });
   if (status !== 200) throw new Error(`GET /metrics answered ${status}`);
   return serverRequestsIn(body, isCounted);
 }
 
-export function serverRequestsIn(metrics: string, isCounted = isPodOrEvent): Requests {
+export function serverRequestsIn(metrics: string, isCounted: IsCounted): Requests {
   const requests = new Map<string, number>();
   for (const [, text = '', count] of metrics.matchAll(COUNTER)) {
     const labels = new Map(
