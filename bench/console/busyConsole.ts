@@ -7,8 +7,8 @@ import { httpReady } from '../../local-cluster/support/httpReady.ts';
 import { type ManagedProcess, startProcess } from '../../local-cluster/support/managedProcess.ts';
 import { waitForStart } from '../../local-cluster/support/waitForStart.ts';
 import { type HttpFront, startHttpFront } from '../../test/support/fakeApi/httpFront.ts';
-import { BusyFeed, type BusySize } from '../feed/busyFeed.ts';
 import { NODE_FLAGS } from '../harness.ts';
+import { BusyFeed, type BusySize } from './busyFeed.ts';
 
 /**
  * The heap limit that Node picks in the chart's 768 MiB container. On a large machine, Node would

@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
 import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
 import { launchBrowser } from '../../test/console/browser.ts';
-import type { BusySize } from '../feed/busyFeed.ts';
 import { round } from '../statistics.ts';
 import { BusyConsole } from './busyConsole.ts';
+import type { BusySize } from './busyFeed.ts';
 import {
   heapOf,
   measureMap,

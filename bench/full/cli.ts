@@ -7,7 +7,7 @@ import { COUNT, report, runBenchmark } from '../harness.ts';
 import { bundleCommit, bundleOperator } from './bundles.ts';
 import { combined, ratio } from './figures.ts';
 import { measureOverload } from './measureOverload.ts';
-import { measureBare, measureReads, measureSize } from './measureSize.ts';
+import { measureBare, measureFeed, measureReads, measureSize } from './measureSize.ts';
 
 const AGENTS: typeof COUNT = {
   ...COUNT,
@@ -38,6 +38,7 @@ const FLAGS = {
     type: SWITCH,
     help: "Measure the requests of Mesos's tools, instead of rounds.",
   },
+  feed: { type: SWITCH, help: "Measure what the console's feed costs the operator." },
   overload: { type: SWITCH, help: 'Double the ends for two minutes, and measure the recovery.' },
   profile: { type: PATH, help: 'Profile further rounds, and write the CPU profile to this file.' },
 } as const;
@@ -45,7 +46,7 @@ const FLAGS = {
 async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   if (
     flags.agents % 500 !== 0 &&
-    !(flags.skipTenth || flags.bare || flags.mesosReads || flags.overload)
+    !(flags.skipTenth || flags.bare || flags.mesosReads || flags.feed || flags.overload)
   )
     throw new Error('the run on a tenth needs a multiple of 500 for --agents; or add --skip-tenth');
   const folder = mkdtempSync(join(tmpdir(), 'bench-full-'));
@@ -54,6 +55,7 @@ async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   const size = { ...flags, folder };
   if (flags.bare) return [await measureBare(size)];
   if (flags.mesosReads) return await measureReads(size);
+  if (flags.feed) return [await measureFeed(size)];
   if (flags.overload) return [await measureOverload(size)];
   const brief = { ...size, skipRestart: true, profile: undefined };
   const sizes = new Map([['full', size]]);

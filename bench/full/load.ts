@@ -77,10 +77,12 @@ export class Load {
     return Math.max(0, ...this.#scrapes.map(({ fromMs, untilMs = nowMs }) => untilMs - fromMs));
   }
 
-  /** Connects the frameworks and the console. */
-  async connectClients(): Promise<void> {
+  async connectFrameworks(): Promise<void> {
     for (const name of FRAMEWORK_NAMES)
       await new Framework(name, this.#target, this.#fail).subscribe();
+  }
+
+  connectConsole(): void {
     this.#readFeed().catch(this.#fail);
   }
 

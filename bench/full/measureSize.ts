@@ -5,7 +5,7 @@ import type { JournalPage } from '../../common/ports/journal.ts';
 import { quantile, round } from '../statistics.ts';
 import { timeByActivity, withSourceFiles } from './activities.ts';
 import { hasTrueReason } from './backlog.ts';
-import { costsOf, delaysOf, ratesOf, ratio } from './figures.ts';
+import { costsOf, delaysOf, ratesOf, ratio, type Window } from './figures.ts';
 import { type Load, ROUND_MS, UPDATED_PER_CHANGE, USAGE_MS } from './load.ts';
 import { watchSteal } from './machine.ts';
 import { measureMesosReads } from './mesosReads.ts';
@@ -57,6 +57,34 @@ export async function measureReads(size: Size): Promise<object[]> {
   const last = await stopOperator(run);
   endRun(run);
   return [...rows, last];
+}
+
+/** Measures the same load without a console, during the feed's snapshot, and with the console. */
+export async function measureFeed(size: Size): Promise<object> {
+  const run = await startUnderLoad(size);
+  const { load, operator } = run;
+  const without = await sampleRounds(run);
+  run.step('connecting the console');
+  load.connectConsole();
+  await until("the feed's snapshot", load, () => load.feedDelay.hasBegun);
+  const start = await operator.ask('read');
+  const reading = await sampleRounds(run);
+  const last = await stopOperator(run);
+  endRun(run);
+  const coresIn = ([before, after]: Window): number =>
+    (after.processorMs - before.processorMs) / (after.wallMs - before.wallMs);
+  return {
+    processorPercent: round(100 * (coresIn(reading) - coresIn(without))),
+    coresWithout: round(coresIn(without)),
+    longestPauseMs: {
+      without: round(without[1].longestPauseMs, 0),
+      start: round(start.longestPauseMs, 0),
+      reading: round(reading[1].longestPauseMs, 0),
+    },
+    firstMb: round(reading[0].feedBytes / 1e6),
+    kbPerSecond: ratesOf(reading, []).perSecond.feedKb,
+    ...last,
+  };
 }
 
 /** Runs the operator under load at one size, lets it catch up, and then restarts it. */

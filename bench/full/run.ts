@@ -24,6 +24,8 @@ export interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb' | 'overloa
   readonly journalApart: boolean;
   readonly bare: boolean;
   readonly mesosReads: boolean;
+  /** If set, the run begins without a console. */
+  readonly feed: boolean;
 }
 
 export type Run = Awaited<ReturnType<typeof startUnderLoad>>;
@@ -62,13 +64,15 @@ export async function startUnderLoad(size: Size) {
     CONNECT_PATIENCE_MS,
   );
   step('all agents have reported');
-  if (!size.bare) await load.connectClients();
+  if (!size.bare) await load.connectFrameworks();
+  if (!size.bare && !size.feed) load.connectConsole();
   await sleep(agents * GREETING_MS_PER_AGENT);
   load.startChanges(size.changes);
   if (!size.bare) load.startJobs(size.changes);
   if (!size.bare && !size.mesosReads) load.startRounds();
   await sleep(RETENTION_MS);
-  const isSteady = () => size.bare || (load.feedDelay.hasBegun && load.tasks.isReleasing);
+  const hasSnapshot = () => size.feed || load.feedDelay.hasBegun;
+  const isSteady = () => size.bare || (hasSnapshot() && load.tasks.isReleasing);
   await until("the feed's snapshot and the release of dead Pods", load, isSteady);
   step('measuring');
   return { size, front, store, place, load, operator, step };

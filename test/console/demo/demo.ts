@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BusyFeed } from '../../../bench/feed/busyFeed.ts';
+import { BusyFeed } from '../../../bench/console/busyFeed.ts';
 import { startServer } from '../../../common/http/server.ts';
 import { readAssets } from '../../../console/server/pages/pages.ts';
 import { buildPages } from '../../../console/web/build.mjs';

@@ -1,11 +1,10 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { DEFAULT_LIMITS } from '../../operator/src/api/context.ts';
 import { FeedReaders } from '../../operator/src/api/feed/feedReaders.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { createLooseClock } from '../../test/support/looseClock.ts';
-import { COUNT } from '../harness.ts';
 import { BenchCluster, type ClusterSize } from './cluster.ts';
 
 /** Interval between an agent's usage reports. */
@@ -17,13 +16,6 @@ const TICK_MS = 5;
  */
 const FORGET_MS = 10_000;
 
-/** The flags that set a `BusySize`. */
-export const SIZE_FLAGS = {
-  agents: { type: COUNT, default: 5000, help: 'Agents.' },
-  tasks: { type: COUNT, default: 50_000, help: 'Tasks.' },
-  changes: { type: COUNT, default: 200, help: 'Changes of tasks per second.' },
-} as const;
-
 export interface BusySize extends ClusterSize {
   /** Task changes per second. */
   readonly changes: number;
@@ -32,15 +24,13 @@ export interface BusySize extends ClusterSize {
 /** Serves the operator's feed for an in-memory cluster that changes constantly. */
 export class BusyFeed {
   readonly cluster: BenchCluster;
-  readonly readers: FeedReaders;
   readonly #server: Server;
   readonly #timers: readonly NodeJS.Timeout[];
-  #reader: Socket | undefined;
 
   private constructor(size: BusySize) {
     const clock = createLooseClock();
     this.cluster = new BenchCluster(clock, size);
-    this.readers = new FeedReaders({
+    const readers = new FeedReaders({
       feed: this.cluster.operator.set.feed,
       clock,
       log: silentLog,
@@ -54,12 +44,11 @@ export class BusyFeed {
         response.writeHead(404).end();
         return;
       }
-      this.#reader = request.socket;
       const principal = { name: 'console', groups: [] };
       const since = searchParams.get('since') ?? undefined;
       // When there are too many concurrent changes, return 503, as the operator does. Readers then
       // retry.
-      this.readers.add(response, principal, since).catch((error: unknown) => {
+      readers.add(response, principal, since).catch((error: unknown) => {
         response.writeHead(503).end(String(error));
       });
     });
@@ -78,11 +67,6 @@ export class BusyFeed {
   /** Base URL of the simulated operator. */
   get url(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
-  }
-
-  /** Bytes sent to the most recent reader. */
-  get sentBytes(): number {
-    return this.#reader?.bytesWritten ?? 0;
   }
 
   stop(): void {
