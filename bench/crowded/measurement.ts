@@ -3,6 +3,7 @@ import { repeat } from '../../common/ports/clock.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
+import type { ImaginedJob, WhatIf } from '../../operator/src/whatIf/types.ts';
 import { isRunning } from '../../test/simulation/guests/guestFacts.ts';
 import { guestTemplate, withRequests } from '../../test/simulation/guests/guestPlan.ts';
 import { keyOf } from '../../test/simulation/jobs.ts';
@@ -40,6 +41,8 @@ export interface Figures extends ReturnType<typeof noCounts> {
   readonly blockMs: number;
   /** How much of the situation's work was still to do at the end. */
   readonly left: number;
+  /** The median time of the answer to each what-if question. */
+  readonly answerMs?: Readonly<Record<string, number>>;
 }
 
 /** Runs the whole operator on a cluster of guests, and counts what it does. */
@@ -92,6 +95,21 @@ export class Measurement {
       this.succeed(pod);
       onEnd?.(pod);
     });
+  }
+
+  /** Asks the operator what would happen to a job, and times the answer. */
+  async whatIf(job: ImaginedJob): Promise<{ readonly answer: WhatIf; readonly ms: number }> {
+    const { core } = this;
+    let answered: { answer: WhatIf; ms: number } | undefined;
+    const ask = async (): Promise<void> => {
+      const fromMs = core.operatorClock.monotonicMs();
+      const answer = await this.#operator?.whatIf(job);
+      answered = answer && { answer, ms: core.operatorClock.monotonicMs() - fromMs };
+    };
+    core.queueStep(0, () => void ask());
+    await core.run(60, () => answered !== undefined);
+    if (answered === undefined) throw new Error('a what-if got no answer within a minute');
+    return answered;
   }
 
   /** Measures for at most `seconds`. It ends early when `countLeft` returns 0. */

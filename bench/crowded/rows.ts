@@ -64,4 +64,9 @@ export const ROWS = {
       ['Jobs that got no whole node', large.left + small.left, 0],
     ];
   },
+  'what-if': (play) =>
+    Object.entries(play('what-if', 5_000).answerMs ?? {}).map(([question, ms]) => [
+      `ms to answer for ${question}`,
+      ms,
+    ]),
 } as const satisfies Record<string, (play: Play) => readonly Result[]>;

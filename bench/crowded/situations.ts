@@ -4,6 +4,7 @@ import type { BatchJob } from '../../test/simulation/guests/controllers.ts';
 import { keyOf } from '../../test/simulation/jobs.ts';
 import type { GuestCluster } from './guestCluster.ts';
 import type { Figures, Measurement } from './measurement.ts';
+import { timeAnswers } from './whatIf.ts';
 
 type Situation = (run: Measurement, size: number) => Promise<Figures>;
 
@@ -179,6 +180,21 @@ export const SITUATIONS = {
       cluster.job(team, `whole-${at}`, { ...WHOLE_NODE, replicas: 1 }),
     );
     return run.measure(90, () => jobs.filter((job) => job.running.length === 0).length);
+  },
+
+  /** Six preemptible Pods use 12 of the 16 CPUs of each of `size` nodes. Their team asks what-ifs. */
+  async 'what-if'(run, size) {
+    const { cluster } = run;
+    const [team, nodes] = [cluster.team('team'), nodesOf(cluster, size, { cpus: 16 })];
+    // With equal priority, a new service would preempt some of these Pods instead of waiting.
+    const plan = { cpus: 2, tier: 'preemptible', priority: 1, replicas: 6 };
+    for (const at of range(size)) {
+      const runsOn = range(6).map((each) => cycled(nodes, 6 * at + each));
+      cluster.deployment(team, `web-${at}`, { ...plan, runsOn });
+    }
+    await run.warmUp(Math.max(8, size / 100));
+    const answerMs = await timeAnswers(run, team);
+    return { ...(await run.measure(1)), answerMs };
   },
 } as const satisfies Record<string, Situation>;
 
