@@ -1,3 +1,5 @@
+import Negotiator from 'negotiator';
+
 export const JSON_TYPE = 'application/json';
 export const PROTOBUF_TYPE = 'application/x-protobuf';
 export type WireType = typeof JSON_TYPE | typeof PROTOBUF_TYPE;
@@ -21,21 +23,9 @@ export function replyType(accept: string | undefined): WireType | undefined {
   return [JSON_TYPE, PROTOBUF_TYPE].find((type): type is WireType => accepts(accept, type));
 }
 
-/**
- * Whether an `Accept` header allows `type`. Without a header, everything is allowed; a quality of 0
- * excludes a type.
- * Source: RFC 9110 section 12.5.1; the most specific range that matches decides.
- */
+/** Whether an `Accept` header allows `type`. A missing or empty header allows everything. */
 export function accepts(header: string | undefined, type: string): boolean {
-  if (header === undefined || header.trim() === '') return true;
-  const [major = ''] = type.split('/');
-  const order = [type, `${major}/*`, '*/*'];
-  const qualities = new Map<string, number>();
-  for (const range of header.split(',')) {
-    const [name = '', ...parameters] = range.split(';').map((part) => part.trim().toLowerCase());
-    const quality = parameters.find((parameter) => parameter.startsWith('q='))?.slice(2);
-    qualities.set(name, quality === undefined ? 1 : Number(quality));
-  }
-  const match = order.find((range) => qualities.has(range));
-  return match !== undefined && (qualities.get(match) ?? 0) > 0;
+  const negotiator = new Negotiator({ headers: { accept: header || undefined } });
+  // A range with a parameter matches only a type that has it too, and clients do name the charset.
+  return negotiator.mediaType([`${type};charset=utf-8`]) !== undefined;
 }

@@ -63,6 +63,7 @@ test.each([
   ['', true],
   ['application/json', true],
   ['APPLICATION/JSON', true],
+  ['application/json; charset=UTF-8', true],
   ['application/*;q=0.1', true],
   ['*/*;q=0.1, application/json;q=0', false],
   ['application/xml', false],
