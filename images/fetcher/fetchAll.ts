@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { download } from './download.ts';
 import type { FetchItem, FetchSpec } from './fetchSpec.ts';
-import { Sandbox } from './sandbox.ts';
+import { Refusal, Sandbox } from './sandbox.ts';
 import { untar } from './untar.ts';
 import { unzip } from './unzip.ts';
 
@@ -21,7 +22,7 @@ export async function fetchAll(spec: FetchSpec, log: (line: string) => void): Pr
       await download(item, spec, sandbox);
       await verify(item, sandbox);
       if (item.executable) await sandbox.makeExecutable(item.output);
-      if (item.extract) await extract(item, sandbox).catch(explainZlibError);
+      if (item.extract) await extract(item, sandbox).catch(explainDamage);
     } catch (error) {
       throw new Error(`${shown}: ${errorMessage(error)}`, { cause: error });
     }
@@ -50,15 +51,15 @@ async function extract({ output }: FetchItem, sandbox: Sandbox): Promise<void> {
   else if (name.endsWith('.zip')) await unzip(path, sandbox);
 }
 
-/** The messages of zlib, such as "incorrect header check", do not mention the archive. */
-function explainZlibError(error: NodeJS.ErrnoException): never {
-  if (error.code !== 'Z_DATA_ERROR' && error.code !== 'Z_BUF_ERROR') throw error;
+/** The libraries' messages, such as "incorrect header check", do not mention the archive. */
+function explainDamage(error: NodeJS.ErrnoException): never {
+  if (error instanceof Refusal || error.syscall !== undefined) throw error;
   throw new Error(
-    `the archive is damaged, or not in the format that its name says (${error.message}); check the file, or set extract to false`,
+    `the archive is damaged, or cut off, or not in the format that its name says (${error.message}); check the file, or set extract to false`,
   );
 }
 
-function gunzip(path: string): AsyncIterable<Uint8Array> {
+function gunzip(path: string): Readable {
   const source = createReadStream(path);
   const unpacked = createGunzip();
   source.on('error', (error) => unpacked.destroy(error));

@@ -103,18 +103,19 @@ function zip(
   let offset = 0;
   for (const { name, content, mode = 0o100644, stored = false } of entries) {
     const data = stored ? Buffer.from(content) : deflateRawSync(content);
-    const local = Buffer.alloc(30 + name.length);
+    const nameBytes = Buffer.byteLength(name);
+    const local = Buffer.alloc(30 + nameBytes);
     local.writeUInt32LE(0x04034b50, 0);
-    local.writeUInt16LE(name.length, 26);
+    local.writeUInt16LE(nameBytes, 26);
     local.write(name, 30);
-    const entry = Buffer.alloc(46 + name.length);
+    const entry = Buffer.alloc(46 + nameBytes);
     entry.writeUInt32LE(0x02014b50, 0);
     entry.writeUInt8(3, 5);
     entry.writeUInt16LE(stored ? 0 : 8, 10);
     entry.writeUInt32LE(crc32(content), 16);
     entry.writeUInt32LE(data.length, 20);
-    entry.writeUInt32LE(content.length, 24);
-    entry.writeUInt16LE(name.length, 28);
+    entry.writeUInt32LE(Buffer.byteLength(content), 24);
+    entry.writeUInt16LE(nameBytes, 28);
     entry.writeUInt16LE(mode, 40);
     entry.writeUInt32LE(offset, 42);
     entry.write(name, 46);
@@ -277,14 +278,30 @@ describe('unpacking archives', () => {
     expect(await textOf('b.txt')).toBe('packed');
   });
 
-  test('ignores data after the end of an archive', async () => {
-    const rest = Buffer.from('rest');
+  test('ignores the padding after the end of an archive', async () => {
+    const pad = (archive: Buffer): Buffer => Buffer.concat([archive], 10_240);
     files = {
-      '/a.tar': Buffer.concat([tar(tarEntry('a', '0', 'a')), rest]),
-      '/b.zip': Buffer.concat([zip([{ name: 'b', content: 'b' }]), rest]),
+      '/a.tar': pad(tar(tarEntry('a', '0', 'a'))),
+      '/b.tgz': pad(gzipSync(tar(tarEntry('b', '0', 'b')))),
+      '/c.zip': pad(zip([{ name: 'c', content: 'c' }])),
+      '/d.zip': Buffer.concat([zip([{ name: 'd', content: 'd' }]), Buffer.from('rest')]),
     };
-    await fetchItems([item('/a.tar'), item('/b.zip')]);
-    expect([await textOf('a'), await textOf('b')]).toEqual(['a', 'b']);
+    await fetchItems(Object.keys(files).map((path) => item(path)));
+    for (const name of 'abcd') expect(await textOf(name)).toBe(name);
+  });
+
+  test('unpacks the tar format of Unix V7', async () => {
+    await writeFile(join(dir, 'old'), 'old');
+    await exec('tar', ['--format', 'v7', '-cf', join(dir, 'a.tar'), '-C', dir, 'old']);
+    files = { '/a.tar': await readFile(join(dir, 'a.tar')) };
+    await fetchItems([item('/a.tar')]);
+    expect(await textOf('old')).toBe('old');
+  });
+
+  test('reads the names in a zip archive as UTF-8, even if they are not marked', async () => {
+    files = { '/a.zip': zip([{ name: 'café', content: 'x' }]) };
+    await fetchItems([item('/a.zip')]);
+    expect(await textOf('café')).toBe('x');
   });
 
   test('the fetcher program unpacks a large zip entry and prints only its success line', async () => {
@@ -336,7 +353,8 @@ describe('unpacking archives', () => {
     ['a device', tar(tarEntry('dev', '3')), 'neither file'],
     ['an end that is missing', tarEntry('x', '0', 'y'.repeat(600)).subarray(0, 600), 'cut off'],
     ['a file in another format', Buffer.alloc(2048, 'x'), 'the archive is damaged'],
-    ['one flipped bit', tar(tarEntry('y', '0', 'x')).fill('z', 0, 1), 'not a tar archive'],
+    ['other data after its end', Buffer.concat([tar(), Buffer.from('rest')]), 'is damaged'],
+    ['one flipped bit', tar(tarEntry('y', '0', 'x')).fill('z', 0, 1), 'the archive is damaged'],
   ])('tar: rejects %s', async (_name, content, message) => {
     files = { '/a.tar': content };
     await expect(fetchItems([item('/a.tar')])).rejects.toThrow(message);
@@ -349,7 +367,12 @@ describe('unpacking archives', () => {
       'leads out',
     ],
     ['a link', zip([{ name: 'l', content: '/etc', mode: 0o120777 }]), 'links are not unpacked'],
-    ['a truncated archive', zip([{ name: 'a', content: 'x' }]).subarray(20), 'zip archive is'],
+    ['damaged content', zip([{ name: 'a', content: 'x' }]).fill(255, 31, 32), 'is damaged'],
+    [
+      'a truncated archive',
+      zip([{ name: 'a', content: 'x' }]).subarray(20),
+      'the archive is damaged',
+    ],
     ['a file in another format', Buffer.alloc(2048, 'x'), 'not a zip archive'],
   ])('zip: rejects %s', async (_name, content, message) => {
     files = { '/a.zip': content };

@@ -4,6 +4,9 @@ import { join, posix } from 'node:path';
 import { Readable, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 
+/** Something that the fetcher will not write, although it could read it. */
+export class Refusal extends Error {}
+
 /**
  * The folder that receives all fetched files, with a size limit.
  * Guarantees: never writes outside the folder, whether through `..` or a link; never writes more
@@ -27,7 +30,7 @@ export class Sandbox {
       transform: (chunk: Uint8Array, _encoding, done) => {
         this.#leftBytes -= chunk.length;
         if (this.#leftBytes < 0)
-          done(new Error(`more than ${this.#maxBytes} bytes; fetch less, or raise the limit`));
+          done(new Refusal(`more than ${this.#maxBytes} bytes; fetch less, or raise the limit`));
         else done(null, chunk);
       },
     });
@@ -44,7 +47,7 @@ export class Sandbox {
     const path = await this.#place(name);
     const reached = posix.normalize(posix.join(posix.dirname(clean(name)), target));
     if (target.startsWith('/') || reached === '..' || reached.startsWith('../'))
-      throw new Error(`the link '${name}' leads out of the sandbox, to '${target}'`);
+      throw new Refusal(`the link '${name}' leads out of the sandbox, to '${target}'`);
     await rm(path, { force: true });
     await symlink(target, path);
   }
@@ -54,7 +57,7 @@ export class Sandbox {
     const path = await this.#place(name);
     const existing = await this.#place(target);
     if ((await lstat(existing)).isSymbolicLink())
-      throw new Error(`the link '${name}' points to another link, '${target}'`);
+      throw new Refusal(`the link '${name}' points to another link, '${target}'`);
     await rm(path, { force: true });
     await link(existing, path);
   }
@@ -75,7 +78,7 @@ export class Sandbox {
       path = join(path, folder);
       const found = await lstat(path).catch(() => undefined);
       if (found === undefined) await mkdir(path);
-      else if (!found.isDirectory()) throw new Error(`'${name}': '${folder}' is no folder`);
+      else if (!found.isDirectory()) throw new Refusal(`'${name}': '${folder}' is no folder`);
     }
     return join(this.root, relative);
   }
@@ -85,7 +88,7 @@ export class Sandbox {
 function clean(name: string): string {
   const parts = name.split('/').filter((segment) => segment !== '' && segment !== '.');
   if (name.startsWith('/') || parts.includes('..') || name.includes('\u0000'))
-    throw new Error(`'${name}' leads out of the sandbox`);
-  if (parts.length === 0) throw new Error(`'${name}' names no file`);
+    throw new Refusal(`'${name}' leads out of the sandbox`);
+  if (parts.length === 0) throw new Refusal(`'${name}' names no file`);
   return parts.join('/');
 }

@@ -1,120 +1,51 @@
+import { createReadStream, read } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { Readable } from 'node:stream';
-import { createInflateRaw } from 'node:zlib';
-import type { Sandbox } from './sandbox.ts';
+import { type Entry, fromRandomAccessReaderPromise, RandomAccessReader, type ZipFile } from 'yauzl';
+import { Refusal, type Sandbox } from './sandbox.ts';
 
-/**
- * Unpacks zip archives with stored or deflated entries.
- * Source: PKWARE `APPNOTE.TXT` 6.3, sections 4.3.7, 4.3.12, 4.3.16.
- * Why not `yauzl`: it rejects archives with trailing data, although other programs accept them.
- * With a workaround it would save 40 lines, but add 49 kB and three packages. It is no faster.
- */
-
-const END_SIGNATURE = 0x06054b50;
-const ENTRY_SIGNATURE = 0x02014b50;
-const LOCAL_SIGNATURE = 0x04034b50;
-const END_BYTES = 22;
-const MAX_COMMENT = 65_535;
-const MAX_DIRECTORY = 64 * 1_048_576;
-const CHUNK = 65_536;
-const ZIP64 = 0xffffffff;
-
-interface Entry {
-  readonly name: string;
-  readonly method: number;
-  readonly flags: number;
-  readonly storedBytes: number;
-  readonly offset: number;
-  readonly mode: number;
-}
+/** The last record of an archive. Source: PKWARE `APPNOTE.TXT` 6.3, section 4.3.16. */
+const END = { signature: 'PK\u0005\u0006', bytes: 22, maxCommentBytes: 65_535 } as const;
+const MADE_ON_UNIX = 3;
 
 export async function unzip(path: string, sandbox: Sandbox): Promise<void> {
-  const file = await open(path, 'r');
+  const file = await open(path);
   try {
-    for (const entry of await entriesOf(file)) {
-      if (entry.name.endsWith('/')) await sandbox.makeFolder(entry.name);
-      else await sandbox.writeFile(entry.name, contentOf(file, entry), entry.mode);
-    }
+    const size = await unpaddedSize(file);
+    // yauzl would read names as code page 437 unless they are marked as UTF-8, which many are not.
+    const zip = await fromRandomAccessReaderPromise(readerOf(file), size, { decodeStrings: false });
+    for await (const entry of zip.eachEntry()) await unpack(zip, entry, sandbox);
   } finally {
     await file.close();
   }
 }
 
-async function entriesOf(file: FileHandle): Promise<readonly Entry[]> {
+async function unpack(zip: ZipFile, entry: Entry, sandbox: Sandbox): Promise<void> {
+  const name = entry.fileNameRaw.toString();
+  const unixMode = entry.versionMadeBy >> 8 === MADE_ON_UNIX && entry.externalFileAttributes >>> 16;
+  const mode = unixMode || 0o644;
+  if ((mode & 0o170000) === 0o120000) throw new Refusal(`'${name}': links are not unpacked`);
+  if (name.endsWith('/')) await sandbox.makeFolder(name);
+  else if (entry.canDecodeFileData())
+    await sandbox.writeFile(name, await zip.openReadStreamPromise(entry), mode & 0o755);
+  else throw new Refusal(`'${name}' is encrypted, or compressed with a method other than deflate`);
+}
+
+/** bsdtar pads a zip archive that it writes to a pipe, and yauzl refuses data after the end. */
+async function unpaddedSize(file: FileHandle): Promise<number> {
   const { size } = await file.stat();
-  const tail = await read(
-    file,
-    Math.max(0, size - END_BYTES - MAX_COMMENT),
-    Math.min(size, END_BYTES + MAX_COMMENT),
-  );
-  let end = tail.length - END_BYTES;
-  while (end >= 0 && tail.readUInt32LE(end) !== END_SIGNATURE) end -= 1;
-  if (end < 0) throw new Error('the file is not a zip archive');
-  const directoryBytes = tail.readUInt32LE(end + 12);
-  const start = tail.readUInt32LE(end + 16);
-  if (start === ZIP64 || directoryBytes > MAX_DIRECTORY)
-    throw new Error('zip archives of more than 4 GiB are not supported');
-  const directory = await read(file, start, directoryBytes);
-  const entries: Entry[] = [];
-  for (let at = 0; at < directory.length; ) {
-    if (at + 46 > directory.length || directory.readUInt32LE(at) !== ENTRY_SIGNATURE)
-      throw new Error('the zip archive is damaged');
-    const nameBytes = directory.readUInt16LE(at + 28);
-    entries.push(entryAt(directory, at, nameBytes));
-    at += 46 + nameBytes + directory.readUInt16LE(at + 30) + directory.readUInt16LE(at + 32);
-  }
-  return entries;
+  const position = Math.max(0, size - END.bytes - END.maxCommentBytes);
+  const { buffer: tail } = await file.read(Buffer.alloc(size - position), { position });
+  const at = tail.subarray(0, END.signature.length - END.bytes).lastIndexOf(END.signature);
+  if (at === -1) throw new Error('not a zip archive');
+  const commentBytes = tail.readUInt16LE(at + END.bytes - 2);
+  return position + at + END.bytes + commentBytes;
 }
 
-function entryAt(directory: Buffer, at: number, nameBytes: number): Entry {
-  const name = directory.toString('utf8', at + 46, at + 46 + nameBytes);
-  const madeOnUnix = directory.readUInt8(at + 5) === 3;
-  const unixMode = madeOnUnix ? directory.readUInt16LE(at + 40) : 0;
-  if ((unixMode & 0o170000) === 0o120000) throw new Error(`'${name}': links are not unpacked`);
-  return {
-    name,
-    flags: directory.readUInt16LE(at + 8),
-    method: directory.readUInt16LE(at + 10),
-    storedBytes: directory.readUInt32LE(at + 20),
-    offset: directory.readUInt32LE(at + 42),
-    mode: unixMode === 0 ? 0o644 : unixMode & 0o755,
-  };
-}
-
-async function* contentOf(file: FileHandle, entry: Entry): AsyncGenerator<Uint8Array> {
-  const { name, flags, method, storedBytes, offset } = entry;
-  if ((flags & 1) === 1) throw new Error(`'${name}' is encrypted`);
-  if (method !== 0 && method !== 8)
-    throw new Error(`'${name}' uses an unsupported compression method (${method})`);
-  const local = await read(file, offset, 30);
-  if (local.readUInt32LE(0) !== LOCAL_SIGNATURE) throw new Error('the zip archive is damaged');
-  const start = offset + 30 + local.readUInt16LE(26) + local.readUInt16LE(28);
-  const stored = piecesOf(file, start, storedBytes);
-  if (method === 0) {
-    yield* stored;
-    return;
-  }
-  const source = Readable.from(stored);
-  const unpacked = createInflateRaw();
-  source.on('error', (error) => unpacked.destroy(error));
-  yield* source.pipe(unpacked) as AsyncIterable<Uint8Array>;
-}
-
-async function* piecesOf(
-  file: FileHandle,
-  start: number,
-  length: number,
-): AsyncGenerator<Uint8Array> {
-  for (let done = 0; done < length; ) {
-    const piece = await read(file, start + done, Math.min(CHUNK, length - done));
-    done += piece.length;
-    yield piece;
-  }
-}
-
-async function read(file: FileHandle, position: number, length: number): Promise<Buffer> {
-  const bytes = Buffer.alloc(length);
-  const { bytesRead } = await file.read(bytes, 0, length, position);
-  if (bytesRead !== length) throw new Error('the zip archive is cut off');
-  return bytes;
+/** yauzl takes a size only together with a reader. Its streams must leave the file open. */
+function readerOf({ fd }: FileHandle): RandomAccessReader {
+  const fs = { read, close: (_fd: number, done: () => void) => done() };
+  return new (class extends RandomAccessReader {
+    override _readStreamForRange = (start: number, end: number) =>
+      createReadStream('', { fd, fs, start, end: end - 1 });
+  })();
 }
