@@ -64,7 +64,7 @@ const PURE = [
 /** Implementations of ports. Only a `main.ts` and the operator's commands construct them. */
 const ADAPTERS = [
   '^common/kube/',
-  '^common/system/(system[A-Z]\\w*|httpWebhook|logger|tunnel)\\.ts$',
+  '^common/system/(system[A-Z]\\w*|httpWebhook|logger|requestOnce|tunnel)\\.ts$',
   '^operator/src/journal/store/(?!journalPlace)',
   '^operator/src/views/metrics\\.ts$',
 ].join('|');

@@ -1,17 +1,25 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
+import {
+  type AddressInfo,
+  createServer as createTcpServer,
+  type Server,
+  type Socket,
+} from 'node:net';
 import { json, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { inspect } from 'node:util';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { type HttpRequestOptions, httpRequest } from './httpRequest.ts';
 
 const RAW: Readonly<Record<string, string>> = {
   '/short': 'HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nabc',
   '/short-chunks': 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\nabc\r\n',
+  '/short-last':
+    'HTTP/1.1 200 OK\r\nconnection: close\r\ntransfer-encoding: chunked\r\n\r\n1\r\na\r\n',
   '/until-close': 'HTTP/1.0 200 OK\r\n\r\nabc',
   '/nothing': '',
 };
@@ -68,10 +76,11 @@ async function trusting<T>(call: () => Promise<T>): Promise<T> {
   return await call().finally(() => setDefaultCACertificates(trusted));
 }
 
-test('sends the headers and the login of the URL', async () => {
-  expect(
-    await seen(`http://ana:p%40@${hostOf(plain)}/a?b#c`, { headers: { Accept: 'text/plain' } }),
-  ).toMatchObject({ url: '/a?b', accept: 'text/plain', authorization: `Basic ${btoa('ana:p@')}` });
+test('sends the login of the URL', async () => {
+  expect(await seen(`http://ana:p%40@${hostOf(plain)}/a?b#c`)).toMatchObject({
+    url: '/a?b',
+    authorization: `Basic ${btoa('ana:p@')}`,
+  });
 });
 
 test('follows redirects only on request, and up to the bound', async () => {
@@ -84,9 +93,10 @@ test('follows redirects only on request, and up to the bound', async () => {
 });
 
 test('sends a login on to the same origin only', async () => {
-  const options = { maxRedirects: 1, headers: { Authorization: 'Bearer t' } };
-  expect(await seen('/?to=/a', options)).toHaveProperty('authorization');
-  const away = await trusting(() => seen(`/?to=https://${hostOf(secure)}/a`, options));
+  const redirect = (to: string) =>
+    seen(`http://ana:pw@${hostOf(plain)}/?to=${to}`, { maxRedirects: 1 });
+  expect(await redirect('/a')).toHaveProperty('authorization');
+  const away = await trusting(() => redirect(`https://${hostOf(secure)}/a`));
   expect(away).not.toHaveProperty('authorization');
 });
 
@@ -118,14 +128,17 @@ test('reads a body that ends with the connection', async () => {
   expect(await read('/until-close')).toBe('abc');
 });
 
-test.each(['/short', '/short-chunks', '/nothing'])('fails on the reply %s', async (path) => {
-  await expect(read(path)).rejects.toThrow(/before the end of its reply|hang up/);
-});
+test.each(['/short', '/short-chunks', '/short-last', '/nothing'])(
+  'fails on the reply %s',
+  async (path) => {
+    await expect(read(path)).rejects.toThrow(/is cut off|other side closed/);
+  },
+);
 
 test('a body that was cut off before anybody read it still fails', async () => {
   const { body } = await get('/short');
   await sleep(50);
-  await expect(text(body)).rejects.toThrow('before the end of its reply');
+  await expect(text(body)).rejects.toThrow('is cut off');
 });
 
 test.each(['/silent', '/stalls'])('gives up on %s after the silence', async (path) => {
@@ -135,6 +148,37 @@ test.each(['/silent', '/stalls'])('gives up on %s after the silence', async (pat
 test.each(['/silent', '/stalls', 'https://silent.test'])('the signal aborts %s', async (url) => {
   const options = { signal: AbortSignal.timeout(50), env: { https_proxy: hostOf(plain) } };
   await expect(read(url, options)).rejects.toMatchObject({ name: 'TimeoutError' });
+});
+
+test.each(['http', 'socks5'])('an abort hangs up on a stalled %s proxy', async (scheme) => {
+  const stalled = createTcpServer();
+  await listen(stalled);
+  const stop = new AbortController();
+  const env = { https_proxy: `${scheme}://${hostOf(stalled)}` };
+  const outcome = get('https://files.test', { env, signal: stop.signal }).catch(String);
+  const [socket] = (await once(stalled, 'connection')) as [Socket];
+  await once(socket, 'data');
+  stop.abort(new Error('stopped'));
+  expect(await outcome).toContain('stopped');
+  await once(stalled.close(), 'close');
+});
+
+test('gives up on a stalled proxy', async () => {
+  const options = { signal: new AbortController().signal, env: { https_proxy: hostOf(plain) } };
+  const soon = AbortSignal.timeout(50);
+  const timeout = jest.spyOn(AbortSignal, 'timeout').mockReturnValue(soon);
+  const outcome = get('https://silent.test', options).finally(() => timeout.mockRestore());
+  await expect(outcome).rejects.toThrow(/through the proxy .*: no reply within 10000 ms/);
+});
+
+test('an error holds no password of the proxy', async () => {
+  const refusing = createTcpServer((socket) => socket.resume().end(Uint8Array.of(5, 255)));
+  await listen(refusing);
+  const env = { https_proxy: `socks5://ana:hunter2@${hostOf(refusing)}` };
+  const error = await get('https://files.test', { env }).catch((thrown: unknown) => thrown);
+  refusing.close();
+  expect(String(error)).toContain('files.test through the proxy 127.0.0.1');
+  expect(inspect(error, { depth: null })).not.toContain('hunter2');
 });
 
 test('an abort does not pass for the end of an unread body', async () => {

@@ -1,15 +1,16 @@
-import { once } from 'node:events';
-import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
-import type { Socket } from 'node:net';
-import type { Readable } from 'node:stream';
+import { addAbortListener } from 'node:events';
+import { PassThrough, type Readable } from 'node:stream';
+import { type Dispatcher, errors, interceptors } from 'undici';
 import { type Environment, proxyFor } from '../system/proxyFor.ts';
-import { forwards, openSocket, openTunnel, proxyAuthorization } from '../system/tunnel.ts';
+import { requestOnce } from '../system/requestOnce.ts';
+import { loginHeader } from '../system/tunnel.ts';
 import { reasonOf } from './reasons.ts';
 
 export interface HttpRequestOptions {
   /** Aborts the request with the signal's reason, also while the body is being read. */
   readonly signal: AbortSignal;
-  readonly headers?: Readonly<Record<string, string>>;
+  /** Asks for gzip, and undoes the `Content-Encoding`. Without it, the body is as it was sent. */
+  readonly decompress?: boolean;
   /** Holds `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, in either case. Without it, no proxy. */
   readonly env?: Environment;
   /** Follows this many redirects, and throws at the next. Without it, a redirect is the reply. */
@@ -21,22 +22,14 @@ export interface HttpRequestOptions {
 }
 
 export interface HttpReply {
-  /** The URL that answered, after redirects. */
-  readonly url: URL;
   readonly status: number;
   readonly statusText: string;
-  readonly headers: IncomingHttpHeaders;
-  /**
-   * The bytes as sent: no `Content-Encoding` is requested or decoded. Fails if they are cut off.
-   * Read it to the end or destroy it; either closes the connection.
-   */
+  readonly headers: Dispatcher.ResponseData['headers'];
+  /** Fails if it is cut off. Read it to the end or destroy it; either closes the connection. */
   readonly body: Readable;
 }
 
-const CONNECT_MS = 10_000;
 const SILENCE_MS = 300_000;
-/** Headers that are not sent on after a redirect to another origin. */
-const PRIVATE_HEADER = /^(authorization|cookie|host)$/i;
 
 /**
  * Sends a GET over a connection of its own, and resolves when the headers arrive, whatever the
@@ -54,111 +47,59 @@ export async function httpRequest(
 ): Promise<HttpReply> {
   const { maxRedirects, checkUrl } = options;
   let url = new URL(target);
-  let headers = options.headers ?? {};
   for (let redirects = 0; ; redirects += 1) {
     if (url.protocol !== 'http:' && url.protocol !== 'https:') {
       const how = redirects === 0 ? 'the URL starts with' : 'redirected to';
       throw new Error(`${how} '${url.protocol}', which is not a supported protocol`);
     }
     checkUrl?.(url);
-    const reply = await send(url, { ...options, headers });
+    const reply = await send(url, options);
     const { location } = reply.headers;
-    const isRedirect = reply.status >= 300 && reply.status < 400 && location !== undefined;
+    const isRedirect = reply.status >= 300 && reply.status < 400 && typeof location === 'string';
     if (!isRedirect || maxRedirects === undefined) return reply;
     // The body of a redirect may never end.
     reply.body.destroy();
     if (redirects >= maxRedirects) throw new Error(`more than ${maxRedirects} redirections`);
     const next = URL.parse(location, url.href);
     if (next === null) throw new Error(`${url.host} redirected to an invalid URL`);
-    if (next.origin !== url.origin) headers = withoutPrivate(headers);
     url = next;
   }
 }
 
-const withoutPrivate = (headers: Readonly<Record<string, string>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => !PRIVATE_HEADER.test(name)));
-
 async function send(url: URL, options: HttpRequestOptions): Promise<HttpReply> {
-  const { signal, env = {} } = options;
+  const { signal, env = {}, decompress = false, silenceMs = SILENCE_MS } = options;
   signal.throwIfAborted();
   const proxy = proxyFor(url, undefined, env);
-  const isForwarded = proxy !== undefined && forwards({ server: url, proxy });
-  const proxyLogin = isForwarded ? proxyAuthorization(proxy) : undefined;
-  const path = `${isForwarded ? url.origin : ''}${url.pathname}${url.search}`;
-  const headers = {
-    host: url.host,
-    'user-agent': 'mezzo',
-    accept: '*/*',
-    'accept-encoding': 'identity',
-    ...(proxyLogin !== undefined && { 'proxy-authorization': proxyLogin }),
-    ...options.headers,
+  const source = proxy === undefined ? url.host : `${url.host} through the proxy ${proxy.host}`;
+  const explain = (fault: string, cause: unknown): Error => {
+    if (signal.aborted) return signal.reason as Error;
+    if (cause instanceof errors.HeadersTimeoutError || cause instanceof errors.BodyTimeoutError)
+      return new Error(`no data from ${source} for ${silenceMs} ms`);
+    return new Error(`${fault}: ${reasonOf(cause)}`, { cause });
   };
-  const socket = await connect(url, proxy, signal);
-  try {
-    const body = await exchange(socket, url, { ...options, path, headers });
-    const { statusCode: status = 0, statusMessage: statusText = '' } = body;
-    return { url, status, statusText, headers: body.headers, body };
-  } catch (error) {
-    socket.destroy();
-    throw error;
-  }
-}
-
-async function connect(server: URL, proxy: URL | undefined, signal: AbortSignal): Promise<Socket> {
-  if (proxy !== undefined && !forwards({ server, proxy }))
-    return await openTunnel({ server, proxy }, {}, signal);
-  const peer = proxy ?? server;
-  const timeout = AbortSignal.timeout(CONNECT_MS);
-  const socket = openSocket(peer);
-  try {
-    const event = peer.protocol === 'https:' ? 'secureConnect' : 'connect';
-    await once(socket, event, { signal: AbortSignal.any([signal, timeout]) });
-    return socket;
-  } catch (cause) {
-    socket.destroy();
-    signal.throwIfAborted();
-    const route = proxy === undefined ? '' : ` through the proxy ${proxy.host}`;
-    const reason = timeout.aborted ? `no connection within ${CONNECT_MS} ms` : reasonOf(cause);
-    throw new Error(`cannot reach ${server.host}${route}: ${reason}`, { cause });
-  }
-}
-
-function exchange(
-  socket: Socket,
-  url: URL,
-  { signal, path, headers, silenceMs = SILENCE_MS }: HttpRequestOptions & { readonly path: string },
-): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    signal.throwIfAborted();
-    // The socket does the TLS, so `node:http` serves both protocols.
-    const call = request(url, { protocol: 'http:', path, headers, createConnection: () => socket });
-    let body: IncomingMessage | undefined;
-    // Destroying the request would discard unread data, and could end the body without an error.
-    const fail = (error: Error): void =>
-      void (body === undefined ? reject(error) : body.destroy(error));
-    const abort = (): void => fail(signal.reason as Error);
-    const failIfIncomplete = (message: string, cause?: Error): void => {
-      if (body?.complete !== true) fail(new Error(message, { cause }));
-    };
-    signal.addEventListener('abort', abort);
-    socket.setTimeout(silenceMs, () =>
-      failIfIncomplete(`no data from ${url.host} for ${silenceMs} ms`),
-    );
-    call.on('error', (error) =>
-      failIfIncomplete(`the connection to ${url.host} failed: ${error.message}`, error),
-    );
-    // Comes before Node's own error for a body that is cut off, which says only "aborted".
-    socket.prependOnceListener('close', () => {
-      failIfIncomplete(`${url.host} closed the connection before the end of its reply`);
-      if (body === undefined) signal.removeEventListener('abort', abort);
-    });
-    call.once('response', (response) => {
-      body = response.once('close', () => {
-        signal.removeEventListener('abort', abort);
-        socket.destroy();
-      });
-      resolve(body);
-    });
-    call.end();
+  const reply = await requestOnce(url, {
+    method: 'GET',
+    headers: {
+      'accept-encoding': decompress ? 'gzip' : 'identity',
+      ...loginHeader('authorization', url),
+    },
+    interceptors: decompress ? [interceptors.decompress()] : [],
+    headersTimeout: silenceMs,
+    bodyTimeout: silenceMs,
+    signal,
+    proxy,
+  }).catch((cause: unknown) => {
+    throw explain(`cannot reach ${source}`, cause);
   });
+  // The caller reads a second stream, whose errors name the server. They wait for its first read.
+  const body = new PassThrough().on('error', () => undefined);
+  const fail = (cause: unknown): void =>
+    void body.destroy(explain(`the reply of ${source} is cut off or damaged`, cause));
+  const failOnAbort = addAbortListener(signal, fail);
+  reply.body.on('error', fail).pipe(body);
+  body.once('close', () => {
+    failOnAbort[Symbol.dispose]();
+    reply.body.destroy();
+  });
+  return { status: reply.statusCode, statusText: reply.statusText, headers: reply.headers, body };
 }

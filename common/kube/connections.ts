@@ -1,5 +1,5 @@
-import { Agent, type buildConnector, type Dispatcher } from 'undici';
-import { openTunnel, type ProxyRoute } from '../system/tunnel.ts';
+import { Agent, type Dispatcher } from 'undici';
+import { type ProxyRoute, tunnelConnector } from '../system/tunnel.ts';
 import type { TlsMaterial } from './kubeConfig.ts';
 
 /** Each purpose has its own connections, so that no call waits behind a burst of another kind. */
@@ -51,14 +51,6 @@ export class Connections {
   }
 }
 
-const throughProxy =
-  (route: ProxyRoute, tls: TlsMaterial): buildConnector.connector =>
-  (_target, onConnected) =>
-    void openTunnel(route, tls).then(
-      (socket) => onConnected(null, socket),
-      (error: unknown) => onConnected(error as Error, null),
-    );
-
 function createAgent(
   tls: TlsMaterial,
   route: ProxyRoute | undefined,
@@ -72,7 +64,7 @@ function createAgent(
     keepAliveTimeout: KEEP_ALIVE_MS,
     connections: connections ?? null,
     connect: route
-      ? throughProxy(route, tls)
+      ? tunnelConnector(route, tls)
       : { ...tls, timeout: CONNECT_TIMEOUT_MS, keepAlive: true, keepAliveInitialDelay: 30_000 },
   });
 }

@@ -1,8 +1,8 @@
-import { buildConnector, Client, type Dispatcher } from 'undici';
+import type { Dispatcher } from 'undici';
 import { errorMessage } from '../model/errorMessage.ts';
 import type { Webhook, WebhookAnswer } from '../ports/webhook.ts';
-import { addressOf, proxyFor } from './proxyFor.ts';
-import { forwards, openTunnel, type ProxyRoute, proxyAuthorization } from './tunnel.ts';
+import { proxyFor } from './proxyFor.ts';
+import { requestOnce } from './requestOnce.ts';
 
 /** Maximum length of a response. Longer responses are truncated. */
 const MAX_CHARS = 65_536;
@@ -16,26 +16,19 @@ export function createHttpWebhook(env = process.env): Webhook {
     async post(url, body, { signal, authorization }) {
       const server = new URL(url);
       const proxy = proxyOf(server, env);
-      const isForwarded = proxy !== undefined && forwards({ server, proxy });
-      const client = new Client(server.origin, {
-        allowH2: false,
-        ...(proxy && { connect: connectorFor({ server, proxy }) }),
-      });
-      const headers = {
-        'content-type': 'application/json',
-        'user-agent': 'mezzo',
-        accept: '*/*',
-        authorization,
-        'proxy-authorization': isForwarded ? proxyAuthorization(proxy) : undefined,
-      };
-      const path = `${isForwarded ? server.origin : ''}${server.pathname}${server.search}`;
-      return await client
-        .request({ method: 'POST', path, headers, body: JSON.stringify(body), signal })
+      const headers = { 'content-type': 'application/json', authorization };
+      const request = {
+        method: 'POST',
+        headers,
+        body: JSON.stringify(body),
+        signal,
+        proxy,
+      } as const;
+      return await requestOnce(server, request)
         .then(readAnswer)
         .catch((error: unknown) => {
           throw proxy === undefined ? error : viaProxy(error, 'NO_TUNNEL');
-        })
-        .finally(() => void client.destroy());
+        });
     },
   };
 }
@@ -52,20 +45,6 @@ export function proxyOf(server: URL, env: NodeJS.ProcessEnv): URL | undefined {
     throw viaProxy(error, 'INVALID_PROXY_URL');
   }
 }
-
-const connectorFor =
-  (route: ProxyRoute): buildConnector.connector =>
-  (_target, onConnected) => {
-    const { host, protocol, port } = route.proxy;
-    const hostname = addressOf(route.proxy).host;
-    if (forwards(route))
-      buildConnector({ allowH2: false })({ host, hostname, protocol, port }, onConnected);
-    else
-      void openTunnel(route, {}).then(
-        (socket) => onConnected(null, socket),
-        (error: unknown) => onConnected(error as Error, null),
-      );
-  };
 
 /** A status may show only the code of an error, so the code names the proxy. */
 function viaProxy(error: unknown, fallback: string): Error {

@@ -1,8 +1,11 @@
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
+import { SocksClient } from 'socks';
+import type { buildConnector } from 'undici';
 import { errorMessage } from '../model/errorMessage.ts';
-import { type Address, addressOf } from './proxyFor.ts';
+import { addressOf } from './proxyFor.ts';
 
 /** A server, and the proxy through which it is reached. */
 export interface ProxyRoute {
@@ -10,35 +13,16 @@ export interface ProxyRoute {
   readonly proxy: URL;
 }
 
-/** A connection to a proxy during the handshake. */
-interface Handshake {
-  readonly write: (data: string | Uint8Array) => void;
-  readonly read: (bytes: number) => Promise<Buffer>;
-}
-
 const TIMEOUT_MS = 10_000;
 const KEEP_ALIVE_MS = 30_000;
-const MAX_HEAD_BYTES = 16_384;
-
-/** Most HTTP proxies allow tunnels only to port 443, so they get a plain request to forward. */
-export const forwards = ({ server, proxy }: ProxyRoute): boolean =>
-  server.protocol === 'http:' && proxy.protocol.startsWith('http');
-
-/** Starts a direct connection to a server or a proxy, with TLS if its URL is `https:`. */
-export function openSocket(url: URL): Socket {
-  const socket =
-    url.protocol === 'https:'
-      ? connectTls(withServerName(addressOf(url)))
-      : connect(addressOf(url));
-  return socket
-    .setNoDelay()
-    .setKeepAlive(true, KEEP_ALIVE_MS)
-    .on('error', () => undefined);
-}
 
 /**
  * Connects to the server through an HTTP, HTTPS or SOCKS5 proxy. TLS ends at the server.
- * Returns a socket, which serves both undici and WebSockets; proxy agents serve only one of them.
+ * Returns a socket, which serves both undici and WebSockets.
+ *
+ * Why not undici's `ProxyAgent` (8.12): through SOCKS it ignores the bound on connections, and it
+ * gives TLS an IP address as the server's name. Node 26 refuses such a name, and under Node 24 an
+ * IPv6 address then fails to match the server's certificate.
  */
 export async function openTunnel(
   { server, proxy }: ProxyRoute,
@@ -47,115 +31,74 @@ export async function openTunnel(
 ): Promise<Socket> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const signal = cancel === undefined ? timeout : AbortSignal.any([timeout, cancel]);
-  const socket = openSocket(proxy);
+  const socket = proxy.protocol === 'https:' ? startTls(proxy) : connect(addressOf(proxy));
+  socket.on('error', () => undefined);
+  const closeOnAbort = addAbortListener(signal, () => socket.destroy());
   try {
-    const handshake: Handshake = {
-      write: (data) => void socket.write(data),
-      read: (bytes) => readBytes(socket, bytes, signal),
-    };
-    const request = proxy.protocol.startsWith('socks') ? requestSocks : requestConnect;
-    await request(handshake, { server, proxy });
+    await once(socket.setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS), 'connect', { signal });
+    const handshake = proxy.protocol.startsWith('socks') ? requestSocks : requestConnect;
+    await handshake(socket, { server, proxy });
     if (server.protocol !== 'https:') return socket;
-    const secure = connectTls({ ...withServerName(addressOf(server)), ...tls, socket });
-    await once(
-      secure.on('error', () => undefined),
-      'secureConnect',
-      { signal },
-    );
+    const secure = startTls(server, { ...tls, socket }).on('error', () => undefined);
+    await once(secure, 'secureConnect', { signal });
     return secure;
-  } catch (cause) {
+  } catch (error) {
     socket.destroy();
     cancel?.throwIfAborted();
-    const reason = timeout.aborted ? `no reply within ${TIMEOUT_MS} ms` : errorMessage(cause);
-    throw new Error(`cannot reach ${server.host} through the proxy ${proxy.host}: ${reason}`, {
-      cause,
-    });
+    const cause = timeout.aborted ? new Error(`no reply within ${TIMEOUT_MS} ms`) : error;
+    throw unreachable({ server, proxy }, cause);
+  } finally {
+    closeOnAbort[Symbol.dispose]();
   }
 }
 
-const withServerName = (address: Address) => ({
-  ...address,
-  ...(isIP(address.host) === 0 && { servername: address.host }),
-});
+/** `openTunnel` as the option `connect` of undici. */
+export const tunnelConnector =
+  (...tunnel: Parameters<typeof openTunnel>): buildConnector.connector =>
+  (_target, onConnected) =>
+    void openTunnel(...tunnel).then(
+      (socket) => onConnected(null, socket),
+      (error: unknown) => onConnected(error as Error, null),
+    );
 
-/** Reads exactly this many bytes, so that no byte of the tunnel is consumed. */
-async function readBytes(socket: Socket, count: number, signal: AbortSignal): Promise<Buffer> {
-  const bytes: Buffer[] = [];
-  while (bytes.length < count) {
-    const byte = socket.read(1) as Buffer | null;
-    if (byte !== null) bytes.push(byte);
-    else if (socket.destroyed) throw socket.errored ?? new Error('it closed the connection');
-    else {
-      const done = new AbortController();
-      const options = { signal: AbortSignal.any([signal, done.signal]) };
-      const events = ['readable', 'close'].map((name) => once(socket, name, options));
-      await Promise.race(events).finally(() => done.abort());
-    }
-  }
-  return Buffer.concat(bytes);
+/** Returns the header `name` for basic authentication, if the URL has a login. */
+export function loginHeader(name: string, { username, password }: URL): Record<string, string> {
+  if (username === '' && password === '') return {};
+  const login = Buffer.from(decodeURIComponent(`${username}:${password}`));
+  return { [name]: `Basic ${login.toString('base64')}` };
 }
 
-const loginOf = ({ username, password }: URL): readonly string[] =>
-  [username, password].map(decodeURIComponent);
-
-/** Returns the value of the header `Proxy-Authorization`, if the proxy's URL has a login. */
-export const proxyAuthorization = (proxy: URL): string | undefined =>
-  proxy.username === ''
-    ? undefined
-    : `Basic ${Buffer.from(loginOf(proxy).join(':')).toString('base64')}`;
-
-/** Source: RFC 9110, CONNECT. */
-async function requestConnect(
-  { write, read }: Handshake,
-  { server, proxy }: ProxyRoute,
-): Promise<void> {
-  const target = `${server.hostname}:${addressOf(server).port}`;
-  const login = proxyAuthorization(proxy);
-  const authorization = login === undefined ? '' : `Proxy-Authorization: ${login}\r\n`;
-  write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\n${authorization}\r\n`);
-  let head = '';
-  while (!head.endsWith('\r\n\r\n')) {
-    if (head.length >= MAX_HEAD_BYTES) throw new Error('its reply is too long');
-    head += (await read(1)).toString('latin1');
-  }
-  const status = /^HTTP\/1\.[01] (\d{3}[ -~]{0,80})/.exec(head)?.[1] ?? 'without HTTP';
-  if (!status.startsWith('2')) throw new Error(`it answered ${status}`);
+function unreachable({ server, proxy }: ProxyRoute, cause: unknown): Error {
+  const route = `${server.host} through the proxy ${proxy.host}`;
+  return new Error(`cannot reach ${route}: ${errorMessage(cause)}`, { cause });
 }
 
-const SOCKS = {
-  version: 5,
-  noLogin: 0,
-  login: 2,
-  loginVersion: 1,
-  connect: 1,
-  ipv4: 1,
-  name: 3,
-  ok: 0,
-} as const;
-const withLength = (text: string): readonly number[] => [
-  Buffer.byteLength(text),
-  ...Buffer.from(text),
-];
+function startTls(url: URL, options: ConnectionOptions = {}): Socket {
+  const { host, port } = addressOf(url);
+  return connectTls({ host, port, ...(isIP(host) === 0 && { servername: host }), ...options });
+}
 
-/** The proxy resolves the server's name. Source: RFC 1928 and RFC 1929. */
-async function requestSocks(
-  { write, read }: Handshake,
-  { server, proxy }: ProxyRoute,
-): Promise<void> {
-  const methods = proxy.username === '' ? [SOCKS.noLogin] : [SOCKS.noLogin, SOCKS.login];
-  write(Uint8Array.of(SOCKS.version, methods.length, ...methods));
-  const [version, method] = await read(2);
-  if (version !== SOCKS.version) throw new Error('it is not a SOCKS5 proxy');
-  if (method === SOCKS.login) {
-    write(Uint8Array.of(SOCKS.loginVersion, ...loginOf(proxy).flatMap(withLength)));
-    if ((await read(2))[1] !== SOCKS.ok) throw new Error('it refused the user name or password');
-  } else if (method !== SOCKS.noLogin) throw new Error('it requires a login');
-  const { host, port } = addressOf(server);
-  const target = [SOCKS.name, ...withLength(host), port >> 8, port & 0xff];
-  write(Uint8Array.of(SOCKS.version, SOCKS.connect, 0, ...target));
-  const [, reply, , type] = await read(4);
-  if (reply !== SOCKS.ok) throw new Error(`it answered with SOCKS error ${reply}`);
-  // Skip the address and the port that the proxy has bound.
-  if (type === SOCKS.name) await read((await read(1)).readUInt8() + 2);
-  else await read((type === SOCKS.ipv4 ? 4 : 16) + 2);
+async function requestConnect(socket: Socket, { server, proxy }: ProxyRoute): Promise<void> {
+  const path = `${server.hostname}:${addressOf(server).port}`;
+  const headers = { host: path, ...loginHeader('proxy-authorization', proxy) };
+  const call = request({ method: 'CONNECT', path, headers, createConnection: () => socket });
+  // Node would ask the proxy to close the connection.
+  call.removeHeader('connection');
+  const [{ statusCode = 0 }] = (await once(call.end(), 'connect')) as [IncomingMessage];
+  if (statusCode < 200 || statusCode >= 300) throw new Error(`it answered ${statusCode}`);
+}
+
+/** The proxy resolves the server's name. */
+async function requestSocks(socket: Socket, { server, proxy }: ProxyRoute): Promise<void> {
+  const userId = decodeURIComponent(proxy.username);
+  const password = decodeURIComponent(proxy.password);
+  await SocksClient.createConnection({
+    command: 'connect',
+    proxy: { type: 5, ...addressOf(proxy), userId, password },
+    destination: addressOf(server),
+    existing_socket: socket,
+  }).catch((error: unknown) => {
+    // The library's error holds the password, so it must not become the cause.
+    throw new Error(errorMessage(error));
+  });
 }

@@ -1,6 +1,5 @@
 import { httpRequest } from '../../common/http/httpRequest.ts';
 import type { Environment } from '../../common/system/proxyFor.ts';
-import { decodeContent } from './decodeContent.ts';
 import type { FetchItem, FetchSpec } from './fetchSpec.ts';
 import type { Sandbox } from './sandbox.ts';
 
@@ -10,16 +9,16 @@ const TIMEOUT_MS = 30 * 60_000;
 
 /** Stores one file in the sandbox. Checks the host before each connection, also of a redirect. */
 export async function download(item: FetchItem, spec: FetchSpec, sandbox: Sandbox): Promise<void> {
-  const { status, statusText, headers, body } = await httpRequest(item.url, {
+  const { status, statusText, body } = await httpRequest(item.url, {
     signal: AbortSignal.timeout(TIMEOUT_MS),
-    headers: { 'accept-encoding': 'gzip, deflate' },
+    decompress: true,
     env: proxyEnvironment(process.env),
     maxRedirects: MAX_REDIRECTIONS,
     checkUrl: (url) => checkUrl(url, spec.allowedHosts),
   });
   try {
     if (status < 200 || status >= 300) throw new Error(`answered ${status} ${statusText}`);
-    await sandbox.writeFile(item.output, decodeContent(body, headers['content-encoding']), 0o644);
+    await sandbox.writeFile(item.output, body, 0o644);
   } finally {
     body.destroy();
   }

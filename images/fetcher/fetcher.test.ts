@@ -177,7 +177,7 @@ describe('fetching files', () => {
 
   test('fails if the server closes the connection in the middle of a file', async () => {
     files = { '/a': answer({ connection: 'close', 'content-length': 9 }, Buffer.from('abc')) };
-    await expect(fetchItems([item('/a')])).rejects.toThrow('before the end of its reply');
+    await expect(fetchItems([item('/a')])).rejects.toThrow(/reply of 127.0.0.1:\d+ is cut off/);
   });
 
   test('does not wait for the body of a redirect or of an error', async () => {
@@ -211,10 +211,8 @@ describe('fetching files', () => {
     ['gzip', gzipSync('text'), 'text'],
     ['X-Gzip', gzipSync('text'), 'text'],
     ['deflate', deflateSync('text'), 'text'],
-    ['deflate', deflateRawSync('text'), 'text'],
     ['zstd', zstdCompressSync('text'), 'text'],
     ['gzip, br', brotliCompressSync(gzipSync('text')), 'text'],
-    ['gzip', Buffer.alloc(0), ''],
     ['utf-8', Buffer.from('text'), 'text'],
   ])('stores a file with the Content-Encoding %s decoded', async (coding, content, expected) => {
     files = { '/a': answer({ 'content-encoding': coding }, content) };
@@ -223,9 +221,11 @@ describe('fetching files', () => {
   });
 
   test.each([
-    ['gzip', gzipSync('some text').subarray(0, 14), 'Content-Encoding gzip'],
+    ['gzip', gzipSync('some text').subarray(0, 14), 'is cut off or damaged'],
+    ['gzip', Buffer.alloc(0), 'is cut off or damaged'],
+    ['deflate', deflateRawSync('text'), 'is cut off or damaged'],
     ['gzip', gzipSync(Buffer.alloc(2_000_000)), 'more than 1000000 bytes'],
-    ['gzip,'.repeat(5).concat('gzip'), gzipSync(''), 'more than 5 encodings'],
+    ['gzip,'.repeat(5).concat('gzip'), gzipSync(''), 'too many content-encodings'],
   ])('refuses a bad file with the Content-Encoding %s', async (coding, content, message) => {
     files = { '/a': answer({ 'content-encoding': coding }, content) };
     await expect(fetchItems([item('/a')])).rejects.toThrow(message);

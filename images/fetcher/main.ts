@@ -29,6 +29,11 @@ async function run(): Promise<void> {
   await fetchAll(parseFetchSpec(process.env['MEZZO_FETCH']), (line) => console.log(line));
 }
 
+// undici calls its decompression experimental, which the owner of a task can do nothing about.
+process.removeAllListeners('warning').on('warning', (warning) => {
+  if (warning.name !== 'ExperimentalWarning') console.error(warning);
+});
+
 try {
   await run();
 } catch (error) {

@@ -61,7 +61,7 @@ async function serveSocks(socket: Socket): Promise<void> {
   await answer(5, 2);
   if (String(await answer(1, 0)) !== '\x01\x03ana\x04p@ss') throw new Error('wrong login');
   const request = await answer(5, 0, 0, 1, 0, 0, 0, 0, 0, 0);
-  relay(socket, `${String(request.subarray(5, -2))}:${request.subarray(-2).readUInt16BE()}`);
+  relay(socket, `${request.subarray(4, -2).join('.')}:${request.subarray(-2).readUInt16BE()}`);
 }
 const socks5 = createTcpServer((socket) => void serveSocks(socket).catch(() => socket.destroy()));
 const closing = createTcpServer((socket) => socket.once('data', () => socket.end('HTTP/1.1 2')));
@@ -126,7 +126,7 @@ test.each([{ scheme: 'no' }, { scheme: 'http', proxy: http }, { scheme: 'socks5'
 
 test.each([
   { proxy: http, login: 'ana:wrong', error: /through the proxy 127.0.0.1:\d+: it answered 407/ },
-  { proxy: closing, error: /it closed the connection/ },
+  { proxy: closing, error: /through the proxy .*: socket hang up/ },
   { proxy: http, settings: { 'tls-server-name': 'other.test' }, error: /does not match/ },
   { proxy: http, settings: { 'certificate-authority-data': '' }, error: /unable to verify/ },
 ])(
@@ -140,6 +140,12 @@ test.each([
     expect(requests).toEqual([]);
   },
 );
+
+test('a burst of reads through a SOCKS proxy shares a bounded number of connections', async () => {
+  const { getNode } = clientsFor({ 'proxy-url': `socks5://${LOGIN}@${hostOf(socks5)}` });
+  await Promise.all(Array.from({ length: 20 }, getNode));
+  expect(tunnels.length).toBeLessThanOrEqual(8);
+});
 
 test('a call ends at its deadline while the login program still runs', async () => {
   const { getNode } = clientsFor({}, { exec: { command: 'sleep', args: ['2'] } });
