@@ -15,7 +15,6 @@ import { FeedDelay } from './feedDelay.ts';
 import { Framework } from './framework.ts';
 import { agentName } from './fullCluster.ts';
 import { Jobs, preemptorOf, SHORT_INSTANCES } from './jobs.ts';
-import { type Pause, pauseAfter } from './reportPause.ts';
 import { FRAMEWORK_NAMES, type Seeded } from './seed.ts';
 import { slotOf } from './successors.ts';
 import { Tasks } from './tasks.ts';
@@ -40,7 +39,7 @@ const MAX_FAULTS = 10;
 export class Load {
   readonly tasks: Tasks;
   readonly jobs: Jobs;
-  readonly counts = { samples: 0, reports: 0, feedBytes: 0 };
+  readonly counts = { samples: 0, feedBytes: 0 };
   readonly faults = new Set<string>();
   /** The agents of which the operator has taken a report. */
   readonly connected = new Set<string>();
@@ -52,7 +51,6 @@ export class Load {
   readonly #teams: readonly string[];
   readonly #target: Target;
   readonly #timers: NodeJS.Timeout[] = [];
-  readonly #pauses = new Map<string, Pause | undefined>();
   #isChanging = true;
   #isReporting = true;
 
@@ -217,11 +215,8 @@ export class Load {
     };
     const report = { node, atMs: Date.now(), nodeUsage, pods };
     this.counts.samples += 1;
-    if (this.#pauses.get(node)?.(report)) return;
     const { status, body } = await pool.send(postText(this.#target, {}, JSON.stringify(report)));
     if (status !== 202) throw new Error(`usage report: ${status} ${body}`);
-    this.#pauses.set(node, pauseAfter(report, body));
-    this.counts.reports += 1;
     this.connected.add(node);
   }
 

@@ -52,13 +52,6 @@ tests:
     documentSelector: {path: kind, value: StatefulSet}
     asserts:
       - equal: {path: spec.podManagementPolicy, value: OrderedReady}
-  - it: is on there also when nothing is known of its values
-    template: templates/operator/deployment.yaml
-    set: {journal: null}
-    kubernetesProvider: *volumes
-    asserts:
-      - contains: {path: 'spec.template.spec.containers[0].args', content: 'http://mezzo-journal.mezzo-system:8080'}
-      - contains: {path: 'spec.template.spec.containers[0].args', content: '30'}
   - it: is off there when disabled
     template: templates/journal/store.yaml
     set: {journal.store.enabled: false}

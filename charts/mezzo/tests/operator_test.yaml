@@ -48,7 +48,7 @@ tests:
   - it: gives those of a tier the class that is named for it
     set: {operator.priorityClasses: {revocable: low, production: high}}
     asserts:
-      - contains: {path: 'spec.template.spec.containers[0].args', content: 'production=high,revocable=low'}
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: MEZZO_PRIORITY_CLASSES, value: 'production=high,revocable=low'}}
   - it: takes the tag from the chart, a registry, and a digest before the tag
     chart: {appVersion: 1.2.3}
     asserts:

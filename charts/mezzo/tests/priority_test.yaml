@@ -13,15 +13,13 @@ tests:
       - contains:
           path: 'spec.template.spec.containers[0].env'
           content: {name: MEZZO_PRIORITY_CLASSES, value: revocable=mezzo-system-mezzo-revocable}
-      - notContains: {path: 'spec.template.spec.containers[0].args', content: --priority-classes}
   - it: passes it with those that are named for other tiers
     template: templates/operator/deployment.yaml
     set: {operator.priorityClasses: {production: high}}
     asserts:
-      - contains: {path: 'spec.template.spec.containers[0].args', content: --priority-classes}
       - contains:
-          path: 'spec.template.spec.containers[0].args'
-          content: production=high,revocable=mezzo-system-mezzo-revocable
+          path: 'spec.template.spec.containers[0].env'
+          content: {name: MEZZO_PRIORITY_CLASSES, value: 'production=high,revocable=mezzo-system-mezzo-revocable'}
   - it: has none where another one is named
     template: templates/operator/priorityclass.yaml
     set: {operator.priorityClasses: {revocable: low}}
