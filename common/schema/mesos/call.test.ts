@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Call, parseCall, refuseMsOf, uuidFromBase64, uuidToBase64 } from './call.ts';
+import { type Call, parseCall, refuseMsOf } from './call.ts';
+import { uuidFromBase64, uuidToBase64 } from './uuid.ts';
 
 const ID = { value: 'fw-1' };
 const INFO = { user: 'root', name: 'example' };

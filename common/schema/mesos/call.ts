@@ -9,6 +9,7 @@ import { isRemovingSchedulerCall } from './removingCalls.ts';
 import { MesosResource } from './resource.ts';
 import { CALL_CODEC } from './schedulerCodec.ts';
 import { KillPolicy } from './task.ts';
+import { UUID_BYTES } from './uuid.ts';
 
 /**
  * Mesos v1 scheduler calls. `parseCall` and `parseProtoCall` perform Mesos's first validation step,
@@ -194,26 +195,10 @@ function callFault(call: Call, frameworkId: string | undefined): string | undefi
   }
 }
 
-const UUID_BYTES = 16;
-
 const uuidFault = (field: string, base64: string): string | undefined =>
   Buffer.byteLength(base64, 'base64') !== UUID_BYTES
     ? `'${field}' is not a UUID: expected 16 bytes in base64`
     : undefined;
-
-/**
- * Converts a base64-encoded UUID to lower-case text. Returns undefined if it is not 16 bytes long.
- */
-export function uuidFromBase64(base64: string): string | undefined {
-  const bytes = Buffer.from(base64, 'base64');
-  if (bytes.length !== UUID_BYTES) return undefined;
-  const hex = bytes.toString('hex');
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
-}
-
-export function uuidToBase64(uuid: string): string {
-  return Buffer.from(uuid.replaceAll('-', ''), 'hex').toString('base64');
-}
 
 /**
  * Default and maximum duration of a filter on declined resources.

@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { ok, type Result, refuse } from '../../model/result.ts';
-import { uuidFromBase64 } from './call.ts';
 import type { MesosTaskState, WireId } from './event.ts';
 import { MESOS_TASK_STATES } from './event.ts';
 import { Base64, faultOf, IdValue, listOf, optionalEnum } from './lenient.ts';
@@ -9,6 +8,7 @@ import { EXECUTOR_TABLES } from './proto/tables/executor.ts';
 import { MESOS_TABLES } from './proto/tables/mesos.ts';
 import type { WireObject } from './proto/types.ts';
 import { type ExecutorInfo, TaskInfo } from './task.ts';
+import { uuidFromBase64 } from './uuid.ts';
 
 /** Mesos v1 executor API: calls an executor makes to its agent, and the events it is sent. */
 

@@ -1,6 +1,7 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import { type CallOf, uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
+import type { CallOf } from '../../../../../common/schema/mesos/call.ts';
 import type { SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
+import { uuidFromBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import type { OperationStatuses } from './operationStatuses.ts';
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { frameworkId } from '../../../../../common/model/ids.ts';
-import { uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type { WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
+import { uuidFromBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { OperationStatuses, operationUuid } from './operationStatuses.ts';
 

@@ -1,11 +1,11 @@
 import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import { uuidToBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type {
   MesosOperationState,
   WireOperationStatus,
 } from '../../../../../common/schema/mesos/event.ts';
+import { uuidToBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import { updateUuid } from '../names.ts';
 import { type PendingUpdate, resendUntilAcknowledged, stopResending } from '../resend.ts';
 

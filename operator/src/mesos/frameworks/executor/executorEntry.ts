@@ -1,13 +1,13 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { uuidToBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type {
   MesosReason,
   MesosStatusSource,
   MesosTaskState,
 } from '../../../../../common/schema/mesos/event.ts';
 import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
+import { uuidToBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import { hasPodEnded, stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import type { EndCause } from '../../../tasks/endCause.ts';
 import { endOf } from '../../../tasks/endCause.ts';

@@ -3,12 +3,12 @@ import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { NO_RESOURCES } from '../../../../../common/model/resources.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type {
   MesosTaskState,
   SchedulerEvent,
   WireTaskStatus,
 } from '../../../../../common/schema/mesos/event.ts';
+import { uuidFromBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { recordedRoleOf } from '../../../tasks/taskView.ts';

@@ -1,5 +1,6 @@
 import { agentId, type FrameworkId, taskId } from '../../../../../common/model/ids.ts';
-import { type CallOf, uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
+import type { CallOf } from '../../../../../common/schema/mesos/call.ts';
+import { uuidFromBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import type { Executors } from '../executor/executors.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import type { MasterUpdates } from './masterUpdates.ts';

@@ -1,6 +1,6 @@
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { uuidToBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
+import { uuidToBase64 } from '../../../../../common/schema/mesos/uuid.ts';
 import { statusOf } from '../../../tasks/containerFacts.ts';
 import { stateFor } from './endings.ts';
 import type { PendingTaskUpdate, TaskRecord } from './taskRecord.ts';
