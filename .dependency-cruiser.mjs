@@ -182,7 +182,7 @@ const purityRules = [
         '^common/(system|kube|http|access)/',
         '^operator/src/runtime/(?!rules/)',
         '^operator/src/placement/gather/',
-        'node_modules/(?!zod|cron-parser)',
+        'node_modules/(?!zod|cron-parser|re2js)',
       ],
     },
   ),
@@ -234,7 +234,7 @@ const sizeRules = [
     'model-ports-and-schema-stay-light',
     'These modules are loaded by browsers, the client library and the CLI.',
     { path: '^common/(model|ports|schema)/' },
-    { pathNot: '^common/|node_modules/(zod|cron-parser)/' },
+    { pathNot: '^common/|node_modules/(zod|cron-parser|re2js)/' },
   ),
   rule(
     'client-has-no-dependencies',

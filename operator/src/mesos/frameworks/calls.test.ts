@@ -21,16 +21,14 @@ afterEach(() => world.stop());
 
 const idOf = (who: Subscription): FrameworkId => frameworkId(who.id);
 const MULTI = { capabilities: [{ type: 'MULTI_ROLE' }], roles: ['eng', 'ops'] };
-const rackIs = (role: string, value: string): object => ({
+const rackIs = (role: string, value: string, groups = 1): object => ({
   role_constraints: {
     [role]: {
-      groups: [
-        {
-          attribute_constraints: [
-            { selector: { attribute_name: 'rack' }, predicate: { text_matches: { regex: value } } },
-          ],
-        },
-      ],
+      groups: Array.from({ length: groups }, () => ({
+        attribute_constraints: [
+          { selector: { attribute_name: 'rack' }, predicate: { text_matches: { regex: value } } },
+        ],
+      })),
     },
   },
 });
@@ -105,7 +103,13 @@ describe('UPDATE_FRAMEWORK', () => {
       'a pattern that backtracks',
       {},
       { offer_constraints: rackIs('ops', '(a)\\1') },
-      "groups[0].attribute_constraints[0]: not a pattern that is matched in linear time: '\\1'",
+      'groups[0].attribute_constraints[0]: not a pattern in RE2 syntax',
+    ],
+    [
+      'more patterns than can be compiled quickly',
+      {},
+      { offer_constraints: rackIs('ops', 'a', 1_001) },
+      'patterns are too many or too large',
     ],
     [
       'no groups',

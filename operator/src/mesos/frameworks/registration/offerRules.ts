@@ -1,3 +1,4 @@
+import { expandedLength } from '../../../../../common/model/linearPattern.ts';
 import type {
   AttributeConstraint,
   ConstraintPredicate,
@@ -24,6 +25,13 @@ export interface OfferRules {
 export const NO_OFFER_RULES: OfferRules = { constraints: {}, minAllocatableByRole: {} };
 
 /**
+ * Bounds the time to compile all patterns of a call, which has room for tens of thousands. Even the
+ * shortest pattern takes time, so each counts as at least `MIN_PATTERN_LENGTH`.
+ */
+const MAX_TOTAL_PATTERN_LENGTH = 100_000;
+const MIN_PATTERN_LENGTH = 100;
+
+/**
  * Parses the offer constraints and offer filters of a framework.
  * Errors: a message with the role and the field.
  * Source: Mesos `src/master/allocator/mesos/offer_constraints_filter.cpp`,
@@ -42,13 +50,20 @@ export function offerRulesOf(
     minAllocatableByRole[role] = sets.value;
   }
   const constraints: { [role: string]: RoleConstraints } = {};
+  let patternLength = 0;
   for (const [role, { groups }] of Object.entries(wire?.role_constraints ?? {})) {
     const where = `Offer constraints of role '${printable(role)}' are not valid`;
     if (!roles.includes(role))
       return refuse(`${where}: the framework is not subscribed to this role`);
     const read = groupsOf(groups);
-    const fault = read.ok ? constraintsFault(read.value) : read.refusal;
-    if (fault !== undefined || !read.ok) return refuse(`${where}: ${fault ?? ''}`);
+    if (!read.ok) return refuse(`${where}: ${read.refusal}`);
+    for (const { predicate } of read.value.groups.flat())
+      if ('pattern' in predicate)
+        patternLength += Math.max(MIN_PATTERN_LENGTH, expandedLength(predicate.pattern));
+    if (patternLength > MAX_TOTAL_PATTERN_LENGTH)
+      return refuse(`${where}: the framework's patterns are too many or too large`);
+    const fault = constraintsFault(read.value);
+    if (fault !== undefined) return refuse(`${where}: ${fault}`);
     constraints[role] = read.value;
   }
   return ok({ constraints, minAllocatableByRole });
