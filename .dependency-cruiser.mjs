@@ -234,10 +234,10 @@ const sizeRules = [
     'model-ports-and-schema-stay-light',
     'These modules are loaded by browsers, the client library and the CLI.',
     { path: '^common/(model|ports|schema)/' },
-    { pathNot: '^common/|node_modules/(zod|cron-parser|re2js)/' },
+    { pathNot: '^common/|node_modules/(zod|cron-parser|protobufjs|re2js)/' },
   ),
   rule(
-    'client-has-no-dependencies',
+    'client-stays-light',
     'The client library is installed by framework authors.',
     { path: '^client/' },
     {

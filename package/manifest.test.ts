@@ -49,7 +49,12 @@ const manifestIn = (folder: string): Manifest =>
 
 test("the root package depends only on the CLI's dependencies, because an install from a git URL installs them all", () => {
   const root = manifestIn('.');
-  expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml']);
+  expect(Object.keys(root.dependencies ?? {})).toEqual([
+    'commander',
+    'js-yaml',
+    'protobufjs',
+    'tinyglobby',
+  ]);
   expect(root).not.toHaveProperty('optionalDependencies');
 });
 
@@ -66,9 +71,10 @@ test('the command and the client load no package that an installation lacks', as
     write: false,
   });
   const installed = Object.keys(manifestIn('.').dependencies ?? {});
+  const isInstalled = (path: string) => installed.some((name) => `${path}/`.startsWith(`${name}/`));
   const missing = Object.entries(metafile.inputs).flatMap(([file, { imports }]) =>
     imports
-      .filter(({ external, path }) => external && !isBuiltin(path) && !installed.includes(path))
+      .filter(({ external, path }) => external && !isBuiltin(path) && !isInstalled(path))
       .map(({ path }) => `${file} imports ${path}`),
   );
   expect(missing).toEqual([]);

@@ -23,10 +23,6 @@ export class LongList implements Iterable<object> {
     for (let at = 0; at < this.#count; at += 1) yield* this.#render(at);
   }
 
-  *reversed(): Generator<object> {
-    for (let at = this.#count - 1; at >= 0; at -= 1) yield* this.#render(at).toReversed();
-  }
-
   toJSON(): readonly object[] {
     return [...this];
   }

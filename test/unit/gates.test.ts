@@ -135,7 +135,7 @@ describe('the import rules between layers', () => {
       from: 'common/schema/a.ts',
       to: 'node_modules/undeclared/x.ts',
     },
-    { rule: 'client-has-no-dependencies', from: 'client/src/a.ts', to: 'common/kube/x.ts' },
+    { rule: 'client-stays-light', from: 'client/src/a.ts', to: 'common/kube/x.ts' },
     { rule: 'sandbox-is-the-last-module', from: 'operator/src/s.ts', to: 'sandbox/x.ts' },
     { rule: 'sandbox-runs-only-the-operator', from: 'sandbox/a.ts', to: 'client/src/x.ts' },
     {

@@ -16,13 +16,10 @@ import {
   wireTypeOf,
 } from '../../../common/http/mediaType.ts';
 import { encodeJsonRecord, frameRecord } from '../../../common/http/recordIo.ts';
+import { type Result, refuse } from '../../../common/model/result.ts';
 import { type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import {
-  EXECUTOR_CALL_CODEC,
-  EXECUTOR_EVENT_CODEC,
-  parseExecutorCall,
-} from '../../../common/schema/mesos/executorCall.ts';
+import { parseExecutorCall, readExecutorJson } from '../../../common/schema/mesos/executorCall.ts';
 import type { WireObject } from '../../../common/schema/mesos/proto/types.ts';
 import type {
   CallAnswer,
@@ -55,6 +52,9 @@ const MAX_CONNECTIONS = 2_000;
 const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 /** Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_HEARTBEAT_INTERVAL`. */
 const HEARTBEAT_MS = 30 * 60_000;
+
+/** Loaded on first use, because `protobufjs` takes memory on every node. */
+const protobufCodecs = () => import('../../../common/schema/mesos/executorCodec.ts');
 
 /** Serves the v1 executor API of a Mesos agent; resolves when it listens. */
 export async function startExecutorServer(options: ExecutorServerOptions): Promise<Listener> {
@@ -106,7 +106,7 @@ async function answer(
     response.setHeader('Connection', 'close');
     return send(response, body.refusal.status, body.refusal.message);
   }
-  const wire = wireOf(body.value, wireType);
+  const wire = await wireOf(body.value, wireType);
   const call = wire.ok ? parseExecutorCall(wire.value) : wire;
   if (!wire.ok || !call.ok) {
     const why = wire.ok && !call.ok ? call.refusal : !wire.ok ? wire.refusal : '';
@@ -118,18 +118,27 @@ async function answer(
     return send(response, 406, expected);
   }
   const made = { call: call.value, wire: wire.value, ...callerOf(request) };
-  finish(options, await options.relay.handle(made), accepted ?? JSON_TYPE, response);
+  const encoder = await encoderOf(call.value.kind === 'SUBSCRIBE' ? accepted : undefined);
+  finish(options, await options.relay.handle(made), encoder, response);
 }
 
-function wireOf(
-  body: Buffer,
-  wireType: WireType,
-): { ok: true; value: WireObject } | { ok: false; refusal: string } {
-  if (wireType === PROTOBUF_TYPE) return EXECUTOR_CALL_CODEC.fromProto(body);
+async function wireOf(body: Buffer, wireType: WireType): Promise<Result<WireObject, string>> {
+  if (wireType === PROTOBUF_TYPE)
+    return (await protobufCodecs()).EXECUTOR_CALL_CODEC.fromProto(body);
   const json = parseJson(body);
-  return json.ok
-    ? EXECUTOR_CALL_CODEC.fromJson(json.value)
-    : { ok: false, refusal: json.refusal.message };
+  return json.ok ? readExecutorJson(json.value) : refuse(json.refusal.message);
+}
+
+interface EventEncoder {
+  readonly type: WireType;
+  encode(event: RelayEvent): Buffer;
+}
+
+async function encoderOf(type: WireType = JSON_TYPE): Promise<EventEncoder> {
+  if (type === JSON_TYPE)
+    return { type, encode: (event) => Buffer.from(encodeJsonRecord(event), 'latin1') };
+  const { EXECUTOR_EVENT_CODEC } = await protobufCodecs();
+  return { type, encode: (event) => frameRecord(EXECUTOR_EVENT_CODEC.toProto(event)) };
 }
 
 function callerOf(request: IncomingMessage): Pick<MadeCall, 'peer' | 'token'> {
@@ -144,16 +153,16 @@ const addressOf = ({ remoteAddress = '' }: Socket): string =>
 function finish(
   options: ExecutorServerOptions,
   result: CallAnswer,
-  type: WireType,
+  encoder: EventEncoder,
   response: ServerResponse,
 ): void {
   if (result.kind === 'reply') {
     send(response, result.status, result.message);
     return;
   }
-  response.writeHead(200, { 'Content-Type': type, 'Cache-Control': 'no-store' });
+  response.writeHead(200, { 'Content-Type': encoder.type, 'Cache-Control': 'no-store' });
   response.flushHeaders();
-  const stream = streamOf(response, type, options.log);
+  const stream = streamOf(response, encoder, options.log);
   const onClose = result.attach(stream);
   const cancel = repeat(options.clock, HEARTBEAT_MS, () => stream.send({ type: 'HEARTBEAT' }));
   response.once('close', () => {
@@ -164,11 +173,11 @@ function finish(
   if (response.destroyed) onClose();
 }
 
-function streamOf(response: ServerResponse, type: WireType, log: Logger): ExecutorStream {
+function streamOf(response: ServerResponse, encoder: EventEncoder, log: Logger): ExecutorStream {
   return {
     send: (event) => {
       if (response.destroyed || response.writableEnded) return;
-      const record = recordOf(event, type, log);
+      const record = recordOf(event, encoder, log);
       if (record !== undefined) response.write(record);
       if (response.writableLength > MAX_UNREAD_BYTES) response.destroy();
     },
@@ -180,11 +189,9 @@ function streamOf(response: ServerResponse, type: WireType, log: Logger): Execut
  * Encodes an event, or logs the error and returns undefined. An invalid event must not end the
  * stream between the agent and the operator, because all executors share that stream.
  */
-function recordOf(event: RelayEvent, type: WireType, log: Logger): Buffer | undefined {
+function recordOf(event: RelayEvent, encoder: EventEncoder, log: Logger): Buffer | undefined {
   try {
-    return type === JSON_TYPE
-      ? Buffer.from(encodeJsonRecord(event), 'latin1')
-      : frameRecord(EXECUTOR_EVENT_CODEC.toProto(event));
+    return encoder.encode(event);
   } catch (error) {
     log.error('failed to encode an event for an executor', { type: event.type, error });
     return undefined;

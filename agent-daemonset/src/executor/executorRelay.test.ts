@@ -11,7 +11,7 @@ import type {
 import {
   EXECUTOR_CALL_CODEC,
   EXECUTOR_EVENT_CODEC,
-} from '../../../common/schema/mesos/executorCall.ts';
+} from '../../../common/schema/mesos/executorCodec.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { startExecutorServer } from '../adapters/httpExecutorServer.ts';

@@ -3,7 +3,8 @@ import { ok, type Result, refuse } from '../../model/result.ts';
 import type { MesosTaskState, WireId } from './event.ts';
 import { MESOS_TASK_STATES } from './event.ts';
 import { Base64, faultOf, IdValue, listOf, optionalEnum } from './lenient.ts';
-import { createCodecs } from './proto/codec.ts';
+import { readJson } from './proto/readJson.ts';
+import { linkSchema } from './proto/schema.ts';
 import { EXECUTOR_TABLES } from './proto/tables/executor.ts';
 import { MESOS_TABLES } from './proto/tables/mesos.ts';
 import type { WireObject } from './proto/types.ts';
@@ -11,9 +12,6 @@ import { type ExecutorInfo, TaskInfo } from './task.ts';
 import { uuidFromBase64 } from './uuid.ts';
 
 /** Mesos v1 executor API: calls an executor makes to its agent, and the events it is sent. */
-
-const codec = createCodecs(MESOS_TABLES, EXECUTOR_TABLES);
-export const EXECUTOR_EVENT_CODEC = codec('executor.Event');
 
 /**
  * Maximum JSON size of the status in an update. The status is stored in the API server until the
@@ -75,15 +73,18 @@ export type ExecutorCall =
   | (CallSender & { readonly kind: 'MESSAGE' /** Base64. */; readonly data: string })
   | (CallSender & { readonly kind: 'HEARTBEAT' | 'UNKNOWN' });
 
-/** Reads a call in JSON or protobuf into its JSON form, which `parseExecutorCall` validates. */
-export const EXECUTOR_CALL_CODEC = codec('executor.Call');
+const CALL_TYPE = linkSchema([MESOS_TABLES, EXECUTOR_TABLES])('executor.Call');
+
+/** Reads a call in JSON. It uses no codec, so that a node agent need not load `protobufjs`. */
+export const readExecutorJson = (json: unknown): Result<WireObject, string> =>
+  readJson(CALL_TYPE, json, 'skip');
 
 /**
  * Parses one executor call.
  * Errors: returns a message that names the field, for use in a 400 response.
  */
 export function parseExecutorCall(json: unknown): Result<ExecutorCall, string> {
-  const wire = EXECUTOR_CALL_CODEC.fromJson(json);
+  const wire = readExecutorJson(json);
   return wire.ok ? callOf(wire.value) : wire;
 }
 

@@ -134,8 +134,8 @@ test('the refusal names the field and the valid fields', () => {
 });
 
 test.each([
-  ['an unknown number', '2001', 'update_quota.quota_configs: unknown field number 4'],
-  ['limits of another wire type', '1801', 'update_quota.quota_configs: unknown field number 3'],
+  ['an unknown number', '2001', 'update_quota.quota_configs[0]: unknown field number 4'],
+  ['limits of another wire type', '1801', 'update_quota.quota_configs[0]: unknown field number 3'],
   [
     'an unknown number in an entry of limits',
     '1a10180112090900000000000000000a0161',

@@ -177,7 +177,7 @@ describe('invalid protobuf calls', () => {
       '1001 1a060a040a026d65',
       'subscribe.framework_info.name: required field is missing',
     ],
-    ['half a message', '1001 1aff', 'malformed protobuf: the message ends early, at byte 4'],
+    ['half a message', '1001 1aff', 'malformed protobuf at byte 4: index out of range: 4 + 1 > 4'],
     ['no body', '1004', "Expecting 'decline' to be present"],
     ['no framework id', '1005', "Expecting 'framework_id' to be present"],
   ])('%s returns 400 with the reason', async (_name, hex, message) => {

@@ -106,11 +106,7 @@ describe('protobuf', () => {
       { text: 'x', unsigned: '18446744073709551615' },
     ],
     ['bytes', `${TEXT}5202ff00`, { text: 'x', raw: '/wA=' }],
-    [
-      'an entry of a map without a value',
-      `${TEXT}42030a0161`,
-      { text: 'x', words: { a: undefined } },
-    ],
+    ['an entry of a map without a value', `${TEXT}42030a0161`, { text: 'x', words: { a: '' } }],
   ])('accepts %s', (_name, hex, value) => {
     expect(read(hex.replaceAll(' ', ''))).toEqual(value);
   });
@@ -127,34 +123,36 @@ describe('protobuf', () => {
       `${TEXT}3a050a01611200`,
       'map.a.text: required field is missing',
     ],
-    [
-      'a length beyond the end',
-      '0a0578',
-      'text: malformed protobuf: a length beyond the end of the message',
-    ],
-    [
-      'a huge length',
-      '0affffffffffffffffff01',
-      'text: malformed protobuf: a length beyond the end of the message',
-    ],
-    ['half a varint', `${TEXT}48ff`, 'malformed protobuf: the message ends early, at byte 5'],
-    [
-      'a varint without end',
-      `${TEXT}48ffffffffffffffffffff`,
-      'malformed protobuf: a varint of more than 10 bytes at byte 14',
-    ],
-    ['half a double', `${TEXT}610000`, 'malformed protobuf: the message ends early, at byte 4'],
-    ['field number 0', '0001', 'malformed protobuf: field number 0 at byte 1'],
-    ['a wire type that does not exist', `${TEXT}0e`, 'malformed protobuf: wire type 6 at byte 4'],
-    ['the end of no group', `${TEXT}0c`, 'malformed protobuf: wire type 4 at byte 4'],
-    [
-      'a group that ends as another',
-      `${TEXT}a306ac06`,
-      'malformed protobuf: group 100 ends as 101',
-    ],
-    ['a text that is no UTF-8', '0a01ff', 'text: the text is not UTF-8'],
   ])('rejects %s', (_name, hex, message) => {
     expect(read(hex)).toBe(message);
+  });
+
+  test.each([
+    ['a length beyond the end', '0a0578', 2],
+    ['a huge length', '0affffffffffffffffff01', 6],
+    ['half a varint', `${TEXT}48ff`, 5],
+    ['a varint without end', `${TEXT}48ffffffffffffffffffff`, 14],
+    ['half a double', `${TEXT}610000`, 4],
+    ['field number 0', '0001', 1],
+    ['a wire type that does not exist', `${TEXT}0e`, 4],
+    ['the end of no group', `${TEXT}0c`, 4],
+    ['a group that ends as another', `${TEXT}a306ac06`, 7],
+    ['a text that is no UTF-8', '0a01ff', 3],
+    ['a key that is no UTF-8', `${TEXT}42030a01ff`, 8],
+  ])('rejects %s as malformed', (_name, hex, offset) => {
+    expect(read(hex)).toContain(`malformed protobuf at byte ${offset}: `);
+  });
+
+  test('keeps the map key __proto__ as data', () => {
+    const json = '{"text":"x","map":{"__proto__":{"text":"y"}}}';
+    expect(JSON.stringify(read(M.toProto(JSON.parse(json) as WireObject).toString('hex')))).toBe(
+      json,
+    );
+  });
+
+  test('writes half a surrogate pair as valid UTF-8', () => {
+    const bytes = M.toProto({ text: '\ud800', words: { '\ud800': '' } });
+    expect(read(bytes.toString('hex'))).toEqual({ text: '\ufffd', words: { '\ufffd': '' } });
   });
 
   test('rejects messages and groups that are nested too deeply, and bodies with too many fields', () => {

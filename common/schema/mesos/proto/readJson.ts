@@ -1,10 +1,8 @@
-import { ok, type Result, refuse } from '../../../model/result.ts';
-import { join, missing } from './decodeProto.ts';
+import type { Result } from '../../../model/result.ts';
+import { FieldFault, missingField, type PathSteps, resultOf } from './fieldFault.ts';
 import type { Field, FieldType, MessageType, ScalarType, UnknownFields } from './types.ts';
 
 type Draft = { [field: string]: unknown };
-
-class JsonFault extends Error {}
 
 /**
  * Reads a message from parsed JSON as leniently as Mesos does. Null and unknown enum names mean
@@ -21,47 +19,25 @@ export function readJson(
   json: unknown,
   unknown: UnknownFields,
 ): Result<Draft, string> {
-  try {
-    return ok(readMessage(type, json, { steps: [], unknown }));
-  } catch (error) {
-    if (error instanceof JsonFault) return refuse(error.message);
-    throw error;
-  }
+  return resultOf(() => readMessage(type, json, { steps: [], unknown }));
 }
-
-/**
- * Path of the value that is being read: field names and list indices. Joined only for an error
- * message.
- */
-type PathSteps = (string | number)[];
 
 interface ReadContext {
   readonly steps: PathSteps;
   readonly unknown: UnknownFields;
 }
 
-function pathOf(steps: PathSteps): string {
-  let path = '';
-  for (const step of steps) path = typeof step === 'number' ? `${path}[${step}]` : join(path, step);
-  return path;
-}
-
-const faultAt = (steps: PathSteps, what: string): JsonFault =>
-  new JsonFault(`${pathOf(steps)}: ${what}`);
-
 const MAX_SHOWN_NAME = 100;
 
-function unknownField({ fields }: MessageType, name: string, steps: PathSteps): JsonFault {
+function unknownField({ fields }: MessageType, name: string, steps: PathSteps): FieldFault {
   const known = fields.map((field) => field.name).join(', ') || 'none';
   const path = [...steps, name.slice(0, MAX_SHOWN_NAME)];
-  return faultAt(path, `unknown field; the valid fields here are: ${known}`);
+  return new FieldFault(path, `unknown field; the valid fields here are: ${known}`);
 }
 
 function readMessage(type: MessageType, json: unknown, at: ReadContext): Draft {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw at.steps.length === 0
-      ? new JsonFault('call: expected an object')
-      : faultAt(at.steps, 'expected an object');
+    throw new FieldFault(at.steps, 'expected an object');
   const draft: Draft = {};
   for (const name of Object.keys(json)) {
     const field = type.byName.get(name);
@@ -77,7 +53,7 @@ function readMessage(type: MessageType, json: unknown, at: ReadContext): Draft {
     if (read !== undefined) draft[name] = read;
   }
   for (const field of type.required)
-    if (draft[field.name] === undefined) throw new JsonFault(missing(pathOf(at.steps), field.name));
+    if (draft[field.name] === undefined) throw missingField(at.steps, field.name);
   return draft;
 }
 
@@ -107,7 +83,7 @@ function readList(field: Field, list: readonly unknown[], at: ReadContext): unkn
 
 function readMap(field: Field, value: unknown, at: ReadContext): Draft {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw faultAt(at.steps, 'expected an object');
+    throw new FieldFault(at.steps, 'expected an object');
   const map: Draft = {};
   for (const [key, entryValue] of Object.entries(value)) {
     // An own `__proto__` key would change the prototype of any copy of the map.
@@ -144,13 +120,13 @@ function readScalar(type: ScalarType, value: unknown, steps: PathSteps): unknown
   switch (type) {
     case 'string':
       if (typeof value === 'string') return value;
-      throw faultAt(steps, 'expected a text');
+      throw new FieldFault(steps, 'expected a text');
     case 'bytes':
       if (typeof value === 'string' && BASE64.test(value)) return value;
-      throw faultAt(steps, 'expected base64');
+      throw new FieldFault(steps, 'expected base64');
     case 'bool':
       if (typeof value === 'boolean') return value;
-      throw faultAt(steps, 'expected true or false');
+      throw new FieldFault(steps, 'expected true or false');
     case 'double':
       return readDouble(value, steps);
     case 'int32':
@@ -166,7 +142,7 @@ function readDouble(value: unknown, steps: PathSteps): number {
   const named = NAMED_NUMBERS.get(value);
   if (named !== undefined) return named;
   if (typeof value === 'string' && DECIMAL.test(value)) return Number(value);
-  throw faultAt(steps, 'expected a number');
+  throw new FieldFault(steps, 'expected a number');
 }
 
 const RANGE = {
@@ -191,7 +167,7 @@ function readInteger(type: keyof typeof RANGE, value: unknown, steps: PathSteps)
         : undefined;
   const [min, max] = RANGE[type];
   if (whole === undefined || whole < min || whole > max)
-    throw faultAt(steps, `expected a whole number from ${min} to ${max}`);
+    throw new FieldFault(steps, `expected a whole number from ${min} to ${max}`);
   const number = Number(whole);
   return Number.isSafeInteger(number) ? number : whole.toString();
 }

@@ -15,7 +15,6 @@ const SCALARS: ReadonlySet<string> = new Set<ScalarType>([
 interface OpenMessage {
   readonly name: string;
   readonly byName: Map<string, Field>;
-  readonly byNumber: Map<number, Field>;
   readonly fields: Field[];
   readonly required: Field[];
 }
@@ -29,13 +28,7 @@ export function linkSchema(parts: readonly WireTables[]): (name: string) => Mess
   const enums = parts.flatMap((part) => Object.entries(part.enums));
   const linked = new Map<string, OpenMessage>();
   for (const [name] of messages)
-    linked.set(name, {
-      name,
-      byName: new Map(),
-      byNumber: new Map(),
-      fields: [],
-      required: [],
-    });
+    linked.set(name, { name, byName: new Map(), fields: [], required: [] });
   const enumTypes = new Map(enums.map(([name, table]) => [name, enumType(table)]));
   const typeOf = (name: string): FieldType => {
     if (SCALARS.has(name)) return { kind: 'scalar', of: name as ScalarType };
@@ -48,10 +41,10 @@ export function linkSchema(parts: readonly WireTables[]): (name: string) => Mess
   for (const [message, table] of messages) {
     const open = linked.get(message) as OpenMessage;
     for (const [name, [no, type, label = 'optional']] of Object.entries(table)) {
-      invariant(!open.byNumber.has(no), `field number ${no} of ${message} is used once`);
+      const isFree = open.fields.every((other) => other.no !== no);
+      invariant(isFree, `field number ${no} of ${message} is used once`);
       const field: Field = { name, no, label, type: typeOf(type) };
       open.byName.set(name, field);
-      open.byNumber.set(no, field);
       open.fields.push(field);
       if (label === 'required') open.required.push(field);
     }

@@ -61,14 +61,7 @@ export interface Field {
 export interface MessageType {
   readonly name: string;
   readonly byName: ReadonlyMap<string, Field>;
-  readonly byNumber: ReadonlyMap<number, Field>;
   /** Fields sorted by number, which is the order in which they are encoded. */
   readonly fields: readonly Field[];
   readonly required: readonly Field[];
 }
-
-/**
- * Maximum nesting depth. Deeper messages are rejected so that the recursive readers cannot overflow
- * the stack.
- */
-export const MAX_MESSAGE_DEPTH = 64;
