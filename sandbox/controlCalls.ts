@@ -3,8 +3,8 @@ import { sleep } from '../common/ports/clock.ts';
 import { NODES, PODS } from '../common/schema/kubeKinds.ts';
 import type { Pod } from '../common/schema/kubeObjects.ts';
 import { MESOS_TASK_STATES } from '../common/schema/mesos/words.ts';
+import { decodeText } from '../common/system/decodeText.ts';
 import { type FlagType, integer } from '../common/system/flagTypes.ts';
-import { userTextOf } from '../common/system/userFile.ts';
 import { type Cluster, commandOf } from './cluster.ts';
 import type { Leader } from './leader.ts';
 import { applyManifest, deleteManifest, type Manifest, manifestOf } from './manifests.ts';
@@ -53,7 +53,7 @@ const ROUTES: { readonly [methodAndPath: string]: Route } = {
   },
 };
 
-/** Errors: `Refusal`, `ManifestError`, or the `KubeApiError` of a refused object. */
+/** Errors: `Refusal`, `EncodingError`, `ManifestError`, or the `KubeApiError` of a refused object. */
 export function answerControlCall(name: string, call: Call): object | Promise<object> {
   const route = ROUTES[name];
   if (route === undefined)
@@ -81,7 +81,7 @@ function remove({ cluster, body }: Call): object {
 function withManifest(body: Uint8Array, use: (manifest: Manifest) => object): object {
   const warnings: string[] = [];
   const warn = (message: string): void => void warnings.push(message);
-  const manifest = manifestOf(parseManifest(userTextOf(body, 'body', warn), 'body', { warn }));
+  const manifest = manifestOf(parseManifest(decodeText(body, 'body'), 'body', { warn }));
   return { ...use(manifest), skipped: manifest.skipped, ...(warnings.length > 0 && { warnings }) };
 }
 

@@ -8,6 +8,7 @@ import { isKubeError } from '../common/ports/kubeApi.ts';
 import type { Logger } from '../common/ports/logger.ts';
 import { NAMESPACES, NODES } from '../common/schema/kubeKinds.ts';
 import { FRAMEWORKS } from '../common/schema/mezzoKinds.ts';
+import { EncodingError } from '../common/system/decodeText.ts';
 import { isLoopback } from '../common/system/flagTypes.ts';
 import { Cluster } from './cluster.ts';
 import { answerControlCall } from './controlCalls.ts';
@@ -118,7 +119,7 @@ function send(response: ServerResponse, status: number, body: object): void {
 
 /** Errors have the form of a `Status` of Kubernetes, so that kubectl prints their message. */
 function sendError(response: ServerResponse, error: unknown): void {
-  const otherwise = error instanceof ManifestError ? 400 : 500;
+  const otherwise = error instanceof EncodingError || error instanceof ManifestError ? 400 : 500;
   const code = error instanceof Refusal || isKubeError(error) ? error.status : otherwise;
   const reason = code === 404 ? 'NotFound' : undefined;
   const message = errorMessage(error);

@@ -50,7 +50,7 @@ async function main(): Promise<number> {
   );
   if (bytes === undefined)
     return reportUsageError(`${values.trace}: ${tooMany(LIMITS.bytes / 2 ** 20, 'MiB')}`);
-  const trace = readTrace(decodeText(bytes), cpus, format);
+  const trace = readTrace(decodeText(bytes, values.trace), cpus, format);
   if (!trace.ok) return reportUsageError(`${values.trace}: ${trace.refusal}`);
   report(trace.value, { cpus, only: policy, isJson: values.json === true });
   return 0;

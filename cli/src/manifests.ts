@@ -5,7 +5,8 @@ import {
   type ManifestEntry,
   parseManifest,
 } from '../../common/manifests/parseManifest.ts';
-import { readManifestFiles, sourceNameOf } from '../../common/system/manifestFiles.ts';
+import { readManifestFiles } from '../../common/system/manifestFiles.ts';
+import { sourceNameOf } from '../../common/system/userFile.ts';
 import { madeWithCause } from './cause.ts';
 import type { Manifest } from './cluster.ts';
 import { type Call, type OptionEntry, type Options, UsageError } from './command.ts';

@@ -1,15 +1,24 @@
-import { isUtf8 } from 'node:buffer';
+/** A user's file is not valid text. The message begins with its place, such as `web.yaml:12`. */
+export class EncodingError extends Error {}
 
-export const LATIN_1 = 'windows-1252';
-
-/** Detects UTF-16 by its byte-order mark, as PowerShell writes it. Invalid UTF-8 is Latin-1. */
-export function encodingOf(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  if (first === 0xfe && second === 0xff) return 'utf-16be';
-  return isUtf8(bytes) ? 'utf-8' : LATIN_1;
+/**
+ * Decodes UTF-8, or UTF-16 with a byte-order mark, as PowerShell writes it. Drops the mark.
+ * `source` is the name of the text in the message.
+ * Errors: `EncodingError`.
+ */
+export function decodeText(bytes: Uint8Array, source: string): string {
+  const encoding = encodingOf(bytes);
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch (cause) {
+    const [valid = ''] = new TextDecoder(encoding).decode(bytes).split('\uFFFD', 1);
+    const place = `${source}:${valid.split(/\r\n?|\n/).length}`;
+    const message = `${place}: this line is not valid ${encoding}; save the file as UTF-8`;
+    throw new EncodingError(message, { cause });
+  }
 }
 
-/** Decodes a user's file or standard input, and drops the byte-order mark. */
-export const decodeText = (bytes: Uint8Array): string =>
-  new TextDecoder(encodingOf(bytes)).decode(bytes);
+function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xff && second === 0xfe) return 'UTF-16LE';
+  return first === 0xfe && second === 0xff ? 'UTF-16BE' : 'UTF-8';
+}

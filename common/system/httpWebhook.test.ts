@@ -21,8 +21,11 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
 
 const server = createServer((request, response) => void answer(request, response));
 // As a proxy, the server accepts only tunnels to hooks.test, and answers in them with its own certificate.
-const authority = createAuthority('webhooks');
-const { key, certificate: cert } = issue(authority, { commonName: 'hooks', hosts: ['hooks.test'] });
+const authority = await createAuthority('webhooks');
+const { key, certificate: cert } = await issue(authority, {
+  commonName: 'hooks',
+  hosts: ['hooks.test'],
+});
 const secure = createSecureServer(
   { key, cert },
   (request, response) => void answer(request, response),

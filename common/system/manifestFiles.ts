@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { ReadOptions } from '../manifests/parseDocuments.ts';
 import { type ManifestEntry, parseManifest } from '../manifests/parseManifest.ts';
-import { readUserFile } from './userFile.ts';
+import { readUserFile, sourceNameOf } from './userFile.ts';
 
 export interface FileOptions extends ReadOptions {
   /** Whether the subfolders of a folder are read too. */
@@ -12,10 +12,8 @@ export interface FileOptions extends ReadOptions {
 /** Returns the objects of a file, a folder, a pattern such as `*.yaml`, or of `-`, the standard input. */
 export const readManifestFiles = (path: string, options: FileOptions): readonly ManifestEntry[] =>
   manifestFilesOf(path, options).flatMap((file) =>
-    parseManifest(readUserFile(file, options.warn), sourceNameOf(file), options),
+    parseManifest(readUserFile(file), sourceNameOf(file), options),
   );
-
-export const sourceNameOf = (file: string): string => (file === '-' ? 'standard input' : file);
 
 /** Returns the files that `kubectl apply -f path` reads, in its order. */
 export function manifestFilesOf(path: string, { recursive = false } = {}): readonly string[] {
@@ -41,7 +39,11 @@ function filesIn(folder: string, recursive: boolean): readonly string[] {
     });
 }
 
-/** Expands `*`, `?` and `[a-z]`, which the shell leaves alone in quotes and on Windows. */
+/**
+ * Expands `*`, `?` and `[a-z]`, which the shell leaves alone in quotes and on Windows. tinyglobby
+ * would silently omit files that kubectl finds: those of the current folder if the pattern begins
+ * above it, and those of a symbolic link to a folder. `fs.globSync` needs Node 22.
+ */
 function matchesOf(pattern: string): readonly string[] {
   if (existsSync(pattern)) return [pattern];
   if (!/[*?[]/.test(pattern)) return [];

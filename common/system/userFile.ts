@@ -1,23 +1,14 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { decodeText, encodingOf, LATIN_1 } from './decodeText.ts';
+import { decodeText } from './decodeText.ts';
 
 const MAX_MIB = 32;
 const MAX_BYTES = MAX_MIB * 2 ** 20;
 
-type Warn = (message: string) => void;
+/** Reads a text file or a pipe, and normalizes its line endings. `-` is the standard input. */
+export const readUserFile = (file: string): string =>
+  decodeText(bytesOf(file), sourceNameOf(file)).replace(/\r\n?/g, '\n');
 
-/**
- * Reads a text file or a pipe; `-` is the standard input. Accepts UTF-8 with or without a byte-order
- * mark, UTF-16 (as PowerShell writes it) and Latin-1 (with a warning), and normalizes CRLF line endings.
- */
-export const readUserFile = (file: string, warn: Warn): string =>
-  userTextOf(bytesOf(file), file, warn);
-
-/** Decodes bytes as `readUserFile` does. `source` is their name in the warning. */
-export function userTextOf(bytes: Uint8Array, source: string, warn: Warn): string {
-  if (encodingOf(bytes) === LATIN_1) warn(`${source}: it is not UTF-8, so it is read as Latin-1`);
-  return decodeText(bytes).replace(/\r\n?/g, '\n');
-}
+export const sourceNameOf = (file: string): string => (file === '-' ? 'standard input' : file);
 
 /** Error messages for unreadable files, by error code. */
 const UNREADABLE: { readonly [code: string]: string } = {

@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { load } from 'js-yaml';
-import { readText } from '../../cli/src/import/readFile.ts';
 import type { JobManifest } from '../../cli/src/import/types.ts';
 import { formatTable } from '../../cli/src/table.ts';
+import { readUserFile } from '../../common/system/userFile.ts';
 import { tryExec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../local-cluster/testCluster.ts';
@@ -146,7 +146,7 @@ async function refusedBy(
  * `path` is a YAML file that lists the expected jobs of each file, in the format of `describeJob`.
  */
 function compare(imported: readonly Imported[], path: string): Finding {
-  const expected = load(readText(path)) as { readonly [file: string]: string[] } | undefined;
+  const expected = load(readUserFile(path)) as { readonly [file: string]: string[] } | undefined;
   const others = imported.flatMap(({ file, jobs }) => {
     const [is, was] = [jobs.map(describeJob), expected?.[file] ?? []].map((all) => all.join('; '));
     return is === was ? [] : `${file} (${is || 'nothing'}, not ${was || 'nothing'})`;

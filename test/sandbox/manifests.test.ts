@@ -42,6 +42,13 @@ test('a body may be UTF-16, and a repeated key is reported', async () => {
   });
 });
 
+test('a body in Latin-1 is refused', async () => {
+  const body = Buffer.from(`# Köln\n${roleOf('e')}`, 'latin1');
+  await expect(sandbox.call('POST apply', body)).rejects.toThrow(
+    '400 body:1: this line is not valid UTF-8',
+  );
+});
+
 test.each([
   ['16GB', '422 body:3: Node/big: status.capacity.memory: "16GB" is no quantity'],
   ['16Ei', '422 body:3: Node/big: status.capacity: an amount is larger than Mezzo can count'],

@@ -30,7 +30,7 @@ export function runFiles(files: readonly string[], print: (line: string) => void
 /** Runs one file; empty means everything held. A file that cannot be read or understood is one failure. */
 export function runScenarioFile(path: string): readonly Failure[] {
   try {
-    return runScenario(load(decodeText(readFileSync(path))));
+    return runScenario(load(decodeText(readFileSync(path), path)));
   } catch (error) {
     return [{ step: 'file', expected: 'a readable YAML file', got: textOf(error) }];
   }

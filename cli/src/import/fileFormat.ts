@@ -1,8 +1,8 @@
 import { parseManifest } from '../../../common/manifests/parseManifest.ts';
-import { manifestFilesOf, sourceNameOf } from '../../../common/system/manifestFiles.ts';
+import { manifestFilesOf } from '../../../common/system/manifestFiles.ts';
+import { readUserFile, sourceNameOf } from '../../../common/system/userFile.ts';
 import { printNote } from '../terminal.ts';
 import { isObject } from './fields.ts';
-import { readText } from './readFile.ts';
 
 /** A subcommand of `mezzo import`. */
 export type Format = 'marathon' | 'chronos' | 'singularity' | 'deployment' | 'aurora';
@@ -47,7 +47,7 @@ const SIGNS: readonly Signs[] = [
 
 /** Reads a file for an importer. Refuses one that has signs of another format only. */
 export function readAs(format: Format, file: string): string {
-  const text = readText(file);
+  const text = readUserFile(file);
   const found = signsIn(text, format);
   const [likely] = found;
   if (likely === undefined || found.some((signs) => signs.format === format)) return text;

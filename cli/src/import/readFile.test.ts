@@ -1,11 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { parseJson, readText } from './readFile.ts';
+import { readUserFile } from '../../../common/system/userFile.ts';
+import { parseJson } from './readFile.ts';
 
 test.each([
   ['missing.json', 'missing.json: there is no such file'],
   [import.meta.dirname, 'it is a folder; name the files in it'],
 ])('the error for an unreadable file includes the file name: %s', (file, said) => {
-  expect(() => readText(file)).toThrow(said);
+  expect(() => readUserFile(file)).toThrow(said);
 });
 
 test("reports a trailing comma at the comma's own position", () => {
@@ -19,7 +20,7 @@ test('reports other syntax errors with line and column', () => {
 });
 
 test('refuses files beyond the limits of size and depth', () => {
-  expect(() => readText('/dev/zero')).toThrow('/dev/zero: it is larger than 32 MiB');
+  expect(() => readUserFile('/dev/zero')).toThrow('/dev/zero: it is larger than 32 MiB');
   const deep = '['.repeat(5000) + ']'.repeat(5000);
   expect(() => parseJson(deep, 'a.json')).toThrow('a.json: it is nested more than 100 levels');
 });

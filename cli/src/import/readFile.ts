@@ -1,9 +1,4 @@
 import { MAX_DEPTH } from '../../../common/manifests/syntax.ts';
-import { readUserFile } from '../../../common/system/userFile.ts';
-import { printNote } from '../terminal.ts';
-
-/** Reads a text file; `-` is standard input. */
-export const readText = (file: string): string => readUserFile(file, printNote);
 
 /** Returns a parsed file, unless it is too deep. */
 function bounded(parsed: unknown, file: string, depth = 0): unknown {
