@@ -33,6 +33,11 @@ export const isFieldMap = (value: unknown): value is FieldMap =>
 /**
  * Parses YAML or JSON as kubectl does, and returns the documents that are not empty. `source` is the
  * name of the text in messages.
+ *
+ * js-yaml's `loadAll` is not enough. It refuses files that kubectl accepts, and reads others
+ * differently, so a preview would not show what kubectl applies. It also gives objects no lines for
+ * messages, and does not bound aliases.
+ *
  * Errors: `ManifestError`.
  */
 export function parseDocuments(

@@ -64,24 +64,6 @@ const MAX_REPARSED_CHARACTERS = 200_000_000;
 /** What js-yaml says of a line inside brackets or quotes that begins too far left. */
 const SHALLOW = 'deficient indentation';
 
-/**
- * js-yaml follows YAML 1.2, which forbids some forms that kubectl accepts. Each row rewrites one of
- * them into a form with the same value. `\0` marks the place in the line at which js-yaml stopped.
- */
-const REPAIRS: readonly (readonly [reason: RegExp, found: RegExp, replacement: string])[] = [
-  // A `]` below its key, or a quoted text that goes on at the margin.
-  [new RegExp(SHALLOW), /^(?=\s*\0)/, ' '.repeat(40)],
-  // A tab between the items in brackets.
-  [new RegExp(SHALLOW), /\t(?=\s*\0)/, ' '],
-  // `[cat, -]`
-  [/missed comma|expected the node content/, /\0-(?=[,\]}])/, '"-"'],
-  // `"it\'s"`
-  [/unknown escape/, /\\\0'/, "'"],
-  // `"text"# comment` and `|# comment`
-  [/line break is expected/, /\0#/, ' #'],
-  [/./, /(?<=["'[\]{},])\0#/, ' #'],
-];
-
 /** Parses a part, and returns the text to which the positions of the events refer. */
 export function eventsOf(part: Part, source: string): { text: string; events: readonly Event[] } {
   const lines = part.text.split('\n');
@@ -93,10 +75,10 @@ export function eventsOf(part: Part, source: string): { text: string; events: re
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;
       parsed += text.length;
-      if (error.reason === SHALLOW) open ??= error;
+      const isShallow = error.reason === SHALLOW;
+      if (isShallow) open ??= error;
       const { line = 0, column = 0 } = error.mark ?? {};
-      const repair =
-        repaired(lines[line] ?? '', column, error.reason) ?? indentedHeader(lines, line);
+      const repair = isShallow ? indented(lines[line] ?? '', column) : undefined;
       if (repair === undefined || line >= lines.length - 1 || parsed > MAX_REPARSED_CHARACTERS)
         throw syntaxError(error, { part, source, open, parsedLine: lines[line] });
       lines[line] = repair;
@@ -122,26 +104,16 @@ function withFinalColons(written: string): { text: string; events: readonly Even
   return { text, events: parseEvents(text, { maxDepth: MAX_DEPTH }) };
 }
 
-function repaired(line: string, column: number, reason: string): string | undefined {
-  const marked = `${line.slice(0, column)}\0${line.slice(column)}`;
-  const [, found, replacement = ''] =
-    REPAIRS.find(([cause, form]) => cause.test(reason) && form.test(marked)) ?? [];
-  return found && marked.replace(found, replacement).replace('\0', '');
-}
-
-/** A key or a `-` whose value is not on its line. The group is what stands to the left of it. */
-const AWAITS_VALUE = /^( *(?:- +)*)(?:-|[^#\s].*?:)(?:\s+[&!]\S*)*(?:\s+#.*|\s*)$/;
-
 /**
- * kubectl accepts the `|` or `>` of a block scalar below its key, at the key's margin. Unlike the
- * rows of `REPAIRS`, this depends on the line above: after a value, the same line is a mistake.
+ * YAML 1.2 forbids two kinds of indentation that kubectl accepts and ordinary files have: a `]` or
+ * the rest of a quoted text at the margin, and a tab between the items in brackets. Returns the
+ * line with an indentation that keeps its value. `column` is where js-yaml stopped.
  */
-function indentedHeader(lines: readonly string[], line: number): string | undefined {
-  const header = lines[line] ?? '';
-  const margin = /^ *(?=[|>])/.exec(header)?.[0];
-  if (margin === undefined) return undefined;
-  const above = lines.slice(0, line).findLast((text) => /^\s*[^#\s]/.test(text)) ?? '';
-  return AWAITS_VALUE.exec(above)?.[1]?.length === margin.length ? ` ${header}` : undefined;
+function indented(line: string, column: number): string | undefined {
+  const before = line.slice(0, column);
+  if (before.trim() === '') return ' '.repeat(40) + line;
+  const spaced = before.replace(/\t(?=\s*$)/, ' ');
+  return spaced === before ? undefined : spaced + line.slice(column);
 }
 
 /** Advice for a line that cannot be parsed, by what it or the line above it contains. */
@@ -152,6 +124,10 @@ const ADVICE: readonly (readonly [sign: RegExp, advice: string])[] = [
   [/[“”‘’]/, 'write straight quotes instead of curly ones'],
   [/\u00a0/, 'write a plain space instead of the no-break space'],
   [/\0/, 'save the file as UTF-8'],
+  [/\\'/, "write ' without the backslash"],
+  [/[[,:]\s*-[,\]}]/, 'put the lone - in quotes'],
+  [/["'[\]{},|>+-]#/, 'put a space before the # of a comment'],
+  [/^ *[|>]/m, 'put the | or > on the line of its key'],
 ];
 
 interface Failed {

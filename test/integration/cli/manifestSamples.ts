@@ -30,16 +30,11 @@ export const ACCEPTED: { readonly [name: string]: string | Uint8Array } = {
   'quotes that go on at the margin': `${withSpec('a: "one')}\ntwo\n\nthree"\n  b: 'x\ny'`,
   'tabs inside brackets': `${withSpec('a: [')}\n\t1,\n\t2\n]\n  b: [\t1,\t2\t]`,
   'block scalars': withSpec('a: |+\n  x\n\nb: >-\n  y\n  z\nc: |2\n   ---\nd: |\n  last'),
-  'a lone | or > at the margin of its key': withSpec(
-    'a:\n|\n  x\n  |\nb: &b # one\n\n# two\n>-# three\n y\n z\nc:\n- d:\n  |2\n     x\n-\n|+\n x\n\ne: *b',
-  ),
-  'a lone | at the margin of the file': `${HEAD}spec:\n|\n  x\nstatus: {}`,
   escapes: withSpec(String.raw`a: "\t\x41\u00e4\U0001F600\e\_\ \0"`),
-  'an escaped apostrophe': withSpec(String.raw`a: "it\'s \\'"` + "\nb: it\\'s"),
-  'a comment without a space': withSpec('a: "x"# one\nb: [1]# two\nc: x#y\nd: |# three\n  z'),
   'colons and dashes in brackets': withSpec(
-    'a: [http://x:1, a:b, -c, --d=1, -, e:, f :, -]\nb: {c: d:e}',
+    'a: [http://x:1, a:b, -c, --d=1, e:, f :]\nb: {c: d:e}',
   ),
+  'a backslash and a # in plain text': withSpec("a: it\\'s\nb: x#y"),
   'a list at the margin of its key': withSpec('a:\n- 1\n- b:\n  - 2\n-\n'),
   'empty documents': `---\n# one\n---\n${HEAD}---#two\nnull\n--- # three\n---\n${HEAD}...\n---`,
   'indented JSON': JSON.stringify(objectOf('a', { n: 'no', on: [1.5e-7] }), undefined, '\t'),
@@ -55,6 +50,17 @@ export const ACCEPTED: { readonly [name: string]: string | Uint8Array } = {
   'a byte-order mark': `\uFEFF${WINDOWS}---\n\uFEFF${HEAD}`,
   'UTF-16LE': Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le'),
   'UTF-16BE': Buffer.from(`\uFEFF${WINDOWS}`, 'utf16le').swap16(),
+};
+
+/** Files that kubectl accepts, although YAML 1.2 forbids them. Mezzo refuses them. */
+export const NOT_YAML_1_2: { readonly [name: string]: string } = {
+  'a lone | or > at the margin of its key': withSpec(
+    'a:\n|\n  x\n  |\nb: &b # one\n\n# two\n>-# three\n y\n z\nc:\n- d:\n  |2\n     x\n-\n|+\n x\n\ne: *b',
+  ),
+  'a lone | at the margin of the file': `${HEAD}spec:\n|\n  x\nstatus: {}`,
+  'an escaped apostrophe': withSpec(String.raw`a: "it\'s \\'"` + "\nb: it\\'s"),
+  'a comment without a space': withSpec('a: "x"# one\nb: [1]# two\nc: x#y\nd: |# three\n  z'),
+  'a lone - in brackets': withSpec('a: [cat, -]'),
 };
 
 /** Files that kubectl refuses. */

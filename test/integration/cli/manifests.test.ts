@@ -11,7 +11,7 @@ import { yamlOf } from '../../../common/manifests/scalars.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { kubeconfigOf } from '../../../sandbox/kubeReads.ts';
-import { ACCEPTED, REFUSED, withSpec } from './manifestSamples.ts';
+import { ACCEPTED, NOT_YAML_1_2, REFUSED, withSpec } from './manifestSamples.ts';
 
 let kubectl: string;
 let scratch: string;
@@ -75,6 +75,12 @@ test.each(Object.entries(REFUSED))('both refuse %s', async (_, content) => {
   await expect(byMezzo(files)).rejects.toThrow(/sample:\d+/);
 });
 
+test.each(Object.entries(NOT_YAML_1_2))('only kubectl reads %s', async (_, content) => {
+  const files = [write('sample', content)];
+  expect(await byKubectl(files)).toHaveLength(1);
+  await expect(byMezzo(files)).rejects.toThrow(/sample:\d+/);
+});
+
 test.each([
   { paths: ['tree/b.yaml', 'tree/a.json'], count: 2 },
   { paths: ['tree/b.yaml,tree/notes.txt'], count: 2 },
@@ -89,6 +95,17 @@ test.each([
   const expected = await byKubectl(given, recursive);
   expect(expected).toHaveLength(count);
   expect(await byMezzo(given, recursive)).toEqual(expected);
+});
+
+test('a pattern that begins above the current folder finds the files in it too', async () => {
+  for (const name of ['api', 'web']) write(`apps/${name}/job.yaml`, withSpec(`file: ${name}`));
+  const former = process.cwd();
+  process.chdir(join(scratch, 'apps/web'));
+  try {
+    expect(await byMezzo(['../*/job.yaml'])).toEqual(await byKubectl(['../*/job.yaml']));
+  } finally {
+    process.chdir(former);
+  }
 });
 
 test('both read a URL beside a file', async () => {
