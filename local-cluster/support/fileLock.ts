@@ -19,6 +19,10 @@ export interface LockOptions {
 /**
  * Runs `work` while holding a lock file that contains this process's pid. Takes over a lock whose
  * holder has died.
+ *
+ * proper-lockfile judges a holder by the age of its lock. It would give the lock of a suspended
+ * `mezzo up` to a second command, refuse `mezzo down` for ten seconds after a crash, and name no
+ * process to stop.
  */
 export async function withFileLock<T>(
   path: string,
