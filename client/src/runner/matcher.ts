@@ -1,7 +1,7 @@
 import { backOffMs } from '../../../common/model/backOff.ts';
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Offer, Resource, ResourceRequest, TaskStatus } from '../wire.ts';
-import { RecentMap } from './recentMap.ts';
-import type { Want } from './taskBook.ts';
+import { MAX_REMEMBERED, type Want } from './taskBook.ts';
 import { type Agent, agentOf, requestOf, takeFor } from './taskSpec.ts';
 
 export interface Match {
@@ -34,11 +34,12 @@ interface Demand {
 export class Matcher {
   readonly #options: MatcherOptions;
   /** The agents that have been offered and are not lost. */
-  readonly #agents = new RecentMap<Agent>();
+  readonly #agents = new BoundedMap<string, Agent>(MAX_REMEMBERED);
   /** Consecutive drops, by shape and agent. */
-  readonly #drops = new RecentMap<
-    RecentMap<{ readonly count: number; readonly untilMs: number }>
-  >();
+  readonly #drops = new BoundedMap<
+    string,
+    BoundedMap<string, { readonly count: number; readonly untilMs: number }>
+  >(MAX_REMEMBERED);
   readonly #reported = new WeakSet<Want>();
   #searchesSinceMs: number | undefined;
 
@@ -112,7 +113,7 @@ export class Matcher {
     if (state !== 'TASK_DROPPED' || this.#avoids(shape, agent)) return;
     // An offer that was rescinded during the launch says nothing about its agent.
     if (reason === 'REASON_INVALID_OFFERS' && /no longer valid/u.test(message ?? '')) return;
-    const drops = this.#drops.get(shape) ?? new RecentMap();
+    const drops = this.#drops.get(shape) ?? new BoundedMap(MAX_REMEMBERED);
     const count = (drops.get(agent)?.count ?? 0) + 1;
     const delayMs = backOffMs(AVOID, count);
     this.#drops.set(shape, drops.set(agent, { count, untilMs: this.#options.nowMs() + delayMs }));

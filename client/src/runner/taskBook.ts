@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { isTerminal } from '../tasks.ts';
 import type { TaskStatus } from '../wire.ts';
-import { RecentMap } from './recentMap.ts';
 import { shapeOf, type TaskSpec } from './taskSpec.ts';
 
 /** An attempt that the program wants. It lasts until that attempt or a later one ends. */
@@ -40,6 +40,9 @@ type Outcome =
       readonly status: TaskStatus;
     };
 
+/** The most entries in each of the runner's maps of past tasks and of agents. */
+export const MAX_REMEMBERED = 50_000;
+
 /** `ID.ATTEMPT-RANDOM`. The random part keeps late updates of one launch from ending another. */
 const TASK_ID = /^(.+)\.(\d+)(?:-[0-9a-f]{8})?$/su;
 
@@ -51,10 +54,10 @@ export class TaskBook {
   readonly #wants = new Map<string, Want>();
   /** An id has several tasks only while a master repeats the updates of earlier ones. */
   readonly #tasks = new Map<string, readonly Task[]>();
-  readonly #closed = new RecentMap<'notStarted' | 'ended'>();
-  readonly #endedAttempts = new RecentMap<number>();
+  readonly #closed = new BoundedMap<string, 'notStarted' | 'ended'>(MAX_REMEMBERED);
+  readonly #endedAttempts = new BoundedMap<string, number>(MAX_REMEMBERED);
   /** Ids that were cancelled while a task of theirs may be undiscovered. */
-  readonly #cancelled = new RecentMap<true>();
+  readonly #cancelled = new BoundedMap<string, true>(MAX_REMEMBERED);
 
   get size(): number {
     let { size } = this.#wants;
