@@ -1,13 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { z } from 'zod';
-import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
 import { AGENT_REPORT_PATH, AgentReport } from '../../../../common/schema/http/agentReport.ts';
 import { LENDING_REPORT_PATH } from '../../../../common/schema/http/lendingPath.ts';
 import { LendingReport } from '../../../../common/schema/http/lendingReport.ts';
-import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { Endpoint, RouteContext } from '../context.ts';
 import { pathOf, refuseMethod, sendError, sendJson, sendThrownError } from '../errors.ts';
+import { readValidJson } from '../readJson.ts';
 import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from './guard.ts';
 
 const REPORT_BYTES = 1024 * 1024;
@@ -113,17 +112,7 @@ async function readReport<Report>(
     sendError(response, 415, "Expecting 'Content-Type' of 'application/json'");
     return undefined;
   }
-  const body = await readBody(request, REPORT_BYTES);
-  const json = body.ok ? parseJson(body.value) : body;
-  if (!json.ok) {
-    response.setHeader('Connection', 'close');
-    sendError(response, json.refusal.status, json.refusal.message);
-    return undefined;
-  }
-  const report = schema.safeParse(json.value);
-  if (report.success) return report.data;
-  sendError(response, 400, faultOf(report.error, 'report'));
-  return undefined;
+  return await readValidJson(request, response, { schema, name: 'report', maxBytes: REPORT_BYTES });
 }
 
 function rejectIfClockSkewed(

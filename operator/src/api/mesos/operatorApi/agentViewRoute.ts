@@ -1,7 +1,6 @@
-import { type Request, type Response, Router } from 'express';
+import { Router } from 'express';
 import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
 import { ReviewUnavailable } from '../../../../../common/access/visibility.ts';
-import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../../common/http/rateLimit.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';
 import {
@@ -11,19 +10,19 @@ import {
   AgentViewRequest,
   type AgentViewTask,
 } from '../../../../../common/schema/http/agentView.ts';
-import { faultOf } from '../../../../../common/schema/mesos/lenient.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import { BUCKETS, type ViewedTask } from '../../../mesos/state/types.ts';
 import { atOnce } from '../../../runtime/inSlices.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
+import { readValidJson } from '../../readJson.ts';
 import { reporter } from '../../routes/agent.ts';
 import { answeredElsewhere, createGuard, tooManyRequests } from '../../routes/guard.ts';
 import { rangesText, scalars } from './legacyResources.ts';
 import { legacyAgent } from './legacyState.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
-const REQUEST_BYTES = 64 * 1024;
+const BODY = { schema: AgentViewRequest, name: 'view', maxBytes: 64 * 1024 };
 /** Maximum requests per second per agent. Agents cache the responses for a few seconds. */
 const VIEWS_PER_SECOND = 20;
 
@@ -36,7 +35,7 @@ export function agentViewRoutes(context: RouteContext): Router {
     if (answeredElsewhere(context.leadership(), request, response)) return;
     const mayReportFor = await reporter(context, guard, request, response);
     if (mayReportFor === undefined) return;
-    const viewRequest = await readRequest(request, response);
+    const viewRequest = await readValidJson(request, response, BODY);
     if (viewRequest === undefined) return;
     if (!mayReportFor(viewRequest.node)) {
       sendError(
@@ -51,23 +50,6 @@ export function agentViewRoutes(context: RouteContext): Router {
   });
   router.all(AGENT_VIEW_PATH, methodNotAllowed('POST'));
   return router;
-}
-
-async function readRequest(
-  request: Request,
-  response: Response,
-): Promise<AgentViewRequest | undefined> {
-  const body = await readBody(request, REQUEST_BYTES);
-  const json = body.ok ? parseJson(body.value) : body;
-  if (!json.ok) {
-    response.setHeader('Connection', 'close');
-    sendError(response, json.refusal.status, json.refusal.message);
-    return undefined;
-  }
-  const viewRequest = AgentViewRequest.safeParse(json.value);
-  if (viewRequest.success) return viewRequest.data;
-  sendError(response, 400, faultOf(viewRequest.error, 'view'));
-  return undefined;
 }
 
 async function answer(
