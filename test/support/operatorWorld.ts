@@ -2,21 +2,12 @@ import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../common/model/labels.ts'
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../common/ports/metrics.ts';
-import {
-  DISRUPTION_BUDGETS,
-  NAMESPACES,
-  NODES,
-  POD_AUTOSCALERS,
-  PODS,
-  SERVICES,
-} from '../../common/schema/kubeKinds.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { PoolBook } from '../../operator/src/capacity/poolBook.ts';
 import { followGuests } from '../../operator/src/guests/guestBook.ts';
-import { JOB_CACHE } from '../../operator/src/jobs/dependencies/dependencyWatches.ts';
-import { AUTOSCALER_CACHE } from '../../operator/src/jobs/sizing/autoscalerBook.ts';
-import { BUDGET_CACHE, podCacheIn } from '../../operator/src/manager/watches.ts';
+import { independentCaches, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
 import { type Aside, SplitCache } from '../../operator/src/runtime/splitCache.ts';
@@ -48,27 +39,8 @@ export class OperatorWorld {
     const nodes = this.#cache<Node>(NODES, { decode: (raw) => poolBook.withPool(raw) });
     const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
     const poolBook: PoolBook = new PoolBook({ nodes, pools });
-    this.world = {
-      nodes,
-      pools,
-      namespaces: this.#cache(NAMESPACES),
-      budgets: this.#cache(DISRUPTION_BUDGETS, BUDGET_CACHE),
-      autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),
-      services: this.#cache(SERVICES),
-      pods,
-      keptPods,
-      roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
-      quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
-      reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
-      serviceJobs: this.#cache<kinds.ServiceJobObject>(kinds.SERVICE_JOBS, JOB_CACHE),
-      adhocJobs: this.#cache<kinds.AdhocJobObject>(kinds.ADHOC_JOBS, JOB_CACHE),
-      cronJobs: this.#cache<kinds.CronJobObject>(kinds.CRON_JOBS, JOB_CACHE),
-      frameworks: this.#cache<kinds.FrameworkObject>(kinds.FRAMEWORKS),
-      agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
-      maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
-      podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
-      stages: this.#cache<kinds.StageObject>(kinds.STAGES),
-    };
+    const independent = independentCaches((ref, own) => this.#cache(ref, own));
+    this.world = { nodes, pools, pods, keptPods, ...independent };
     followGuests(this.world, pods);
   }
 

@@ -104,21 +104,7 @@ export class Watches {
       canGrow: options.canGrow,
       gangsOf: options.gangsOf,
       topologyLevels: options.topologyLevels,
-      namespaces: this.#cache(NAMESPACES),
-      budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
-      autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),
-      services: this.#cache(SERVICES, { decode: cachedService }),
-      roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
-      quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
-      reservations: this.#cache<kinds.ReservationObject>(kinds.RESERVATIONS),
-      serviceJobs: this.#cache<kinds.ServiceJobObject>(kinds.SERVICE_JOBS, JOB_CACHE),
-      adhocJobs: this.#cache<kinds.AdhocJobObject>(kinds.ADHOC_JOBS, JOB_CACHE),
-      cronJobs: this.#cache<kinds.CronJobObject>(kinds.CRON_JOBS, JOB_CACHE),
-      frameworks: this.#cache<kinds.FrameworkObject>(kinds.FRAMEWORKS),
-      agents: this.#cache<kinds.AgentObject>(kinds.AGENTS),
-      maintenanceWindows: this.#cache<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
-      podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
-      stages: this.#cache<kinds.StageObject>(kinds.STAGES),
+      ...independentCaches((ref, own) => this.#cache(ref, own)),
     };
     this.revisePod = (key, revised) => nodesAndPods.pods.revise(key, revised);
     followGuests(this.world, nodesAndPods.pods);
@@ -367,8 +353,32 @@ export const podCacheIn = (world: () => World) => ({
   indexers: POD_INDEXERS,
 });
 
+type CacheOf = <T extends KubeObject>(
+  ref: ResourceRef,
+  own?: Pick<CacheOptions<T>, 'decode' | 'indexers'>,
+) => Cache<T>;
+
+/** Creates the caches whose objects derive nothing from other caches. */
+export const independentCaches = (cacheOf: CacheOf) => ({
+  namespaces: cacheOf(NAMESPACES),
+  budgets: cacheOf<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
+  autoscalers: cacheOf(POD_AUTOSCALERS, AUTOSCALER_CACHE),
+  services: cacheOf(SERVICES, { decode: cachedService }),
+  roles: cacheOf<kinds.RoleObject>(kinds.ROLES),
+  quotas: cacheOf<kinds.QuotaObject>(kinds.QUOTAS),
+  reservations: cacheOf<kinds.ReservationObject>(kinds.RESERVATIONS),
+  serviceJobs: cacheOf<kinds.ServiceJobObject>(kinds.SERVICE_JOBS, JOB_CACHE),
+  adhocJobs: cacheOf<kinds.AdhocJobObject>(kinds.ADHOC_JOBS, JOB_CACHE),
+  cronJobs: cacheOf<kinds.CronJobObject>(kinds.CRON_JOBS, JOB_CACHE),
+  frameworks: cacheOf<kinds.FrameworkObject>(kinds.FRAMEWORKS),
+  agents: cacheOf<kinds.AgentObject>(kinds.AGENTS),
+  maintenanceWindows: cacheOf<kinds.MaintenanceWindowObject>(kinds.MAINTENANCE_WINDOWS),
+  podSets: cacheOf<kinds.PodSetObject>(kinds.POD_SETS),
+  stages: cacheOf<kinds.StageObject>(kinds.STAGES),
+});
+
 /** Options of the cache of PodDisruptionBudgets. */
-export const BUDGET_CACHE: Pick<CacheOptions<DisruptionBudget>, 'indexers'> = {
+const BUDGET_CACHE: Pick<CacheOptions<DisruptionBudget>, 'indexers'> = {
   indexers: {
     [USER_BUDGETS]: (budget) => (isUserBudget(budget) ? valuesOf(budget.metadata.namespace) : []),
   },
