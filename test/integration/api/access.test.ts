@@ -1,23 +1,15 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { freePorts } from '../../../local-cluster/support/freePorts.ts';
-import {
-  describeEnd,
-  type ManagedProcess,
-  startProcess,
-} from '../../../local-cluster/support/managedProcess.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { ALL_RULES } from '../../conformance/allRules.ts';
 import { runSuite } from '../../conformance/runSuite.ts';
 import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient.ts';
 import { OperatorCluster } from '../operator/operatorCluster.ts';
 
-const REPOSITORY = join(import.meta.dirname, '../../..');
 const PATIENCE = { timeoutMs: 60_000 };
 
 let all: OperatorCluster;
-let operator: ManagedProcess;
 let url: string;
 const clients: MesosHttpClient[] = [];
 
@@ -55,61 +47,23 @@ metadata: {name: eng-web-frameworks}
 rules: [{apiGroups: [mezzo.dev], resources: [roles], resourceNames: [eng/web], verbs: [offer]}]
 `;
 
-/**
- * Starts the operator with all checks enabled: it rejects anonymous callers, has the API server
- * review each caller, and impersonates a Pod's owner when it creates the Pod.
- */
-async function startSecureOperator(): Promise<void> {
-  const [httpPort, metricsPort] = await freePorts(2);
-  url = `http://127.0.0.1:${httpPort}`;
-  const secrets = join(all.cluster.dir, 'basic');
-  await mkdir(secrets, { recursive: true });
-  await writeFile(join(secrets, 'old-client'), 'a secret\n');
-  operator = await startProcess({
-    name: 'secure-operator',
-    command: process.execPath,
-    args: [
-      '--no-warnings',
-      join(REPOSITORY, 'operator/src/main.ts'),
-      `--kubeconfig=${all.cluster.kubeconfigPath}`,
-      '--http-host=127.0.0.1',
-      `--http-port=${httpPort}`,
-      `--metrics-port=${metricsPort}`,
-      '--namespace=mezzo-system',
-      '--framework-namespace=team-a',
-      `--basic-secrets-dir=${secrets}`,
-      '--impersonate',
-    ],
-    dir: all.cluster.dir,
-    cwd: REPOSITORY,
-    lifetime: 'parent',
-  });
-  const serving = async () => {
-    const response = await fetch(`${url}/api/v1/scheduler`, { method: 'POST' });
-    return response.status === 503 ? undefined : true;
-  };
-  await waitFor('the operator to lead', serving, {
-    ...PATIENCE,
-    giveUp: () => operator.ended() && 'it ended',
-  }).catch(async (cause: unknown) => {
-    throw new Error(await describeEnd(operator), { cause });
-  });
-}
-
 beforeAll(async () => {
   all = await OperatorCluster.start();
   const nodes = await all.cluster.kubectl(['get', 'nodes', '-o', 'name']);
   const node = nodes.split('\n')[0]?.replace('node/', '') ?? '';
   await all.cluster.apply(OBJECTS.replace('NODE', node));
-  await startSecureOperator();
+  const secrets = join(all.cluster.dir, 'basic');
+  await mkdir(secrets, { recursive: true });
+  await writeFile(join(secrets, 'old-client'), 'a secret\n');
+  url = await all.startSecureOperator([
+    '--framework-namespace=team-a',
+    `--basic-secrets-dir=${secrets}`,
+  ]);
 }, 240_000);
 afterEach(() => {
   for (const client of clients.splice(0)) client.close();
 });
-afterAll(async () => {
-  await operator?.stop(2_000);
-  await all?.stop();
-}, 60_000);
+afterAll(() => all?.stop(), 60_000);
 
 const tokenOf = async (account: string, namespace: string, ...more: string[]): Promise<string> =>
   (await all.cluster.kubectl(['create', 'token', account, '-n', namespace, ...more])).trim();

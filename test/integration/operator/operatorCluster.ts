@@ -137,6 +137,20 @@ export class OperatorCluster {
   }
 
   /**
+   * Starts an operator with all checks enabled, and returns its URL as soon as it serves calls. It
+   * rejects anonymous callers, has the API server review each caller, and impersonates them.
+   */
+  async startSecureOperator(flags: readonly string[] = []): Promise<string> {
+    const { url } = await this.startOperator('secure-operator', ['--impersonate', ...flags], {
+      checksCallers: true,
+    });
+    return await eventually('the operator to lead', async () => {
+      const response = await fetch(`${url}/api/v1/scheduler`, { method: 'POST' });
+      return response.status === 503 ? undefined : url;
+    });
+  }
+
+  /**
    * Kills an operator as in a crash, and releases its lease. Otherwise the next operator would wait
    * 15 seconds for the lease to expire, as it does in crash.test.ts.
    */

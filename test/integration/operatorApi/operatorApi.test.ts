@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   AGENTS,
@@ -7,54 +6,13 @@ import {
   RESERVATIONS,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
-import { freePorts } from '../../../local-cluster/support/freePorts.ts';
-import {
-  describeEnd,
-  type ManagedProcess,
-  startProcess,
-} from '../../../local-cluster/support/managedProcess.ts';
 import { eventually, OperatorCluster, template } from '../operator/operatorCluster.ts';
 
-const REPOSITORY = join(import.meta.dirname, '../../..');
-
 let all: OperatorCluster;
-let operator: ManagedProcess;
 let url: string;
 let boss: string;
 let nobody: string;
 const nodes: string[] = [];
-
-/**
- * Starts the operator with all security checks enabled. The operator impersonates each caller when
- * it writes on their behalf.
- */
-async function startSecureOperator(): Promise<void> {
-  const [httpPort, metricsPort] = await freePorts(2);
-  url = `http://127.0.0.1:${httpPort}`;
-  operator = await startProcess({
-    name: 'secure-operator',
-    command: process.execPath,
-    args: [
-      '--no-warnings',
-      join(REPOSITORY, 'operator/src/main.ts'),
-      `--kubeconfig=${all.cluster.kubeconfigPath}`,
-      '--http-host=127.0.0.1',
-      `--http-port=${httpPort}`,
-      `--metrics-port=${metricsPort}`,
-      '--namespace=mezzo-system',
-      '--impersonate',
-    ],
-    dir: all.cluster.dir,
-    cwd: REPOSITORY,
-    lifetime: 'parent',
-  });
-  await eventually('the operator to lead', async () => {
-    const response = await fetch(`${url}/api/v1`, { method: 'POST' });
-    return response.status === 503 ? undefined : true;
-  }).catch(async (cause: unknown) => {
-    throw new Error(await describeEnd(operator), { cause });
-  });
-}
 
 async function tokenOf(account: string): Promise<string> {
   await all.cluster.kubectl(['create', 'serviceaccount', account, '-n', 'team']);
@@ -87,12 +45,9 @@ beforeAll(async () => {
     '--clusterrole=cluster-admin',
     '--serviceaccount=team:boss',
   ]);
-  await startSecureOperator();
+  url = await all.startSecureOperator();
 }, 240_000);
-afterAll(async () => {
-  await operator?.stop(2_000);
-  await all?.stop();
-}, 60_000);
+afterAll(() => all?.stop(), 60_000);
 
 async function call(
   token: string,
