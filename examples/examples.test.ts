@@ -33,8 +33,8 @@ function stoppedLater<T extends (typeof running)[number]>(one: T): T {
 
 /** Applies deploy.yaml, and returns a function that starts the process of its Pod. */
 async function deployWorkQueue() {
-  const authority = createAuthority('test');
-  const { key, certificate: cert } = issue(authority, {
+  const authority = await createAuthority('test');
+  const { key, certificate: cert } = await issue(authority, {
     commonName: 'mezzo',
     hosts: ['localhost'],
   });

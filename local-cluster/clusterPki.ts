@@ -33,10 +33,10 @@ export async function createClusterPki(
   apiHosts: readonly string[],
 ): Promise<ClusterPki> {
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  const authority = createAuthority('mezzo-local-cluster');
+  const authority = await createAuthority('mezzo-local-cluster');
   const path = (file: string) => join(dir, file);
   const issueTo: ClusterPki['issueTo'] = async (file, request) => {
-    const made = issue(authority, request);
+    const made = await issue(authority, request);
     await writeFile(path(`${file}.crt`), made.certificate);
     await writeFile(path(`${file}.key`), made.key, { mode: 0o600 });
     return made;

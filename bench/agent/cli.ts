@@ -104,8 +104,8 @@ async function measure({
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-bench-agent-'));
   const revocable = await nodeOf(pods, folder);
   const borrowers = revocable.map((uid) => ({ uid, terminating: false }));
-  const authority = createAuthority('bench');
-  const pair = issue(authority, { commonName: 'kube', hosts: ['127.0.0.1'] });
+  const authority = await createAuthority('bench');
+  const pair = await issue(authority, { commonName: 'kube', hosts: ['127.0.0.1'] });
   const kube = await startServer({}, tls ? pair : undefined);
   const operator = await startServer({ [LENDING_REPORT_PATH]: JSON.stringify({ borrowers }) });
   const started: ChildProcess[] = [];

@@ -119,8 +119,8 @@ test('does not wait for the end of a reply that is no event stream', async () =>
 });
 
 test('verifies the configured host name after a redirect to the address of the leader', async () => {
-  const authority = createAuthority('test');
-  const { key, certificate: cert } = issue(authority, {
+  const authority = await createAuthority('test');
+  const { key, certificate: cert } = await issue(authority, {
     commonName: 'mezzo',
     hosts: ['localhost'],
   });

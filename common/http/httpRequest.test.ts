@@ -32,9 +32,9 @@ const answer: RequestListener = ({ url = '', headers, socket }, response) => {
   else if (url !== '/silent') response.end(JSON.stringify({ url, ...headers }));
 };
 
-const authority = createAuthority('tests');
+const authority = await createAuthority('tests');
 const hosts = ['files.test', '127.0.0.1'];
-const { key, certificate: cert } = issue(authority, { commonName: 'files', hosts });
+const { key, certificate: cert } = await issue(authority, { commonName: 'files', hosts });
 const secure = createSecureServer({ key, cert }, answer);
 // The plain server is also the proxy. It answers for every host itself.
 const plain = createServer(answer).on('connect', ({ url }, socket) => {

@@ -9,7 +9,7 @@ import { OperatorClient } from './operatorClient.ts';
 
 // `localhost` represents the operator's Service, and 127.0.0.1 the Pod that a standby redirects to.
 
-const authority = createAuthority('operators');
+const authority = await createAuthority('operators');
 const servers: Server[] = [];
 let folder: string;
 
@@ -27,7 +27,7 @@ afterEach(async () => {
 
 /** Starts a server that redirects to `location`. Without `location`, the server responds itself. */
 async function serve(hosts: readonly string[], location?: string): Promise<number> {
-  const pair = issue(authority, { commonName: 'operator', hosts });
+  const pair = await issue(authority, { commonName: 'operator', hosts });
   const server = createServer({ cert: pair.certificate, key: pair.key }, (_request, response) =>
     location === undefined ? response.end('here') : response.writeHead(307, { location }).end(),
   );
@@ -58,7 +58,7 @@ test('rejects a certificate that is valid only for the IP address, even from the
 });
 
 test('rejects a certificate from another CA', async () => {
-  const other = createAuthority('others').certificate;
+  const other = (await createAuthority('others')).certificate;
   await expect(ask(await serve(['localhost']), other)).rejects.toThrow(/certificate/);
 });
 

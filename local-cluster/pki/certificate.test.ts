@@ -3,11 +3,11 @@ import { connect, createServer } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
 import { createAuthority, issue } from './certificate.ts';
 
-describe('certificates of a local cluster', () => {
-  const authority = createAuthority('test-ca');
+const authority = await createAuthority('test-ca');
 
-  test('are signed by their authority and carry user and groups', () => {
-    const { certificate } = issue(authority, {
+describe('certificates of a local cluster', () => {
+  test('are signed by their authority and carry user and groups', async () => {
+    const { certificate } = await issue(authority, {
       commonName: 'system:node:n1',
       organizations: ['system:nodes', 'other'],
     });
@@ -20,22 +20,23 @@ describe('certificates of a local cluster', () => {
     expect(parsed.issuer).toBe('CN=test-ca');
   });
 
-  test('are valid only for the given host names and IP addresses', () => {
+  test('are valid only for the given host names and IP addresses', async () => {
     const hosts = ['localhost', 'kubernetes.default.svc', '127.0.0.1', '10.200.255.1'];
-    const parsed = new X509Certificate(issue(authority, { commonName: 'api', hosts }).certificate);
+    const { certificate } = await issue(authority, { commonName: 'api', hosts });
+    const parsed = new X509Certificate(certificate);
     expect(parsed.checkHost('kubernetes.default.svc')).toBe('kubernetes.default.svc');
     expect(parsed.checkIP('10.200.255.1')).toBe('10.200.255.1');
     expect(parsed.checkIP('10.200.255.2')).toBeUndefined();
   });
 
-  test.each(['::1', 'fd6d:657a:200:255::11', '1:2:3:4:5:6:7:8'])('can name %s', (address) => {
-    const { certificate } = issue(authority, { commonName: 'api', hosts: [address] });
+  test.each(['::1', 'fd6d:657a:200:255::11', '1:2:3:4:5:6:7:8'])('can name %s', async (address) => {
+    const { certificate } = await issue(authority, { commonName: 'api', hosts: [address] });
     expect(new X509Certificate(certificate).checkIP(address)).toBe(address);
   });
 
   test('work for mutual TLS', async () => {
-    const server = issue(authority, { commonName: 'server', hosts: ['localhost'] });
-    const client = issue(authority, { commonName: 'client' });
+    const server = await issue(authority, { commonName: 'server', hosts: ['localhost'] });
+    const client = await issue(authority, { commonName: 'client' });
     const ca = authority.certificate;
     const listener = createServer(
       { key: server.key, cert: server.certificate, ca, requestCert: true },

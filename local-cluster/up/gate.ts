@@ -65,7 +65,10 @@ export async function installGate(cluster: Cluster, options: GateOptions = {}): 
 /** Stores a certificate and a port in the cluster's folder, and returns the webhook's URL. */
 async function prepareWebhook({ dir, pki }: Cluster): Promise<string> {
   const [port] = await freePorts(1);
-  const { key, certificate } = issue(pki.authority, { commonName: 'gate', hosts: ['127.0.0.1'] });
+  const { key, certificate } = await issue(pki.authority, {
+    commonName: 'gate',
+    hosts: ['127.0.0.1'],
+  });
   await mkdir(webhookDir(dir));
   for (const [name, text] of Object.entries({ 'tls.crt': certificate, 'tls.key': key, port }))
     await writeFile(join(webhookDir(dir), name), String(text), { mode: 0o600 });

@@ -171,13 +171,13 @@ export const postgres: Drill = {
     });
     const dir = await mkdtemp(join(tmpdir(), 'postgres-drill-'));
     await chmod(dir, 0o755);
-    const authority = createAuthority('private');
+    const authority = await createAuthority('private');
     await writeFile(join(dir, 'ca'), authority.certificate);
-    await writeFile(join(dir, 'other'), createAuthority('other').certificate);
+    await writeFile(join(dir, 'other'), (await createAuthority('other')).certificate);
     const plain = await startPostgres(join(dir, 'plain'));
     const secure = await startPostgres(
       join(dir, 'secure'),
-      issue(authority, { commonName: 'db', hosts: ['localhost'] }),
+      await issue(authority, { commonName: 'db', hosts: ['localhost'] }),
     );
     try {
       return [

@@ -43,8 +43,8 @@ let who: Subscription;
 
 beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'mezzo-chain-'));
-  const authority = createAuthority('operators');
-  const pair = issue(authority, { commonName: 'operator', hosts: ['localhost'] });
+  const authority = await createAuthority('operators');
+  const pair = await issue(authority, { commonName: 'operator', hosts: ['localhost'] });
   const files = {
     'tls.crt': pair.certificate,
     'tls.key': pair.key,

@@ -24,8 +24,11 @@ import { silentLog } from '../support/frameworkHarness.ts';
 
 const PREFIX = '/k8s/clusters/c-1';
 const LOGIN = 'ana:p%40ss';
-const authority = createAuthority('cluster');
-const { key, certificate: cert } = issue(authority, { commonName: 'api', hosts: ['127.0.0.1'] });
+const authority = await createAuthority('cluster');
+const { key, certificate: cert } = await issue(authority, {
+  commonName: 'api',
+  hosts: ['127.0.0.1'],
+});
 const clock = new FakeClock();
 const clients: { readonly close: () => Promise<void> }[] = [];
 let requests: IncomingMessage[];

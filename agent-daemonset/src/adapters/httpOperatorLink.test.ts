@@ -16,7 +16,7 @@ import { HttpOperatorLink } from './httpOperatorLink.ts';
  * represents the Pod that a standby redirects to.
  */
 
-const authority = createAuthority('operators');
+const authority = await createAuthority('operators');
 const HELLO = { node: 'node-1', endpoint: '192.0.2.1:5061', executors: [] };
 const CALL: RelayedCall = {
   node: 'node-1',
@@ -67,7 +67,7 @@ afterEach(async () => {
 async function startOperator(name: string, signer: Authority): Promise<ApiHarness> {
   const tlsDir = join(dir, name);
   await mkdir(tlsDir, { recursive: true });
-  const pair = issue(signer, { commonName: 'operator', hosts: ['localhost'] });
+  const pair = await issue(signer, { commonName: 'operator', hosts: ['localhost'] });
   await writeFile(join(tlsDir, 'tls.crt'), pair.certificate);
   await writeFile(join(tlsDir, 'tls.key'), pair.key);
   return await ApiHarness.start({ tlsDir });
@@ -171,7 +171,7 @@ describe('the link from the agent to the operator', () => {
     const link = linkTo(serviceOf(first));
     const stream = open(link);
     await until('the stream', () => stream.opened);
-    const renewed = createAuthority('renewed');
+    const renewed = await createAuthority('renewed');
     await second.stop();
     second = await startOperator('second', renewed);
     follows(first, second);

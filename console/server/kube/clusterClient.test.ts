@@ -11,7 +11,7 @@ import { createClusterClient } from './clusterClient.ts';
 import { whoIs } from './reviews.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'mezzo-console-login-'));
-const authority = createAuthority('test');
+const authority = await createAuthority('test');
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 /**
@@ -20,7 +20,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
  */
 let server: Server;
 beforeAll(async () => {
-  const { key, certificate } = issue(authority, { commonName: 'api', hosts: ['127.0.0.1'] });
+  const { key, certificate } = await issue(authority, { commonName: 'api', hosts: ['127.0.0.1'] });
   const tls = { key, cert: certificate, ca: authority.certificate, requestCert: true };
   server = createServer({ ...tls, rejectUnauthorized: false }, (request, response) => {
     const { subject } = (request.socket as TLSSocket).getPeerCertificate();
@@ -73,7 +73,7 @@ const execOf = (script: string): object => ({
   },
 });
 const asToken = (token: string): string => `printf '{"status":{"token":"%s"}}' "${token}"`;
-const { key, certificate } = issue(authority, { commonName: 'owner' });
+const { key, certificate } = await issue(authority, { commonName: 'owner' });
 
 test.each<[string, object]>([
   ['a token', { token: 'owner' }],

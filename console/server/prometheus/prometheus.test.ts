@@ -11,9 +11,9 @@ import { createPrometheus } from './prometheus.ts';
 test('sends the current token, and only to a server that the CA verifies', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'mezzo-prometheus-'));
   const [tokenFile, caFile] = [join(dir, 'token'), join(dir, 'ca.crt')];
-  const authority = createAuthority('service-ca');
+  const authority = await createAuthority('service-ca');
   await writeFile(caFile, authority.certificate);
-  const { key, certificate: cert } = issue(authority, {
+  const { key, certificate: cert } = await issue(authority, {
     commonName: 'thanos',
     hosts: ['127.0.0.1'],
   });

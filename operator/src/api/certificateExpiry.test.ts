@@ -13,7 +13,7 @@ test.each([
   [13, ['warn']],
   [-1, ['error']],
 ])('reports the expiry, and with %d days left logs %j', async (days, levels) => {
-  const { key, certificate } = createAuthority('gate');
+  const { key, certificate } = await createAuthority('gate');
   const dir = await mkdtemp(join(tmpdir(), 'mezzo-expiry-'));
   await writeFile(join(dir, 'tls.crt'), certificate);
   await writeFile(join(dir, 'tls.key'), key);

@@ -13,7 +13,7 @@ import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 
-const authority = createAuthority('test authority');
+const authority = await createAuthority('test authority');
 let dir: string;
 let clock: FakeClock;
 let errors: string[];
@@ -31,8 +31,8 @@ afterEach(async () => {
   rmSync(dir, { recursive: true });
 });
 
-function write(commonName: string): void {
-  const pair = issue(authority, { commonName, hosts: ['127.0.0.1'] });
+async function write(commonName: string): Promise<void> {
+  const pair = await issue(authority, { commonName, hosts: ['127.0.0.1'] });
   writeFileSync(join(dir, 'tls.crt'), pair.certificate);
   writeFileSync(join(dir, 'tls.key'), pair.key);
 }
@@ -73,7 +73,7 @@ async function shown(): Promise<string> {
 }
 
 test('serves over TLS', async () => {
-  write('first');
+  await write('first');
   await start();
   const body = await new Promise<string>((resolve, reject) => {
     get(
@@ -88,10 +88,10 @@ test('serves over TLS', async () => {
 });
 
 test('presents a replaced certificate to new connections', async () => {
-  write('first');
+  await write('first');
   await start();
   expect(await shown()).toBe('first');
-  write('second');
+  await write('second');
   expect(await shown()).toBe('first');
   await until('the second', async () => {
     await clock.advance(10_000);
@@ -101,16 +101,16 @@ test('presents a replaced certificate to new connections', async () => {
 });
 
 test('logs an invalid certificate and uses the previous certificate until a valid one appears', async () => {
-  write('first');
+  await write('first');
   await start();
-  writeFileSync(join(dir, 'tls.key'), issue(authority, { commonName: 'other' }).key);
+  writeFileSync(join(dir, 'tls.key'), (await issue(authority, { commonName: 'other' })).key);
   await until('the complaint', async () => {
     await clock.advance(10_000);
     return errors.length > 0;
   });
   expect(errors[0]).toBe('certificate not reloaded; the previous one stays in use');
   expect(await shown()).toBe('first');
-  write('third');
+  await write('third');
   await until('the third', async () => {
     await clock.advance(10_000);
     return (await shown()) === 'third';
@@ -120,13 +120,13 @@ test('logs an invalid certificate and uses the previous certificate until a vali
 test('fails to start without a valid certificate, and names the directory', async () => {
   const complaint = `no usable certificate in ${dir} (tls.crt, tls.key)`;
   await expect(start()).rejects.toThrow(complaint);
-  write('first');
-  writeFileSync(join(dir, 'tls.key'), issue(authority, { commonName: 'other' }).key);
+  await write('first');
+  writeFileSync(join(dir, 'tls.key'), (await issue(authority, { commonName: 'other' })).key);
   await expect(start()).rejects.toThrow(complaint);
 });
 
 test('a connection that never begins its handshake is closed', async () => {
-  write('first');
+  await write('first');
   await start();
   const silent = connectPlain(server?.port ?? 0, '127.0.0.1');
   await once(silent, 'close');
@@ -134,7 +134,7 @@ test('a connection that never begins its handshake is closed', async () => {
 }, 30_000);
 
 test('closing ends a connection that never began its handshake', async () => {
-  write('first');
+  await write('first');
   await start();
   const silent = connectPlain(server?.port ?? 0, '127.0.0.1');
   const ended = once(silent, 'close');

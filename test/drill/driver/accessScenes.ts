@@ -53,13 +53,13 @@ const basic: Scene = async (stage) => {
 };
 
 const redirects: Scene = async (stage) => {
-  const authority = createAuthority('mezzo');
-  const serve = (host: string, by = authority) =>
-    new Relay(stage.sandbox.url, issue(by, { commonName: host, hosts: [host] })).listen();
+  const authority = await createAuthority('mezzo');
+  const serve = async (host: string, by = authority) =>
+    new Relay(stage.sandbox.url, await issue(by, { commonName: host, hosts: [host] })).listen();
   const standby = await serve('localhost');
   // Like a Pod, each is reached by its address. Only the last has the name of the Service.
   const wrongName = await serve('127.0.0.1');
-  const wrongCa = await serve('localhost', createAuthority('another'));
+  const wrongCa = await serve('localhost', await createAuthority('another'));
   const leader = await serve('localhost');
   const puppet = stage.puppet({
     env: {

@@ -31,8 +31,8 @@ async function type({ scratch, kubeconfigPath }: ChartCluster, commands: string)
 }
 
 export async function installMezzo(cluster: ChartCluster): Promise<void> {
-  const authority = createAuthority('drill');
-  const { certificate, key } = issue(authority, { commonName: HOST, hosts: [HOST] });
+  const authority = await createAuthority('drill');
+  const { certificate, key } = await issue(authority, { commonName: HOST, hosts: [HOST] });
   const stringData = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
   const metadata = { name: 'mezzo-tls', namespace: NAMESPACE };
   await cluster.kubectl(['create', 'namespace', NAMESPACE]);

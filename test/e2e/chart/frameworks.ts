@@ -64,7 +64,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-
 subjects: [{kind: ServiceAccount, name: ops, namespace: default}]
 `;
 
-const authority = createAuthority('e2e');
+const authority = await createAuthority('e2e');
 let cluster: ChartCluster;
 let dir: string;
 let files: Server;
@@ -82,7 +82,7 @@ const auth = (account: string): { readonly authorization: string } => ({
 
 /** Replaces the certificate in the Secret with a certificate for these hosts. */
 async function writeSecret(hosts: readonly string[]): Promise<void> {
-  const pair = issue(authority, { commonName: 'mezzo', hosts });
+  const pair = await issue(authority, { commonName: 'mezzo', hosts });
   const values = {
     'tls.crt': pair.certificate,
     'tls.key': pair.key,

@@ -1,37 +1,40 @@
-import { createPrivateKey, sign, X509Certificate } from 'node:crypto';
+import 'reflect-metadata';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { PemConverter, X509CrlGenerator } from '@peculiar/x509';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
-import * as der from '../../../local-cluster/pki/der.ts';
 import { type Postgres, startPostgres } from '../../../local-cluster/postgres.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import type { Environment } from '../../../operator/src/journal/store/postgresParameters.ts';
 import { PostgresPool } from '../../../operator/src/journal/store/postgresPool.ts';
 
 const CONNECTS = 'connects';
-const CA = createAuthority('private');
-const SERVER = issue(CA, { commonName: 'db', hosts: ['db.test'] });
-const CLIENT = issue(CA, { commonName: 'cert' });
+const CA = await createAuthority('private');
+const SERVER = await issue(CA, { commonName: 'db', hosts: ['db.test'] });
+const CLIENT = await issue(CA, { commonName: 'cert' });
 /** Each is a user, and the method by which the server authenticates that user. */
 const METHODS = ['password', 'md5', 'trust', 'cert'];
 
 let folder: string;
 let server: Postgres;
 
-/** Returns a revocation list of the CA. Source: RFC 5280, section 5.1. */
-function revoking(certificate: string): string {
-  const algorithm = der.sequence(der.oid('1.2.840.10045.4.3.2'));
-  const issuer = der.set(der.sequence(der.oid('2.5.4.3'), der.utf8(CA.commonName)));
-  const inHours = (hours: number) => der.time(new Date(Date.now() + hours * 3_600_000));
-  const serial = der.integer(Buffer.from(new X509Certificate(certificate).serialNumber, 'hex'));
-  const revoked = der.sequence(der.sequence(serial, inHours(-1)));
-  const body = der.sequence(algorithm, der.sequence(issuer), inHours(-1), inHours(1), revoked);
-  const list = der.sequence(body, algorithm, der.bits(sign('sha256', body, CA.privateKey)));
-  const lines = list.toString('base64').replaceAll(/.{64}(?=.)/g, '$&\n');
-  return `-----BEGIN X509 CRL-----\n${lines}\n-----END X509 CRL-----\n`;
+/** Returns a revocation list of the CA. */
+async function revoking(certificate: string): Promise<string> {
+  const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000);
+  const { serialNumber } = new X509Certificate(certificate);
+  const list = await X509CrlGenerator.create({
+    issuer: `CN=${CA.commonName}`,
+    thisUpdate: inHours(-1),
+    nextUpdate: inHours(1),
+    entries: [{ serialNumber, revocationDate: inHours(-1) }],
+    signingKey: CA.privateKey,
+    signingAlgorithm: { name: 'ECDSA', hash: 'SHA-256' },
+  });
+  return PemConverter.encode(list.rawData, 'X509 CRL');
 }
 
 /** Replaces `./` in the query and the variables by the folder of the test's files. */
@@ -71,12 +74,12 @@ beforeAll(async () => {
   } as const;
   const files = {
     ca: CA.certificate,
-    other: createAuthority('other').certificate,
+    other: (await createAuthority('other')).certificate,
     cert: CLIENT.certificate,
     key: createPrivateKey(CLIENT.key).export(encrypted),
-    revoked: revoking(SERVER.certificate),
-    valid: revoking(CLIENT.certificate),
-    'lists/00000000.r0': revoking(SERVER.certificate),
+    revoked: await revoking(SERVER.certificate),
+    valid: await revoking(CLIENT.certificate),
+    'lists/00000000.r0': await revoking(SERVER.certificate),
   };
   for (const [name, text] of Object.entries(files))
     await writeFile(join(folder, name), text, { mode: name === 'key' ? 0o600 : 0o644 });
@@ -150,7 +153,7 @@ test('a new revocation list counts for the next connection', async () => {
   const pool = poolFor('mezzo', `${VERIFIED}&sslcrl=./changing`);
   const outcomes = [];
   for (const { certificate } of [CLIENT, SERVER]) {
-    await writeFile(join(folder, 'changing'), revoking(certificate));
+    await writeFile(join(folder, 'changing'), await revoking(certificate));
     outcomes.push(await tryToConnect(pool));
   }
   await pool.end();
