@@ -165,9 +165,9 @@ const sandboxRules = [
   ),
   rule(
     'simulated-kubernetes-stands-alone',
-    'Oracles trust it, so it imports only common/ and the API server.',
+    'Oracles trust it, so it imports only common/, the API server and rfc6902.',
     { path: '^sandbox/([^/]+)/' },
-    { pathNot: '^(common|sandbox/fakeApi|sandbox/$1)/' },
+    { pathNot: '^(common|sandbox/fakeApi|sandbox/$1)/|node_modules/rfc6902/' },
   ),
 ];
 
