@@ -76,7 +76,6 @@ export function ratesOf(window: Window, waits: readonly Wait[]) {
       replaced: rate(replaced.length),
       updated: rate(replaced.filter(({ owner }) => owner === 'updating').length),
       samples: rate(increase(window, 'samples')),
-      reports: rate(increase(window, 'reports')),
       feedKb: rate((increase(window, 'feedBytes') ?? 0) / 1024),
     },
   };
