@@ -53,7 +53,6 @@ test("the root package depends only on the CLI's dependencies, because an instal
     'commander',
     'js-yaml',
     'protobufjs',
-    'tinyglobby',
   ]);
   expect(root).not.toHaveProperty('optionalDependencies');
 });
