@@ -6,8 +6,10 @@ import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { buildMezzoImage, MEZZO_IMAGE } from '../../images/build.ts';
 import { addressIn } from '../../local-cluster/nodes/addressPlan.ts';
+import { NODE_CPUS } from '../../local-cluster/nodes/kubelet.ts';
 import { admitNamespace } from '../../local-cluster/up/gate.ts';
 import { LAST_CHART, LAST_RELEASE, LAST_VERSION, writeLastPrograms } from '../compat/release.ts';
+import { heldCpuMillis } from '../drill/guests/podHistory.ts';
 import { clientFor } from '../integration/kube/harness.ts';
 import { isGated } from '../simulation/guests/guestFacts.ts';
 import {
@@ -25,7 +27,13 @@ import { realNodesSuite } from './realNodes.ts';
 // No node has room for another operator or console, and smaller tasks wait for any room that an old one leaves.
 
 const STEP_MS = 10 * 60_000;
-const BACKLOG = { name: 'backlog', role: 'lasting', tier: 'preemptible', cpus: '170m' };
+const BACKLOG_MILLIS = 170;
+const BACKLOG = {
+  name: 'backlog',
+  role: 'lasting',
+  tier: 'preemptible',
+  cpus: `${BACKLOG_MILLIS}m`,
+};
 /** Takes most of both nodes, so that few Pods are needed. */
 const LARGE = { ...BACKLOG, name: 'large', instances: 2, cpus: '1200m' };
 const CONSOLE = '--set=console.enabled=true,console.resources.requests.cpu=190m';
@@ -45,6 +53,13 @@ async function podsOf(component: string): Promise<readonly Pod[]> {
   return (await cluster.get<{ items: Pod[] }>('pods', '-n', NAMESPACE, selector)).items;
 }
 
+async function mostFreeMillis(): Promise<number> {
+  const { items } = await cluster.get<{ items: Pod[] }>('pods', '--all-namespaces');
+  const freeOn = ({ name }: { readonly name: string }): number =>
+    NODE_CPUS * 1000 - heldCpuMillis(items.filter(({ spec }) => spec.nodeName === name));
+  return Math.max(...(cluster.realNodes?.nodes ?? []).map(freeOn));
+}
+
 let instances = 10;
 
 /** Enlarges the backlog, and waits until a leader reports that no node has room for it. */
@@ -59,6 +74,9 @@ async function fill(): Promise<void> {
     const report = JSON.stringify(status ?? {});
     if (status?.observedGeneration !== metadata.generation || !report.includes('too little cpus'))
       return `generation ${metadata.generation}: ${report}`;
+    // Mezzo keeps the room of its own stopped Pods for a while.
+    const free = await mostFreeMillis();
+    if (free >= BACKLOG_MILLIS) return `a node has ${free}m free`;
     const idle = Object.entries(await jobs.runs()).filter(([, run]) => !run.includes(' Running '));
     return idle.length === 0 || `these tasks do not run: ${idle.join('; ')}`;
   });
