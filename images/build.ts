@@ -1,6 +1,7 @@
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { programVersion } from '../common/system/programVersion.ts';
 import { buildImage, type ImageSpec, writeRootfs } from '../local-cluster/images/buildImage.ts';
 import { writeNodeRootfs } from '../local-cluster/images/nodeRootfs.ts';
@@ -86,7 +87,7 @@ export async function writeProduct(
 
 /** `node images/build.ts [target.tar] [reference]` */
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const [target, reference] = process.argv.slice(2);
+  const [target, reference] = parseArgs({ allowPositionals: true }).positionals;
   const image = await buildMezzoImage(target, reference);
   console.log(`${image.reference} (${Object.keys(PROGRAMS).join(', ')}): ${image.path}`);
 }

@@ -49,11 +49,7 @@ const manifestIn = (folder: string): Manifest =>
 
 test("the root package depends only on the CLI's dependencies, because an install from a git URL installs them all", () => {
   const root = manifestIn('.');
-  expect(Object.keys(root.dependencies ?? {})).toEqual([
-    'commander',
-    'js-yaml',
-    'protobufjs',
-  ]);
+  expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml', 'protobufjs']);
   expect(root).not.toHaveProperty('optionalDependencies');
 });
 

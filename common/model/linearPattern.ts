@@ -42,7 +42,7 @@ export function linearPattern(source: string): Result<LinearPattern, string> {
     set.add(source);
     set.compile();
   } catch (error) {
-    return refuse(`not a pattern in RE2 syntax: ${errorMessage(error)}`);
+    return refuse(`not a pattern in RE2 syntax without Unicode classes: ${errorMessage(error)}`);
   }
   // Every program starts with an instruction that belongs to no part of the pattern.
   return set.prog.numInst() - 1 > MAX_PROGRAM

@@ -155,6 +155,7 @@ export async function gatherGates(
   release: Release,
   contents: Contents | undefined,
 ): Promise<Facts['gates']> {
+  if (contents === undefined) throw new Error('no release of this version names its gate');
   const [configurations, ...policies] = await Promise.all([
     list<Webhooks>(kindOf(ADMISSION, 'mutatingwebhookconfigurations'), {}, ownedBy(release)),
     ...['v1', 'v1beta1'].map((version) =>
@@ -165,7 +166,7 @@ export async function gatherGates(
     const expiresMs = expiryOf(webhook?.clientConfig.caBundle);
     return { name, isComplete: expiresMs !== undefined, expiresMs };
   });
-  return [...webhooks, ...policies.flat()].filter(({ name }) => name === contents?.gate);
+  return [...webhooks, ...policies.flat()].filter(({ name }) => name === contents.gate);
 }
 
 /** Returns when the last certificate of a bundle expires; undefined if it has no readable one. */
