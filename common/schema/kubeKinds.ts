@@ -59,6 +59,12 @@ export const ROLE_BINDINGS = grouped(
   true,
 );
 export const LEASES = grouped('coordination.k8s.io', 'leases', 'Lease', true);
+export const FLOW_SCHEMAS = grouped(
+  'flowcontrol.apiserver.k8s.io',
+  'flowschemas',
+  'FlowSchema',
+  false,
+);
 export const EVENTS = grouped('events.k8s.io', 'events', 'Event', true);
 export const ENDPOINT_SLICES = grouped('discovery.k8s.io', 'endpointslices', 'EndpointSlice', true);
 export const DISRUPTION_BUDGETS = grouped(

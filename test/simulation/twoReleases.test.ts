@@ -1,10 +1,14 @@
 import { expect, test } from '@jest/globals';
+import { microTime } from '../../common/model/timestamps.ts';
+import { FLOW_SCHEMAS, LEASES } from '../../common/schema/kubeKinds.ts';
+import type { Lease } from '../../operator/src/runtime/lease.ts';
 import { allowErrors } from '../support/failures/judgedLog.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
+import { flowSchemaOf } from '../support/installedRelease.ts';
 import { createTestOperator } from '../support/testOperator.ts';
 import { ExampleWorld } from './exampleWorld.ts';
 
-test('a second Mezzo installation reports that it is on standby, and leads while the first installation is gone', async () => {
+function setUp() {
   const { clock, api } = new ExampleWorld();
   const start = (identity: string, namespace: string) => {
     const operator = createTestOperator({
@@ -15,6 +19,24 @@ test('a second Mezzo installation reports that it is on standby, and leads while
     void operator.start();
     return operator;
   };
+  return { clock, api, start };
+}
+
+test("a tenant's older Lease of the same name does not keep Mezzo from leading", async () => {
+  const { clock, api, start } = setUp();
+  const metadata = { name: 'mezzo-operator', namespace: 'team' };
+  api.create(LEASES, { metadata, spec: { renewTime: microTime(clock.nowMs()) } } as Lease);
+  await clock.advance(2_000);
+  const operator = start('own', 'mezzo-system');
+  await clock.advance(20_000);
+  expect(operator.isLeader()).toBe(true);
+  await Promise.all([operator.stop(), clock.advance(5_000)]);
+});
+
+test('a second Mezzo installation reports that it is on standby, and leads while the first installation is gone', async () => {
+  const { clock, api, start } = setUp();
+  for (const namespace of ['mezzo-system', 'another'])
+    api.create(FLOW_SCHEMAS, flowSchemaOf(namespace));
   const first = start('first', 'mezzo-system');
   await clock.advance(5_000);
   const second = start('second', 'another');

@@ -249,7 +249,6 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
     granting(grant({ kind: 'Group', name: 'system:authenticated' }, '* deployments apps')),
   ],
   ['NamespacesWritable', granting(grant({ ...OPERATOR, namespace: 'shop' }, '* * *', 'shop'))],
-  ['ForeignLease', { leaders: ['home', 'shop'] }],
   ['NoTls', { parts: [part('operator'), part('agent')] }],
   ['OpenMetrics', { parts: [part('operator', { flags: [] })] }],
   ['AllNamespaces', granting(grant(OPERATOR, 'create pods'))],

@@ -1,7 +1,12 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import {
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+  type ListOptions,
+} from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { LEASES } from '../../../common/schema/kubeKinds.ts';
+import { FLOW_SCHEMAS, LEASES } from '../../../common/schema/kubeKinds.ts';
 import type { Lease } from './lease.ts';
 
 export interface OtherMezzoOptions {
@@ -58,11 +63,38 @@ export async function findMezzos(
   signal?: AbortSignal,
 ): Promise<{ readonly own: Lease | undefined; readonly working: readonly Lease[] }> {
   const all = { fieldSelector: `metadata.name=${leaseName}`, resourceVersion: '0' };
-  const { items } = await api.list<Lease>(LEASES, all, signal);
+  const items = await listMezzoLeases(api, { all, namespace }, signal);
   const works = ({ spec }: Lease): boolean =>
     clock.nowMs() - Date.parse(spec?.renewTime ?? '') < SILENT_MS;
   return {
     own: items.find(({ metadata }) => metadata.namespace === namespace),
     working: items.filter(works),
   };
+}
+
+interface FlowSchema extends KubeObject {
+  readonly spec: {
+    readonly rules?: readonly {
+      readonly subjects: readonly { readonly serviceAccount?: { readonly namespace: string } }[];
+    }[];
+  };
+}
+
+/**
+ * Lists the leases of all installations of Mezzo. Any tenant may create a Lease of the same name, so
+ * one outside `namespace` counts only where the chart is installed. The chart's FlowSchema shows that:
+ * it names the operator's account, and only an administrator can write it.
+ */
+export async function listMezzoLeases(
+  api: Pick<KubeApi, 'list'>,
+  { all, namespace }: { readonly all: ListOptions; readonly namespace: string | undefined },
+  signal?: AbortSignal,
+): Promise<readonly Lease[]> {
+  const { items } = await api.list<Lease>(LEASES, all, signal);
+  if (items.every(({ metadata }) => metadata.namespace === namespace)) return items;
+  const ofOperators = { labelSelector: 'app.kubernetes.io/component=operator' };
+  const { items: schemas } = await api.list<FlowSchema>(FLOW_SCHEMAS, ofOperators, signal);
+  const accounts = schemas.map(({ spec }) => spec.rules?.[0]?.subjects[0]?.serviceAccount);
+  const installed = new Set([namespace, ...accounts.map((account) => account?.namespace)]);
+  return items.filter(({ metadata }) => installed.has(metadata.namespace));
 }

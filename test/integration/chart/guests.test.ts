@@ -7,7 +7,7 @@ import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { STAND_IN_GATE } from '../../../common/model/standIn.ts';
-import { BATCH_JOBS, EVENTS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, EVENTS, LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
@@ -409,6 +409,8 @@ describe('without an operator', () => {
     const pod = await patch(await create({ ...PODS_BY_STATE.gated, metadata: RECORD }), NOMINATE);
     const api = await clientAs('mezzo-watchdog');
     const stop = new AbortController();
+    // It makes the watchdog ask where Mezzo is installed.
+    await admin.create(LEASES, { metadata: { name: 'mezzo-operator', namespace: 'team' } });
     const options = { afterSeconds: 0.2, namespaces: ['kube-extra', 'team'] };
     const running = runWatchdog({ api, clock, log }, options, stop.signal);
     await eventually(async () => {

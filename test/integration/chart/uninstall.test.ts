@@ -15,6 +15,7 @@ import {
   uninstallCommand,
 } from '../../../operator/src/commands/uninstall/command.ts';
 import { uninstall } from '../../../operator/src/commands/uninstall/uninstall.ts';
+import { flowSchemaOf } from '../../support/installedRelease.ts';
 
 const NAMESPACE = 'mezzo-system';
 const OPTIONS = {
@@ -236,13 +237,19 @@ describe('uninstall', () => {
         metadata: { name: 'mezzo-operator', namespace },
         spec: { holderIdentity: 'another-operator-1', renewTime },
       };
-      await cluster.apply(toYaml([theirs]));
+      await cluster.apply(toYaml([theirs, flowSchemaOf(namespace)]));
       const report = await uninstall({ api, clock, log: silent }, { ...OPTIONS, tasks: 'stop' });
       expect(report).toMatchObject({ jobsDeleted: 0, finalizersRemoved: 0, nodesCleaned: 0 });
       expect(await names('leases', NAMESPACE)).toEqual(leases);
       expect(await names('servicejobs.mezzo.dev', 'default')).toEqual(['web']);
       expect(await field('pod', 'task-alive', '{.metadata.finalizers}')).toContain(TASK_FINALIZER);
-      await cluster.kubectl(['delete', 'lease', 'mezzo-operator', '-n', namespace]);
+      await cluster.kubectl([
+        'delete',
+        'lease/mezzo-operator',
+        `flowschema/${namespace}`,
+        '-n',
+        namespace,
+      ]);
       await clear();
     },
     120_000,

@@ -1,6 +1,7 @@
 {{- if .Capabilities.APIVersions.Has "flowcontrol.apiserver.k8s.io/v1" }}
 # Calls to the lease must not queue behind others, such as the operator's own thousands of Pod writes: a leader that does not renew
 # in time loses its lease. The API server has such a flow for its own controllers (system-leader-election).
+# Mezzo also knows a release by this object: its first subject names the namespace.
 apiVersion: flowcontrol.apiserver.k8s.io/v1
 kind: FlowSchema
 metadata:

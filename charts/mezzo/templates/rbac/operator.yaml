@@ -108,6 +108,10 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list]
+  # To tell the Lease of another release from a tenant's.
+  - apiGroups: [flowcontrol.apiserver.k8s.io]
+    resources: [flowschemas]
+    verbs: [list]
   # To authenticate and authorize the callers of the HTTP API.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]

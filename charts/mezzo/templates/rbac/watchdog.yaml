@@ -25,6 +25,10 @@ rules:
     resources: [leases]
     resourceNames: [mezzo-operator]
     verbs: [list]
+  # To tell the Lease of another release from a tenant's.
+  - apiGroups: [flowcontrol.apiserver.k8s.io]
+    resources: [flowschemas]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -58,6 +58,10 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list]
+  # To tell the Lease of another release from a tenant's.
+  - apiGroups: [flowcontrol.apiserver.k8s.io]
+    resources: [flowschemas]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -111,18 +111,6 @@ export const SECURITY_CHECKS: readonly Check[] = [
       ]),
   }),
   check({
-    name: 'ForeignLease',
-    severity: 'warning',
-    problem:
-      "A Lease `mezzo-operator` is renewed outside Mezzo's namespace. The watchdog mistakes it for the leader's Lease, and would not remove the gates from Pods in an outage.",
-    remedy: 'Stop the program that renews it.',
-    needs: ['leaders'],
-    find: ({ leaders, release }) =>
-      leaders
-        .filter((namespace) => namespace !== release.namespace)
-        .map((where) => ({ where, command: `kubectl get lease mezzo-operator -n ${where}` })),
-  }),
-  check({
     name: 'NoTls',
     severity: 'advice',
     problem: 'Tokens cross the cluster network unencrypted.',

@@ -29,7 +29,7 @@ async function run(flags: UngateFlags): Promise<number> {
       return await ungateOnce(tools, flags, (line) => void process.stdout.write(`${line}\n`));
     const stop = new AbortController();
     void stopRequested().then(() => stop.abort());
-    await runWatchdog(tools, { afterSeconds, namespaces }, stop.signal);
+    await runWatchdog(tools, { afterSeconds, releaseNamespace, namespaces }, stop.signal);
     if (releaseNamespace !== undefined)
       await ungateIfRemoved(tools, { releaseNamespace, namespaces });
     return 0;

@@ -1,12 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { microTime } from '../../../../common/model/timestamps.ts';
-import { LEASES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { FLOW_SCHEMAS, LEASES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
 import { FakeApiServer } from '../../../../test/support/fakeApiServer.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
+import { flowSchemaOf } from '../../../../test/support/installedRelease.ts';
 import { parseUngateFlags } from './command.ts';
 import { isGated, ungatePods } from './ungatePods.ts';
 import { runWatchdog, ungateIfRemoved } from './watchdog.ts';
@@ -18,6 +19,7 @@ function setUp(pods: number, onCall: (call: string) => string | undefined = () =
   const clock = new FakeClock();
   const server = new FakeApiServer({ clock });
   server.create(LEASES, { metadata: LEASE });
+  server.create(FLOW_SCHEMAS, flowSchemaOf('mezzo-two'));
   const spec = {
     containers: [{ name: 'a', image: 'a' }],
     schedulingGates: [{ name: ADMISSION_GATE }],
@@ -30,10 +32,17 @@ function setUp(pods: number, onCall: (call: string) => string | undefined = () =
     clock,
     server,
     tools,
-    watch: () => void runWatchdog(tools, { afterSeconds: 60 }, new AbortController().signal),
+    watch: () =>
+      void runWatchdog(
+        tools,
+        { afterSeconds: 60, releaseNamespace: LEASE.namespace },
+        new AbortController().signal,
+      ),
     // The leader's clock is decades behind.
-    renew: () =>
-      server.patch(LEASES, LEASE, 'merge', { spec: { renewTime: microTime(++renewals) } }),
+    renew: (namespace = LEASE.namespace) =>
+      server.patch(LEASES, { ...LEASE, namespace }, 'merge', {
+        spec: { renewTime: microTime(++renewals) },
+      }),
     gated: () => ([...server.all(PODS)] as Pod[]).filter(isGated).length,
   };
 }
@@ -49,6 +58,20 @@ test('reads only the lease while it is renewed, and removes the gates 60 s after
   expect([...calls]).toEqual(['list leases']);
   await clock.advance(15_000);
   expect(gated()).toBe(0);
+});
+
+test.each([
+  { of: 'another release', namespace: 'mezzo-two', left: 1 },
+  { of: 'a tenant', namespace: 'team', left: 0 },
+])('leaves $left of 1 gate while only the lease of $of is renewed', async ({ namespace, left }) => {
+  const { clock, server, watch, renew, gated } = setUp(1);
+  server.create(LEASES, { metadata: { ...LEASE, namespace } });
+  watch();
+  for (let round = 0; round < 10; round++) {
+    renew(namespace);
+    await clock.advance(10_000);
+  }
+  expect(gated()).toBe(left);
 });
 
 test('does not count the time in which the lease cannot be read', async () => {
@@ -82,6 +105,7 @@ test.each([
   { when: 'an operator remains', component: 'operator', left: 2 },
   { when: 'another watchdog replaces it', component: 'watchdog', left: 2 },
   { when: 'another release has a lease', otherLease: 'mezzo-two', left: 2 },
+  { when: 'a tenant has a lease of the same name', otherLease: 'team', left: 0 },
 ])('leaves $left of 2 gates if it is stopped and $when', async (row) => {
   const { clock, server, tools, gated } = setUp(2);
   const done = ungateIfRemoved(tools, { releaseNamespace: LEASE.namespace });

@@ -1,15 +1,16 @@
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { LEASES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { Lease } from '../../runtime/lease.ts';
+import { listMezzoLeases } from '../../runtime/otherMezzo.ts';
 import { listAll, type Namespaces } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
 import { type UngateReport, ungatePods } from './ungatePods.ts';
 
 export interface WatchdogOptions {
   readonly afterSeconds: number;
+  readonly releaseNamespace?: string | undefined;
   readonly namespaces?: Namespaces;
 }
 
@@ -23,11 +24,11 @@ const REPLACEMENT_MS = 3_000;
 /** Lets gated Pods through whenever no operator has led for a time. Runs until `signal` aborts. */
 export async function runWatchdog(
   tools: CommandTools,
-  { afterSeconds, namespaces }: WatchdogOptions,
+  { afterSeconds, releaseNamespace, namespaces }: WatchdogOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, log } = tools;
-  const readSilenceMs = createSilenceMeter(tools);
+  const readSilenceMs = createSilenceMeter(tools, releaseNamespace);
   const isAway = async () => (await readSilenceMs()) >= afterSeconds * 1000;
   const cause = `No Mezzo operator has led for ${afterSeconds} seconds`;
   const check = async (): Promise<void> => {
@@ -57,7 +58,10 @@ export async function ungateIfRemoved(
   await sleep(clock, REPLACEMENT_MS);
   const pods = await listAll<Pod>(api, PODS, RELEASERS, releaseNamespace);
   if (pods.some(({ metadata }) => metadata.deletionTimestamp === undefined)) return;
-  const { items: leases } = await api.list<Lease>(LEASES, LEASES_OF_ALL_RELEASES);
+  const leases = await listMezzoLeases(api, {
+    all: LEASES_OF_ALL_RELEASES,
+    namespace: releaseNamespace,
+  });
   if (leases.some(({ metadata }) => metadata.namespace !== releaseNamespace)) return;
   const cause = "Mezzo's operator and watchdog were removed";
   logReport(log, await ungatePods(tools, { namespaces, cause }));
@@ -74,7 +78,10 @@ function logReport(log: Logger, { ungated, failures }: UngateReport): void {
  * this process's clock. The time around a failed read does not count: an operator cannot renew its
  * lease either while the API server is down.
  */
-function createSilenceMeter({ api, clock }: CommandTools): () => Promise<number> {
+function createSilenceMeter(
+  { api, clock }: CommandTools,
+  namespace: string | undefined,
+): () => Promise<number> {
   let renewals: string | undefined;
   let silenceMs = 0;
   let lastReadMs: number | undefined;
@@ -82,8 +89,8 @@ function createSilenceMeter({ api, clock }: CommandTools): () => Promise<number>
     const sinceMs = lastReadMs;
     lastReadMs = undefined;
     const startMs = clock.monotonicMs();
-    const { items } = await api.list<Lease>(LEASES, LEASES_OF_ALL_RELEASES);
-    const seen = items.map(({ spec }) => spec?.renewTime).join();
+    const leases = await listMezzoLeases(api, { all: LEASES_OF_ALL_RELEASES, namespace });
+    const seen = leases.map(({ spec }) => spec?.renewTime).join();
     silenceMs = seen === renewals ? silenceMs + startMs - (sinceMs ?? startMs) : 0;
     renewals = seen;
     lastReadMs = clock.monotonicMs();
