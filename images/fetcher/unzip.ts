@@ -26,8 +26,13 @@ async function unpack(zip: ZipFile, entry: Entry, sandbox: Sandbox): Promise<voi
   if ((mode & 0o170000) === 0o120000) throw new Refusal(`'${name}': links are not unpacked`);
   if (name.endsWith('/')) await sandbox.makeFolder(name);
   else if (entry.canDecodeFileData())
-    await sandbox.writeFile(name, await zip.openReadStreamPromise(entry), mode & 0o755);
+    await sandbox.writeFile(name, contentOf(zip, entry), mode & 0o755);
   else throw new Refusal(`'${name}' is encrypted, or compressed with a method other than deflate`);
+}
+
+/** Opens the stream only when it is read. An error before that would have no listener. */
+async function* contentOf(zip: ZipFile, entry: Entry): AsyncIterable<Uint8Array> {
+  yield* await zip.openReadStreamPromise(entry);
 }
 
 /** bsdtar pads a zip archive that it writes to a pipe, and yauzl refuses data after the end. */
