@@ -20,6 +20,7 @@ const VIEWS: { readonly [path: string]: object } = {
   '/api/jobs': {
     jobs: ['apps', 'data'].map((namespace) => ({ namespace, job: 'web', tasks: 1, used })),
   },
+  '/api/jobs?namespace=data': { jobs: [{ namespace: 'data', job: 'web', tasks: 1, used }] },
   '/api/jobs?namespace=closed': { jobs: [], partial: true },
   '/api/jobs?namespace=shop': {
     jobs: [
@@ -43,6 +44,7 @@ const VIEWS: { readonly [path: string]: object } = {
     })),
   },
   '/api/agents': { agents: [], partial: true },
+  '/api/tasks?namespace=apps': { tasks: [task('apps', 'web'), task('apps', 'web', 'AdhocJob')] },
   '/api/tasks': {
     tasks: [
       task('apps', 'web'),
