@@ -1,4 +1,4 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { PodUsage } from '../../../common/model/podUsage.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
@@ -8,10 +8,13 @@ import { UsageBoard } from './usage.ts';
 let clock: FakeClock;
 let all: OperatorWorld;
 let board: UsageBoard;
+let heard: UsageBoard['report'];
 beforeEach(() => {
   clock = new FakeClock();
   all = new OperatorWorld(clock);
-  board = new UsageBoard(all.world, clock);
+  heard = jest.fn();
+  board = new UsageBoard(all.world, clock, heard);
+  for (const name of ['node-1', 'node-2']) all.node(name, { cpu: '4', memory: '4Ki' });
   for (const job of 'ab') all.pod(taskPod({ job }));
   all.pod(taskPod({ job: 'far', agent: 'node-2' }));
 });
@@ -81,4 +84,27 @@ test('usage returns with the next report after the table was rebuilt', () => {
   taskTableOf(all.world.pods).rebuild(all.world.pods.list());
   board.report('node-1', [pod('a', 2)]);
   expect(board.sums().roles.of('web').used).toMatchObject({ cpus: 2 });
+});
+test("the Pods of a node together use at most the node's capacity", () => {
+  const huge = { memoryBytes: 2 ** 50, peakBytes: 2 ** 50 };
+  board.report(
+    'node-1',
+    [
+      { ...pod('a', 6000), ...huge },
+      { ...pod('b', 2000), ...huge },
+    ],
+    9000,
+  );
+  expect(board.sums().roles.of('web').used).toEqual({ cpus: 4000, mem: 4096 });
+  const clamped = { memoryBytes: 2048, peakBytes: 4096 };
+  const pods = [
+    { ...pod('a', 3000), ...clamped },
+    { ...pod('b', 1000), ...clamped },
+  ];
+  expect(heard).toHaveBeenCalledWith('node-1', pods, 4000);
+});
+test('the Pods of a node that does not exist stay unmeasured', () => {
+  all.pod(taskPod({ job: 'lost', agent: 'gone' }));
+  board.report('gone', [pod('lost', 100)]);
+  expect(usedBy('lost')).toBeUndefined();
 });

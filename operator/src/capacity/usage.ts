@@ -1,8 +1,10 @@
 import type { PodUsage } from '../../../common/model/podUsage.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import { resourcesFromKube } from '../../../common/schema/quantity.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
+import { decideClampedUsage } from './decideClampedUsage.ts';
 import type { TaskSums } from './sums.ts';
 import { type PodRow, type TaskTable, taskTableOf } from './taskTable.ts';
 
@@ -22,6 +24,7 @@ interface NodeReport {
  */
 export class UsageBoard {
   readonly #table: TaskTable;
+  readonly #nodes: World['nodes'];
   readonly #clock: Clock;
   readonly #onReport: UsageBoard['report'] | undefined;
   /** By node, the oldest first. */
@@ -29,17 +32,26 @@ export class UsageBoard {
   /** No report expires before this time. */
   #validUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ pods }: Pick<World, 'pods'>, clock: Clock, onReport?: UsageBoard['report']) {
+  constructor(
+    { nodes, pods }: Pick<World, 'nodes' | 'pods'>,
+    clock: Clock,
+    onReport?: UsageBoard['report'],
+  ) {
     this.#table = taskTableOf(pods);
+    this.#nodes = nodes;
     this.#clock = clock;
     this.#onReport = onReport;
   }
 
   /**
    * Records a node's report, without the Pods of other nodes. `nodeMillis` is the node's total CPU
-   * usage, including processes outside Pods.
+   * usage, including processes outside Pods. All usage is clamped to the node's capacity. A node
+   * that is not in the cache has none, so its Pods stay unmeasured.
    */
-  report(node: string, pods: readonly PodUsage[], nodeMillis?: number): void {
+  report(node: string, reported: readonly PodUsage[], nodeMillis?: number): void {
+    const { status } = this.#nodes.get({ name: node }) ?? {};
+    const capacity = resourcesFromKube(status?.capacity ?? status?.allocatable);
+    const pods = status === undefined ? [] : decideClampedUsage(reported, capacity);
     const former = this.#reports.get(node)?.rows ?? [];
     // Most reports list the same Pods as the last one, and so need no lookup in the large table.
     const rows = pods.map(({ uid }, at) =>
@@ -49,7 +61,7 @@ export class UsageBoard {
     this.#drop(node, rows);
     if (this.#reports.size >= MAX_NODES) this.#drop(this.#reports.keys().next().value ?? '', []);
     this.#reports.set(node, { atMs: this.#clock.monotonicMs(), rows });
-    this.#onReport?.(node, pods, nodeMillis);
+    this.#onReport?.(node, pods, nodeMillis && Math.min(nodeMillis, amountOf(capacity, 'cpus')));
   }
 
   /** Returns the usage of a Pod, given by its uid or its task; undefined if none is recent. */
@@ -77,8 +89,12 @@ export class UsageBoard {
 
   /** Forgets a node's report, and the usage of its Pods other than `kept`. */
   #drop(node: string, kept: NodeReport['rows']): void {
-    for (const [at, row] of this.#reports.get(node)?.rows.entries() ?? [])
-      if (row !== kept[at] && !kept.includes(row)) row?.measure(undefined);
+    let keptRows: ReadonlySet<PodRow | undefined> | undefined;
+    for (const [at, row] of this.#reports.get(node)?.rows.entries() ?? []) {
+      if (row === kept[at]) continue;
+      keptRows ??= new Set(kept);
+      if (!keptRows.has(row)) row?.measure(undefined);
+    }
     this.#reports.delete(node);
   }
 

@@ -13,6 +13,7 @@ import { RoleUseMeter } from './roleUseMeter.ts';
 function startMeter(clock: Clock, ...running: Pod[]) {
   const hours: JournalEntry['details'][] = [];
   const all = new OperatorWorld(new FakeClock());
+  all.node('node-1', { cpu: '8', memory: '16Gi' });
   for (const pod of running) all.pod(pod);
   const lease = { untilMs: Number.POSITIVE_INFINITY };
   const store = { isUp: true };
@@ -102,7 +103,6 @@ test('records every four minutes while the running hour cannot be saved', async 
 test("splits a task's hours when its node changes its pool, and names no pool without Pools", async () => {
   const clock = new FakeClock();
   const { meter, hours, all } = startMeter(clock, taskPod({}));
-  all.node('node-1', { cpu: '8' });
   all.make(POOLS, 'gpu', { byLabel: 'model' });
   await clock.advance(4_500_000);
   all.api.patch(NODES, { name: 'node-1' }, 'merge', { metadata: { labels: { model: 'T4' } } });
