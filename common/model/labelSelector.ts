@@ -1,3 +1,4 @@
+import { ownValue } from './ownKeys.ts';
 import type { LabelRequirement, LabelSelector } from './podPlacement.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -11,7 +12,7 @@ export function selects(selector: LabelSelector | undefined, labels: Labels): bo
   const { matchLabels = {}, matchExpressions = [] } = selector;
   for (const key in matchLabels) if (labels[key] !== matchLabels[key]) return false;
   return matchExpressions.every(({ key, operator, values }) =>
-    meets(labels[key], operator, values),
+    meets(ownValue(labels, key), operator, values),
   );
 }
 

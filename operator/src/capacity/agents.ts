@@ -1,6 +1,7 @@
 import type { AgentFault } from '../../../common/model/agentMessages.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
+import { withOwnKeysOnly } from '../../../common/model/ownKeys.ts';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import {
   add,
@@ -204,7 +205,7 @@ const readCapacity = memoize((allocatable: Allocatable): Resources => {
  */
 export function attributesOf(node: Node, agent: AgentObject | undefined): Record<string, string> {
   const byClaim = node.status?.devicesByClaim;
-  const attributes: Record<string, string> = {
+  const attributes = withOwnKeysOnly<string>({
     hostname: node.metadata.name,
     ...hardwareLabels(agent?.status?.hardware),
     ...node.metadata.labels,
@@ -213,7 +214,7 @@ export function attributesOf(node: Node, agent: AgentObject | undefined): Record
       Object.fromEntries(
         Object.keys(byClaim.total).map((name) => [claimOnlyAttribute(name), 'true']),
       )),
-  };
+  });
   if (node.status?.pool !== undefined) attributes[POOL_ATTRIBUTE] = node.status.pool.name;
   else delete attributes[POOL_ATTRIBUTE];
   return attributes;

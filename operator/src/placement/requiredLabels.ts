@@ -33,7 +33,7 @@ export const requiredLabelsOf = memoize((pod: Pod) =>
 export function labelsWithin(pod: Pod, selector: Labels): readonly Labels[] {
   const isAllowed = (labels: Labels): boolean =>
     termsOf(pod).some(({ matchExpressions: rules = [] }) =>
-      rules.every((rule) => labels[rule.key] === undefined || holds(rule, labels[rule.key])),
+      rules.every((rule) => !Object.hasOwn(labels, rule.key) || holds(rule, labels[rule.key])),
     );
   return requiredLabelsOf(pod)
     .map((required) => ({ ...required, ...selector, ...pod.spec.nodeSelector }))

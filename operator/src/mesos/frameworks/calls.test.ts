@@ -389,3 +389,16 @@ describe('RECONCILE_OPERATIONS', () => {
     expect(JSON.stringify(who.sink.events.at(-1))).toContain('OPERATION_UNKNOWN');
   });
 });
+
+test('a framework in the role `constructor` has only the rules that it has sent', async () => {
+  const role: string = 'constructor';
+  world.addRole(role);
+  const who = await world.subscribe({ role });
+  const { roles, constraints, minAllocatableByRole } =
+    world.scheduling.registrationOf(idOf(who)) ?? {};
+  expect([roles, constraints?.[role], minAllocatableByRole?.[role]]).toEqual([
+    [role],
+    undefined,
+    undefined,
+  ]);
+});

@@ -1,4 +1,5 @@
 import { entryOf } from '../../../../common/model/memo.ts';
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import {
   add,
   amountOf,
@@ -58,7 +59,7 @@ export class DomainRoom {
   #count(name: string): void {
     const { nodes, pods, topologyLevels = [] } = this.#world;
     const node = nodes.get({ name });
-    const path = topologyLevels.map((key) => node?.metadata.labels?.[key] ?? '');
+    const path = topologyLevels.map((key) => ownValue(node?.metadata.labels, key) ?? '');
     this.#remove(name);
     // A task on a node without these labels breaks no domain.
     if (node === undefined || path.every((value) => value === '')) return;

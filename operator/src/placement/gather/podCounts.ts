@@ -1,4 +1,5 @@
 import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ANY, avoidedValues } from '../podRules/podCounter.ts';
 import type { DomainCounts, PodCounter, PodLookup, SeenNode } from '../podRules/seen.ts';
@@ -174,7 +175,7 @@ function indexerOf(name: PodLookup['index']): Index['valuesOf'] {
       isAvoiding(pod) ? avoidedValues(readSeenPod(pod).placement.podAntiAffinity) : [];
   const key = name.slice('label '.length);
   return ({ metadata }) => {
-    const value = metadata.labels?.[key];
+    const value = ownValue(metadata.labels, key);
     return value === undefined ? [] : [value];
   };
 }

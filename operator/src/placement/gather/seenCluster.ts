@@ -1,6 +1,7 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { entryOf, memoizeInKey } from '../../../../common/model/memo.ts';
+import { withOwnKeysOnly } from '../../../../common/model/ownKeys.ts';
 import type { PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
@@ -198,5 +199,10 @@ const differ = <T>(before: T | undefined, after: T | undefined, partOf: (object:
 /** Caches the `SeenNode` of each Node. Node objects never change, so an entry stays valid. */
 export const seenNodeOf = memoizeInKey((node: Node): SeenNode => {
   const { name, labels = {} } = node.metadata;
-  return { name, labels, taints: taintsOf(node), podLimit: podLimitOf(node) };
+  return {
+    name,
+    labels: withOwnKeysOnly(labels),
+    taints: taintsOf(node),
+    podLimit: podLimitOf(node),
+  };
 });

@@ -1,4 +1,5 @@
 import { meets } from '../../../../common/model/labelSelector.ts';
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import type {
   NodeRequirement,
   NodeSelectorTerm,
@@ -31,7 +32,7 @@ export function matchesNode(
     const ofFields = matchFields ?? [];
     return (
       ofLabels.length + ofFields.length > 0 &&
-      ofLabels.every((requirement) => holds(requirement, labels[requirement.key])) &&
+      ofLabels.every((requirement) => holds(requirement, ownValue(labels, requirement.key))) &&
       // Kubernetes supports only the field `metadata.name` in `matchFields`.
       ofFields.every((requirement) => holds(requirement, name))
     );

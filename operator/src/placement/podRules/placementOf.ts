@@ -1,3 +1,4 @@
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import type {
   HostPort,
   LabelRequirement,
@@ -146,7 +147,7 @@ const sameLabels = (
   operator: 'In' | 'NotIn',
 ): readonly LabelRequirement[] =>
   (keys ?? []).flatMap((key) => {
-    const value = labels[key];
+    const value = ownValue(labels, key);
     return value === undefined ? [] : [{ key, operator, values: [value] }];
   });
 

@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
 import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -46,9 +47,8 @@ export function helpfulLabel(
     return describeShare(book, classOf(group, group), (role) => helpful.has(role)) !== undefined;
   };
   return labels.find((label) => {
-    const kinds = Map.groupBy(
-      agents,
-      ({ id }) => nodes.get({ name: id })?.metadata.labels?.[label],
+    const kinds = Map.groupBy(agents, ({ id }) =>
+      ownValue(nodes.get({ name: id })?.metadata.labels, label),
     );
     const own = [...kinds.values()].filter((pool) => pool.some(isUsable));
     return own.length < kinds.size && !namesNodes(kinds) && own.some(wouldBeOwed);

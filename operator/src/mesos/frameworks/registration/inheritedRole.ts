@@ -2,7 +2,9 @@
  * A framework that subscribes to `*` inherits the role of its namespace. The allocator and the Pods
  * know only that role, and the framework sees only `*`.
  */
+
 import { type RolePath, rolePath } from '../../../../../common/model/ids.ts';
+import { withOwnKeysOnly } from '../../../../../common/model/ownKeys.ts';
 import { NO_RESOURCES, subtract, sumOf } from '../../../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
@@ -37,7 +39,9 @@ export function membershipOf(registration: Registration): FrameworkRegistration 
   const { roles, capabilities, offerRules } = registration.profile;
   const charged = (role: string) => chargedRole(registration, role);
   const byChargedRole = <Rule>(rules: Readonly<Record<string, Rule>>) =>
-    Object.fromEntries(Object.entries(rules).map(([role, rule]) => [charged(role), rule]));
+    withOwnKeysOnly(
+      Object.fromEntries(Object.entries(rules).map(([role, rule]) => [charged(role), rule])),
+    );
   return {
     id: registration.place.id,
     roles: roles.map(charged),
