@@ -142,3 +142,29 @@ test('a filter saves the draft of an offer again after a task was replaced', () 
   });
   expect(drafts).toEqual([0, 1, 0]);
 });
+
+test("a framework's former minimum sizes leave no rows and no resource names behind", () => {
+  const core = new Core(engineOptionsOf(OPTIONS));
+  const allocator = new IncrementalAllocator(OPTIONS, core);
+  for (let at = 0; at < 100; at += 1) {
+    allocator.setFramework({ ...SPARK, minAllocatableByRole: { web: [{ [`r${at}`]: 1 }] } });
+    if (at % 2 === 0) allocator.setFramework({ ...SPARK, roles: [] });
+  }
+  expect(core.ledger.space.stride).toBe(4);
+  expect(core.ledger.minimums.acquire([{ cpus: 1 }])).toBeLessThan(3);
+});
+
+test('a minimum size with a resource that no node has is met once such a node arrives', () => {
+  const allocator = new IncrementalAllocator(OPTIONS);
+  const offersWith = (agent: AllocatorAgent) => {
+    allocator.setAgent(agent.id, { agent, allocations: [] });
+    const run = allocator.begin({ nowMs: 0, seed: 1 });
+    run.step(1000);
+    return run.take().map((offer) => offer.agent);
+  };
+  allocator.setRoles([{ path: WEB, weightMilli: 1000, guarantees: {}, limits: { cpus: 50_000 } }]);
+  allocator.setFramework({ ...SPARK, minAllocatableByRole: { web: [{ 'a.io/fpga': 1000 }] } });
+  expect(offersWith(agentNamed('plain'))).toEqual([]);
+  const total = { cpus: 1000, 'a.io/fpga': 1000 };
+  expect(offersWith({ ...agentNamed('fpga'), total, allocatable: total })).toEqual(['fpga']);
+});

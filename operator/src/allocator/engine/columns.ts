@@ -1,7 +1,7 @@
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 
 /** Resource names that every cluster has. They come first in every vector, in this order. */
-const COMMON_NAMES = ['cpus', 'mem', 'disk', 'gpus'];
+export const COMMON_NAMES = ['cpus', 'mem', 'disk', 'gpus'];
 
 /**
  * Maps scalar resource names to positions in vectors, and owns the columns that store these
@@ -30,6 +30,11 @@ export class VectorSpace {
     if (name === 'cpus') return 0;
     if (name === 'mem') return 1;
     return name === 'disk' ? 2 : this.#lookUp(name);
+  }
+
+  /** Returns the position of a resource name, or undefined if nothing has had it so far. */
+  find(name: string): number | undefined {
+    return this.#positions.get(name);
   }
 
   #lookUp(name: string): number {

@@ -137,6 +137,7 @@ export class Core {
     this.ledger.resetCounts(client);
     const constraints = clients.constraints[client];
     if (constraints !== undefined) this.constraints.forget(constraints);
+    this.ledger.minimums.release(clients.minimum[client] as number);
     clients.remove(client, path);
     this.ledger.releaseRole(role);
     if (!framework.known && framework.clients.size === 0) frameworks.delete(framework.id);

@@ -37,7 +37,9 @@ function joinRole(core: Core, framework: AllocatorFramework, role: string): void
     framework.minAllocatableByRole?.[role] ??
     framework.minAllocatable ??
     core.options.minAllocatable;
-  clients.minimum[client] = minimums.rowOf(smallest);
+  const former = clients.minimum[client] as number;
+  clients.minimum[client] = minimums.acquire(smallest);
+  minimums.release(former);
   core.ledger.noteMinimum(clients.role[client] as number, clients.minimum[client]);
   const old = clients.constraints[client];
   if (old !== undefined) core.constraints.forget(old);
