@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import * as fc from '../../test/support/fastCheck.ts';
 import { decodeIndexRanges, encodeIndexRanges, IndexRanges, MAX_INDEX } from './indexRanges.ts';
 
@@ -45,4 +45,12 @@ test('IndexRanges agrees with the decoded set, whatever the order and overlap of
       expect([...ranges.missing(30)]).toEqual([...Array(30).keys()].filter((at) => !set.has(at)));
     }),
   );
+});
+
+test('decoding visits each index once, however many ranges contain it', () => {
+  const add = jest.spyOn(Set.prototype, 'add');
+  decodeIndexRanges('0-99,'.repeat(50));
+  const visits = add.mock.calls.length;
+  add.mockRestore();
+  expect(visits).toBe(100);
 });

@@ -31,7 +31,7 @@ export function encodeIndexRanges(indices: Iterable<number>): string {
  */
 export function decodeIndexRanges(text: string): ReadonlySet<number> {
   const indices = new Set<number>();
-  for (const [first, last] of parseRanges(text))
+  for (const [first, last] of unionOf([text]))
     for (let index = first; index <= last; index++) indices.add(index);
   return indices;
 }
@@ -50,17 +50,23 @@ function parseRanges(text: string): Range[] {
   return ranges;
 }
 
+/** Returns sorted ranges with a gap between any two, so that no index is visited twice. */
+function unionOf(texts: readonly string[]): readonly Range[] {
+  const union: Range[] = [];
+  for (const range of texts.flatMap(parseRanges).sort(([left], [right]) => left - right)) {
+    const previous = union.at(-1);
+    if (previous === undefined || range[0] > previous[1] + 1) union.push(range);
+    else previous[1] = Math.max(previous[1], range[1]);
+  }
+  return union;
+}
+
 /** The union of encoded sets. Its cost depends on the number of ranges, not of indices. */
 export class IndexRanges {
-  /** Sorted, with a gap between any two. */
-  readonly #ranges: Range[] = [];
+  readonly #ranges: readonly Range[];
 
   constructor(...texts: readonly string[]) {
-    for (const range of texts.flatMap(parseRanges).sort(([left], [right]) => left - right)) {
-      const previous = this.#ranges.at(-1);
-      if (previous === undefined || range[0] > previous[1] + 1) this.#ranges.push(range);
-      else previous[1] = Math.max(previous[1], range[1]);
-    }
+    this.#ranges = unionOf(texts);
   }
 
   get size(): number {
