@@ -38,6 +38,10 @@ test.each<[object, string]>([
   [{ 'child-requests': 'cpu=1' }, 'has no effect without mezzo.dev/children'],
   [{ children: '1', 'child-requests': 'cpu=1,memroy=1Gi' }, 'must be requests such as'],
   [{ children: '1', 'child-requests': 'memory=1GB' }, 'must be requests such as'],
+  [
+    { children: '1', 'child-requests': Array.from({ length: 33 }, (_, at) => `a.io/r${at}=1`) },
+    'for at most 32 resources',
+  ],
   [{ gangSize: '2' }, 'is no setting, but mezzo.dev/gang-size is'],
   [{ 'revocable-cpu': '300' }, 'belongs in the limits of a container'],
   [{ role: '*' }, 'which has its own roles: eng; name one of them'],

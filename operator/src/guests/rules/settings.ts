@@ -59,6 +59,9 @@ const BOOLEAN: Format<boolean> = {
   expected: 'true or false',
 };
 
+/** Mezzo reports amounts with at most this many names in a status. */
+const MAX_REQUESTS = 32;
+
 const REQUESTS: Format<Resources> = {
   parse(text) {
     const pairs = text.split(',').map((pair) => pair.split('=').map((part) => part.trim()));
@@ -66,11 +69,11 @@ const REQUESTS: Format<Resources> = {
       /^(cpu|memory|ephemeral-storage|[\w.-]+\/[\w.-]+)$/.test(name) &&
       rest.length === 0 &&
       parseQuantity(mezzoNameOf(name), amount) !== undefined;
-    if (!pairs.every(isValid)) return undefined;
+    if (pairs.length > MAX_REQUESTS || !pairs.every(isValid)) return undefined;
     const amounts = parseResources(Object.fromEntries(pairs) as Record<string, string>);
     return isEmpty(amounts) ? undefined : amounts;
   },
-  expected: 'requests such as cpu=500m,memory=1Gi',
+  expected: `requests such as cpu=500m,memory=1Gi, for at most ${MAX_REQUESTS} resources`,
 };
 
 const POOLS: Format<readonly string[]> = {
