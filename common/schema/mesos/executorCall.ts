@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '../../model/result.ts';
 import type { MesosTaskState, WireId } from './event.ts';
 import { MESOS_TASK_STATES } from './event.ts';
 import { Base64, faultOf, IdValue, listOf, optionalEnum } from './lenient.ts';
+import { boundedCall } from './proto/callBounds.ts';
 import { readJson } from './proto/readJson.ts';
 import { linkSchema } from './proto/schema.ts';
 import { EXECUTOR_TABLES } from './proto/tables/executor.ts';
@@ -77,7 +78,7 @@ const CALL_TYPE = linkSchema([MESOS_TABLES, EXECUTOR_TABLES])('executor.Call');
 
 /** Reads a call in JSON. It uses no codec, so that a node agent need not load `protobufjs`. */
 export const readExecutorJson = (json: unknown): Result<WireObject, string> =>
-  readJson(CALL_TYPE, json, 'skip');
+  boundedCall(CALL_TYPE, readJson(CALL_TYPE, json, 'skip'));
 
 /**
  * Parses one executor call.

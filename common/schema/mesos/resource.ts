@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import {
-  add,
   amountOf,
   isBytes,
   isEmpty,
@@ -135,14 +134,14 @@ export interface TaskAmounts {
  * Errors: returns a message that names the resource and the problem.
  */
 export function amountsFromMesos(list: readonly MesosResource[]): Result<TaskAmounts, string> {
-  let plain = NO_RESOURCES;
-  let revocable = NO_RESOURCES;
+  const plainParts: Resources[] = [];
+  const revocableParts: Resources[] = [];
   for (const resource of list) {
     const read = readScalar(resource);
     if (!read.ok) return read;
-    if (resource.revocable === undefined) plain = add(plain, read.value);
-    else revocable = add(revocable, read.value);
+    (resource.revocable === undefined ? plainParts : revocableParts).push(read.value);
   }
+  const [plain, revocable] = [sumOf(plainParts), sumOf(revocableParts)];
   for (const name in revocable) {
     if (amountOf(plain, name) > 0)
       return refuse(`resources: '${name}' is both revocable and non-revocable; use one of them`);

@@ -1,4 +1,5 @@
 import type { Result } from '../../../model/result.ts';
+import { boundedCall } from './callBounds.ts';
 import { decodeProto } from './decodeProto.ts';
 import { encodeProto, encodeProtoInSteps } from './encodeProto.ts';
 import { readJson } from './readJson.ts';
@@ -20,7 +21,7 @@ export interface MessageCodec {
 
 /**
  * Returns a function that creates the codec for a message, given the message's name. The tables of
- * the schema may be split over several files.
+ * the schema may be split over several files. The readers of an API's `Call` apply `callBounds.ts`.
  */
 export function createCodecs(...parts: readonly WireTables[]): (message: string) => MessageCodec {
   const lookUp = linkSchema(parts);
@@ -42,6 +43,7 @@ const readerOf =
     read: (type: MessageType, input: Input, unknown: UnknownFields) => Result<WireObject, string>,
   ) =>
   (input: Input, isStrict?: StrictnessRule): Result<WireObject, string> => {
-    const message = read(type, input, 'skip');
+    const decoded = read(type, input, 'skip');
+    const message = type.name.endsWith('.Call') ? boundedCall(type, decoded) : decoded;
     return message.ok && isStrict?.(message.value) ? read(type, input, 'refuse') : message;
   };

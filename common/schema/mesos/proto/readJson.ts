@@ -84,15 +84,15 @@ function readList(field: Field, list: readonly unknown[], at: ReadContext): unkn
 function readMap(field: Field, value: unknown, at: ReadContext): Draft {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new FieldFault(at.steps, 'expected an object');
-  const map: Draft = {};
+  const entries: [string, unknown][] = [];
   for (const [key, entryValue] of Object.entries(value)) {
-    // An own `__proto__` key would change the prototype of any copy of the map.
-    if (entryValue === null || key === '__proto__') continue;
+    if (entryValue === null) continue;
     at.steps.push(key);
-    map[key] = readValue(field.type, entryValue, at);
+    entries.push([key, readValue(field.type, entryValue, at)]);
     at.steps.pop();
   }
-  return map;
+  // Unlike an assignment, `fromEntries` treats the key `__proto__` as data.
+  return Object.fromEntries(entries);
 }
 
 function readValue(type: FieldType, value: unknown, at: ReadContext): unknown {

@@ -160,6 +160,7 @@ export class Launches {
     const accepted = offer === undefined ? undefined : { offer, ports, volumes };
     const reports: (() => void)[] = [];
     const performed: PreparedOperation[] = [];
+    let performedTasks = 0;
     let exceedsAllowance = false;
     for (const [index, step] of steps.entries()) {
       // The name is unique because an offer can only be accepted once.
@@ -167,12 +168,14 @@ export class Launches {
       const made = accepted && this.#performed(framework, step, accepted, name);
       const excess =
         made?.ok && offer?.role === DEFAULT_ROLE
-          ? this.#refuseExcess(framework, made.value, performed)
+          ? this.#refuseExcess(framework, made.value, performedTasks)
           : undefined;
       exceedsAllowance ||= excess !== undefined;
       const prepared = excess ?? made;
-      if (prepared?.ok === true) performed.push(prepared.value);
-      else reports.push(() => this.#report(id, offer, prepared?.refusal ?? refusalsIn(step)));
+      if (prepared?.ok === true) {
+        performed.push(prepared.value);
+        performedTasks += prepared.value.tasks.length;
+      } else reports.push(() => this.#report(id, offer, prepared?.refusal ?? refusalsIn(step)));
     }
     const operations = performed.map((entry) => entry.operation);
     const outcome = scheduling.perform(id, ids, operations, refuseMsOf(body.filters));
@@ -193,12 +196,11 @@ export class Launches {
   #refuseExcess(
     { place, allowance, tier = 'production' }: LaunchingFramework,
     prepared: PreparedOperation,
-    earlier: readonly PreparedOperation[],
+    earlierTasks: number,
   ): Result<PreparedOperation, Refusals> | undefined {
     const { operation, tasks } = prepared;
     if (allowance === undefined || operation.kind !== 'launch') return undefined;
-    const launched = [...earlier, prepared].flatMap((entry) => entry.tasks).length;
-    const count = this.#options.countInDefaultRole(place.id) + launched;
+    const count = this.#options.countInDefaultRole(place.id) + earlierTasks + tasks.length;
     const fault = launchFault(allowance, { ...operation.launch, tier }, count);
     return fault === undefined
       ? undefined

@@ -42,13 +42,13 @@ const READERS = {
   CREATE(operation, asker) {
     const volumes = listOf(operation.create?.volumes);
     if (!volumes.ok) return volumes;
-    for (const [index, volume] of volumes.value.entries()) {
+    const seen = new Set<string>();
+    for (const volume of volumes.value) {
       const fault = makerFault(volume, asker);
       if (fault !== undefined) return refuse(`volume '${volume.id}' ${fault}`);
-      const twin = volumes.value.findIndex(
-        (other) => other.id === volume.id && other.stack.at(-1)?.role === volume.stack.at(-1)?.role,
-      );
-      if (twin !== index) return refuse(`persistence id '${volume.id}' is not unique`);
+      const key = JSON.stringify([volume.id, volume.stack.at(-1)?.role]);
+      if (seen.has(key)) return refuse(`persistence id '${volume.id}' is not unique`);
+      seen.add(key);
     }
     return ok({ kind: 'createVolumes', volumes: volumes.value });
   },

@@ -1,3 +1,4 @@
+import { ownValue } from '../../../../../common/model/ownKeys.ts';
 import type { Privilege } from '../../../../../common/model/privileges.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { EnvVar, Pod } from '../../../../../common/schema/kubeObjects.ts';
@@ -107,11 +108,11 @@ export function parameterEffects(
   parameters: readonly DockerParameter[],
   context: PodContext,
 ): Translated<ParameterEffects> {
-  let effects: ParameterEffects = { env: [], addCapabilities: [], pod: {} };
+  const effects: Effect[] = [];
   for (const [index, { key, value = '' }] of parameters.entries()) {
     const field = `container.docker.parameters[${index}]`;
-    const name = ALIASES[key] ?? key;
-    const reader = Object.hasOwn(READERS, name) ? READERS[name] : undefined;
+    const name = ownValue(ALIASES, key) ?? key;
+    const reader = ownValue(READERS, name);
     if (reader === undefined) return refuse(refusalOf(key, field, context));
     const effect = reader(value);
     if (!effect.ok) return refuse(`${field}.value: '${key}' ${effect.refusal}`);
@@ -119,14 +120,14 @@ export function parameterEffects(
       .map((capability) => capabilityFault(capability, context, field))
       .find((fault) => fault !== undefined);
     if (missing !== undefined) return refuse(missing);
-    effects = merged(effects, effect.value);
+    effects.push(effect.value);
   }
-  return ok(effects);
+  return ok(merged(effects));
 }
 
 function refusalOf(key: string, field: string, { place }: PodContext): string {
   const instead = Object.hasOwn(MESOS_EQUIVALENTS, key) ? `; use ${MESOS_EQUIVALENTS[key]}` : '';
-  const privilege = Object.hasOwn(PRIVILEGED_FLAGS, key) ? PRIVILEGED_FLAGS[key] : undefined;
+  const privilege = ownValue(PRIVILEGED_FLAGS, key);
   if (privilege !== undefined) {
     const fault = privilegeFault(undefined, privilege, place.namespace, `${field}.key '${key}'`);
     return `${fault ?? ''}${instead}`;
@@ -134,22 +135,21 @@ function refusalOf(key: string, field: string, { place }: PodContext): string {
   return `${field}.key: '${key}' is not supported${instead}`;
 }
 
-function merged(base: ParameterEffects, more: Effect): ParameterEffects {
-  const dns = [base.pod.dnsConfig, more.pod?.dnsConfig];
-  const nameservers = dns.flatMap((config) => config?.nameservers ?? []);
-  const searches = dns.flatMap((config) => config?.searches ?? []);
-  const options = dns.flatMap((config) => config?.options ?? []);
-  const hasDns = dns.some((config) => config !== undefined);
-  const hostAliases = [...(base.pod.hostAliases ?? []), ...(more.pod?.hostAliases ?? [])];
+/** Lists are joined. Of any other setting, the last one applies. */
+function merged(effects: readonly Effect[]): ParameterEffects {
+  const pods = effects.flatMap(({ pod }) => pod ?? []);
+  const dns = pods.flatMap(({ dnsConfig }) => dnsConfig ?? []);
+  const nameservers = dns.flatMap((config) => config.nameservers ?? []);
+  const searches = dns.flatMap((config) => config.searches ?? []);
+  const options = dns.flatMap((config) => config.options ?? []);
+  const hostAliases = pods.flatMap((pod) => pod.hostAliases ?? []);
   return {
-    ...base,
-    ...more,
-    env: [...base.env, ...(more.env ?? [])],
-    addCapabilities: [...base.addCapabilities, ...(more.addCapabilities ?? [])],
+    ...(Object.assign({}, ...effects) as Effect),
+    env: effects.flatMap(({ env }) => env ?? []),
+    addCapabilities: effects.flatMap(({ addCapabilities }) => addCapabilities ?? []),
     pod: {
-      ...base.pod,
-      ...more.pod,
-      ...(hasDns ? { dnsConfig: { nameservers, searches, options } } : {}),
+      ...(Object.assign({}, ...pods) as ParameterEffects['pod']),
+      ...(dns.length === 0 ? {} : { dnsConfig: { nameservers, searches, options } }),
       ...(hostAliases.length === 0 ? {} : { hostAliases }),
     },
   };
