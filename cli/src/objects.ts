@@ -167,6 +167,7 @@ export interface QuotaObject extends KubeObject {
   readonly status?: {
     readonly conditions?: readonly Condition[];
     readonly consumed?: Amounts;
+    readonly roles?: readonly { readonly path: string }[];
     readonly inEffect?: QuotaAmounts & {
       readonly pools?: readonly (QuotaAmounts & { readonly name: string })[];
     };

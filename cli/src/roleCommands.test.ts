@@ -32,15 +32,21 @@ test.each([
 test.each([
   { reason: 'LimitBelowConsumption', row: /^web +2 +3 /m },
   { reason: 'RoleNotFound', row: /^web +2 +- /m },
+  { reason: 'RoleNotFound', roles: [{ path: 'web' }], row: /^web +2 +3 /m },
 ])(
   'after $reason, mezzo quota shows the limit in effect, and the cause',
-  async ({ reason, row }) => {
+  async ({ reason, roles, row }) => {
     const ready = { type: 'Ready', status: 'False', reason, message: 'the cause' };
     const quota = {
       kind: 'Quota',
       metadata: { name: 'shop' },
       spec: { role: 'web', limits: { cpus: '1' } },
-      status: { conditions: [ready], consumed: { cpus: '2' }, inEffect: { limits: { cpus: '3' } } },
+      status: {
+        conditions: [ready],
+        roles,
+        consumed: { cpus: '2' },
+        inEffect: { limits: { cpus: '3' } },
+      },
     };
     const { stdout } = await mezzoWith(`echo '${JSON.stringify({ items: [quota] })}'`, {
       args: ['quota'],

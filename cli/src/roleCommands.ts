@@ -149,11 +149,12 @@ function pastUseTable(roles: readonly RoleObject[], style?: TableStyle): readonl
 const faultOf = ({ status }: QuotaObject) =>
   status?.conditions?.find((it) => it.type === 'Ready' && it.status === 'False');
 
-/** After a refused edit, the former amounts stay in effect. A Quota without its Role has none. */
+/** After a refused edit, the former amounts stay in effect. A Quota that no role is under has none. */
 function amountsOf(quota: QuotaObject) {
   const fault = faultOf(quota);
   if (fault === undefined) return quota.spec;
-  return fault.reason === 'RoleNotFound' ? undefined : quota.status?.inEffect;
+  const { inEffect, roles } = quota.status ?? {};
+  return fault.reason === 'RoleNotFound' && roles === undefined ? undefined : inEffect;
 }
 
 function faultNote(quota: QuotaObject): readonly string[] {

@@ -147,6 +147,10 @@ export const OPERATOR_METRICS = {
     'namespace',
     'reason',
   ]),
+  mezzo_unready_quota_objects: gauge(
+    'Is 1 for each Quota that does not apply as written, for example because it is refused or its Role is missing.',
+    ['quota', 'reason'],
+  ),
   mezzo_missed_runs_total: counter(
     'Scheduled starts of a CronJob that never happened although it was not suspended.',
     ['namespace', 'cron_job'],

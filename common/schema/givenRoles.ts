@@ -4,10 +4,37 @@ import { memoize } from '../model/memo.ts';
 import { roleLabel } from '../model/rolePaths.ts';
 import { allowsNamespace } from '../model/stages/names.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
-import type { RoleObject } from './mezzoKinds.ts';
+import type { QuotaObject, RoleObject } from './mezzoKinds.ts';
 
 /** The Role objects in effect, by path. */
 type Roles = ReadonlyMap<RolePath, RoleObject>;
+
+/** What the status of a Quota records of a Role, so that deleting the Role lifts no limit. */
+export type RoleRecord = NonNullable<NonNullable<QuotaObject['status']>['roles']>[number];
+
+const DELETED = { name: '', deletionTimestamp: '1970-01-01T00:00:00Z' };
+
+/** Returns the stand-in for a deleted Role. It has the permissions of that Role, and nothing else. */
+export const deletedRole = (record: RoleRecord): RoleObject => ({
+  metadata: DELETED,
+  spec: record,
+});
+
+export const isDeletedRole = (role: RoleObject | undefined): boolean => role?.metadata === DELETED;
+
+/** Adds a stand-in for each Role that a Quota records, but that no longer exists. */
+export function withDeletedRoles(
+  roles: Roles,
+  quotas: Iterable<{
+    readonly status?: { readonly roles?: readonly RoleRecord[] | undefined } | undefined;
+  }>,
+): Roles {
+  const all = new Map(roles);
+  for (const { status } of quotas)
+    for (const record of status?.roles ?? [])
+      if (!all.has(rolePath(record.path))) all.set(rolePath(record.path), deletedRole(record));
+  return all;
+}
 
 /** Returns the role that a Namespace names, as it is written there. */
 export function namedRoleOf(
@@ -44,7 +71,8 @@ function rolesListing(roles: Roles, namespace: string): readonly RolePath[] {
 
 /**
  * Returns the roles that the platform team has given to a namespace: first the role that the
- * Namespace names, then those that list it in `spec.namespaces`, sorted by path.
+ * Namespace names, then those that list it in `spec.namespaces`, sorted by path. A deleted Role
+ * that lists the namespace counts only while the namespace has no other role.
  */
 export function givenRoles(
   roles: Roles,
@@ -53,7 +81,8 @@ export function givenRoles(
 ): readonly RolePath[] {
   const listing = rolesListing(roles, namespace);
   const named = namedRole === '*' ? rolePath('*') : findRole(roles, namedRole ?? '');
+  const existing = listing.filter((path) => !isDeletedRole(roles.get(path)));
   if (named === undefined || !allowsNamespace(roles.get(named)?.spec.namespaces ?? [], namespace))
-    return listing;
-  return [named, ...listing.filter((path) => path !== named)];
+    return existing.length > 0 ? existing : listing;
+  return [named, ...existing.filter((path) => path !== named)];
 }

@@ -5,6 +5,7 @@ import type { ProcessHealth } from '../../operator/src/views/types.ts';
 export const CALM_CLUSTER: ClusterHealth = {
   waiting: [],
   refusedPods: [],
+  unreadyQuotas: [],
   idleReserved: new Map(),
   owedTasks: new Map(),
   guaranteed: {},

@@ -422,3 +422,10 @@ test.each([
   const sets = [work(waiting(3, 'role shop is at its limit'))];
   expect(describeReport(reportOn({ ...replicas(states), work: sets }))).toMatch(text);
 });
+
+test('does not say that Pods stay gated in a namespace that keeps its deleted Role', () => {
+  const kept = HEALTHY.quotas.map((each) => ({ ...each, status: { roles: [{ path: 'lab' }] } }));
+  const named = lab({ annotations: { 'mezzo.dev/role': 'lab' } });
+  expect(describeReport(reportOn(named))).toContain('UnknownRole');
+  expect(describeReport(reportOn({ ...named, quotas: kept }))).not.toContain('UnknownRole');
+});

@@ -357,6 +357,17 @@ groups:
             For ten minutes a fault has kept Pods in namespace {{ $labels.namespace }} behind the scheduling gate of
             Mezzo. They do not start until it is corrected, however much the cluster has free.
           runbook: docs/runbooks/PodsRefused.md
+      - alert: QuotaNotReady
+        expr: max by (quota, reason) (mezzo_unready_quota_objects and on (instance) (mezzo_leader == 1)) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Quota {{ $labels.quota }} does not apply as written: {{ $labels.reason }}.'
+          description: >-
+            For five minutes Quota {{ $labels.quota }} has not been ready, so its role may have other limits and
+            guarantees than you intend. The message of its condition Ready says what to correct.
+          runbook: docs/runbooks/QuotaNotReady.md
       - alert: SlowAssignment
         expr: >-
           histogram_quantile(0.5, sum by (le) (increase(mezzo_task_assigned_seconds_bucket{tier="production"}[1h]))) > 30

@@ -131,6 +131,26 @@ tests:
               runbook: docs/runbooks/MezzoLeaderChanges.md
       - {eval_time: 190m, alertname: MezzoLeaderChanges, exp_alerts: []}
 
+  - name: the Role of a Quota is missing for half an hour, and another Quota is refused for two minutes
+    interval: 1m
+    input_series:
+      - {series: 'mezzo_leader{instance="a"}', values: '1x10 0x50'}
+      - {series: 'mezzo_leader{instance="b"}', values: '0x10 1x50'}
+      - {series: 'mezzo_unready_quota_objects{instance="a",quota="web",reason="RoleNotFound"}', values: '1x60'}
+      - {series: 'mezzo_unready_quota_objects{instance="b",quota="web",reason="RoleNotFound"}', values: '1x30 stale'}
+      - {series: 'mezzo_unready_quota_objects{instance="a",quota="ops",reason="LimitBelowConsumption"}', values: '1x2 stale'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: QuotaNotReady, exp_alerts: []}
+      - eval_time: 12m
+        alertname: QuotaNotReady
+        exp_alerts:
+          - exp_labels: {severity: warning, quota: web, reason: RoleNotFound}
+            exp_annotations:
+              summary: 'Quota web does not apply as written: RoleNotFound.'
+              description: For five minutes Quota web has not been ready, so its role may have other limits and guarantees than you intend. The message of its condition Ready says what to correct.
+              runbook: docs/runbooks/QuotaNotReady.md
+      - {eval_time: 35m, alertname: QuotaNotReady, exp_alerts: []}
+
   - name: Pods name an unknown role for half an hour
     interval: 1m
     input_series:

@@ -2,7 +2,7 @@ import { NAMESPACE_ADMIT, NAMESPACE_PROTECT_STATEFUL } from '../../../common/mod
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
-import { givenRoles, namedRoleOf } from '../../../common/schema/givenRoles.ts';
+import { givenRoles, namedRoleOf, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { Basics, Facts, Metadata, Release } from './facts.ts';
 import type { Home } from './podFact.ts';
 import { allows, grantsOfAccount, type Request } from './rbac.ts';
@@ -15,7 +15,9 @@ export interface Tenant extends Omit<Home, 'role'> {
   readonly given: readonly RolePath[];
 }
 
-type TenantFacts = Pick<Basics, 'release'> & Pick<Facts, 'namespaces' | 'roles'>;
+type TenantFacts = Pick<Basics, 'release'> &
+  Pick<Facts, 'namespaces' | 'roles'> &
+  Partial<Pick<Facts, 'quotas'>>;
 
 export const isAdmitted = ({ labels }: Metadata): boolean => labels?.[NAMESPACE_ADMIT] === 'true';
 
@@ -30,19 +32,26 @@ export const rolesByPath = memoize((roles: Facts['roles']) => {
   return new Map(newestFirst.map((role) => [rolePath(role.spec.path), role]));
 });
 
-export const tenantsOf = ({ namespaces, roles, release }: TenantFacts): readonly Tenant[] =>
-  namespaces
+export function tenantsOf({
+  namespaces,
+  roles,
+  quotas = [],
+  release,
+}: TenantFacts): readonly Tenant[] {
+  const inEffect = withDeletedRoles(rolesByPath(roles), quotas);
+  return namespaces
     .filter(({ name }) => !isSystemNamespace(name, release))
     .map((metadata) => {
       const [{ name }, named] = [metadata, namedRoleOf({ metadata })];
       return {
         name,
         named,
-        given: givenRoles(rolesByPath(roles), name, named),
+        given: givenRoles(inEffect, name, named),
         isAdmitted: isAdmitted(metadata),
         protectsStateful: metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
       };
     });
+}
 
 /** Returns the namespaces that were given a role with a limit, or below a role with one. */
 export function limitedTenants(facts: TenantFacts & Pick<Facts, 'quotas'>): readonly Tenant[] {

@@ -3,7 +3,7 @@ export const PLATFORM_REASONS = [
   {
     title: 'Role and Quota',
     where:
-      'These reasons appear in the condition `Ready`, unless the entry begins with another condition. If Mezzo refuses a change to a Quota, the earlier amounts in `status.inEffect` still apply.',
+      'These reasons appear in the condition `Ready`, unless the entry begins with another condition. If Mezzo refuses a change to a Quota, the earlier amounts in `status.inEffect` still apply. If Mezzo has never accepted the Quota, its limits apply, but its guarantees do not.',
     reasons: {
       InEffect: 'The object is valid and applies.',
       DuplicatePath:

@@ -122,6 +122,9 @@ export const QuotaSpec = z
     }),
   );
 
+/** Maximum number of Roles that the status of one Quota records. */
+export const MAX_RECORDED_ROLES = 1000;
+
 export const QuotaStatus = StatusBase.extend({
   inEffect: z
     .object({
@@ -149,7 +152,37 @@ export const QuotaStatus = StatusBase.extend({
     })
     .optional()
     .describe(
-      'Amounts in effect. A refused change to the spec does not alter them; the Ready condition then gives the reason.',
+      'Amounts in effect. A refused change to the spec does not alter them; the Ready condition then gives the reason. If no spec was ever accepted, they are the limits of the spec, without its guarantees.',
+    ),
+  roles: z
+    .array(
+      z.object({
+        path: text(253, 'Path of the Role.'),
+        namespaces: z
+          .array(text(63, 'Name of a namespace.'))
+          .max(256)
+          .optional()
+          .meta(
+            kube({
+              description: 'Namespaces that may use the role; all when left out.',
+              list: 'set',
+            }),
+          ),
+        tiers: z
+          .array(Tier)
+          .max(3)
+          .optional()
+          .meta(kube({ description: 'Tiers that the role allows.', list: 'set' })),
+      }),
+    )
+    .max(MAX_RECORDED_ROLES)
+    .optional()
+    .meta(
+      kube({
+        description:
+          'Roles of namespaces for which this is the nearest Quota with a limit. If such a Role is deleted, its namespaces keep the role, and so the limit, until this Quota is deleted or they get another role.',
+        list: { keys: ['path'] },
+      }),
     ),
   consumed: ResourceAmounts.optional().describe(
     'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',

@@ -44,10 +44,10 @@ const withoutHeartbeats = ({ metadata, spec, status }: Node): object => ({
 
 /**
  * True if a Quota's spec changed. Also true if its effective amounts changed because the spec was
- * accepted or rejected.
+ * accepted or rejected, or if it records other Roles.
  */
 export const isQuotaChange = (event: CacheEvent<QuotaObject>): boolean =>
-  isSpecChange(event) || isFieldChange(event, (quota) => quota.status?.inEffect);
+  isSpecChange(event) || isFieldChange(event, ({ status }) => [status?.inEffect, status?.roles]);
 
 /** True if a Reservation's spec changed, or what it has bound. */
 export const isReservationChange = (event: CacheEvent<ReservationObject>): boolean =>

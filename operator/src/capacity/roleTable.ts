@@ -3,6 +3,7 @@ import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
+import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
 import type { RoleSpec } from '../allocator/types.ts';
@@ -12,6 +13,7 @@ import type { World } from '../runtime/world.ts';
 /** Roles and quotas joined by path, as the allocator uses them. */
 export interface RoleTable {
   readonly specs: readonly RoleSpec[];
+  /** Includes a stand-in for each deleted Role whose Quota still limits a namespace. */
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
   readonly quotaOf: ReadonlyMap<RolePath, QuotaObject>;
   /** Paths that have a Quota but no Role at or below them. These quotas hold no guarantee. */
@@ -55,6 +57,12 @@ export const roleTableOf = (
   quotas: readonly QuotaObject[],
 ): RoleTable => tablesOf(roles)(quotas);
 
+/** Returns the Role object of a path, but no stand-in. */
+export function storedRole({ roleOf }: RoleTable, path: string): RoleObject | undefined {
+  const role = roleOf.get(rolePath(path));
+  return isDeletedRole(role) ? undefined : role;
+}
+
 /** An object cache returns the same list until its contents change, so the lists are the keys. */
 const tablesOf = memoize((roles: readonly RoleObject[]) =>
   memoize((quotas: readonly QuotaObject[]) => {
@@ -86,6 +94,7 @@ function withNewStatuses(
   const quotaOf = withNewVersions(table.quotaOf, [latest.quotas, quotas], (quota) => [
     quota.spec.role,
     quotaInEffect(quota),
+    quota.status?.roles,
   ]);
   return roleOf && quotaOf && { ...table, roleOf, quotaOf };
 }
@@ -114,10 +123,13 @@ function withNewVersions<T extends RoleObject | QuotaObject>(
 
 function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]): RoleTable {
   const shadowed = new Map<string, string>();
-  const roleOf = firstByPath(roles, (role) => role.spec.path, 'Role', shadowed);
+  const existing = firstByPath(roles, (role) => role.spec.path, 'Role', shadowed);
   const quotaOf = firstByPath(quotas, (quota) => quota.spec.role, 'Quota', shadowed);
+  const roleOf = withDeletedRoles(existing, quotaOf.values());
   const paths = new Set<RolePath>([DEFAULT_ROLE, ...roleOf.keys(), ...quotaOf.keys()]);
-  const known = new Set([DEFAULT_ROLE, ...roleOf.keys()].flatMap((path) => pathAndAncestors(path)));
+  const known = new Set(
+    [DEFAULT_ROLE, ...existing.keys()].flatMap((path) => pathAndAncestors(path)),
+  );
   const withoutRole = new Set([...quotaOf.keys()].filter((path) => !known.has(path)));
   const specs = [...paths].toSorted().map((path) => ({
     path,
@@ -130,9 +142,10 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
   return { specs, roleOf, quotaOf, withoutRole, shadowed };
 }
 
-const withoutGuarantees = ({ pools }: QuotaValues): Partial<QuotaValues> => ({
+const withoutGuarantees = (values: QuotaValues): QuotaValues => ({
+  ...values,
   guarantees: {},
-  ...(pools && { pools: pools.map((pool) => ({ ...pool, guarantees: {} })) }),
+  ...(values.pools && { pools: values.pools.map((pool) => ({ ...pool, guarantees: {} })) }),
 });
 
 function sharingOf(role: RoleObject | undefined): Pick<RoleSpec, 'sharing'> {
@@ -164,12 +177,15 @@ export const withTopLevelSharing = (
     : specs.map((spec) => (spec.path === DEFAULT_ROLE ? { ...spec, topLevelSharing } : spec));
 
 /** The amounts of a quota, as the allocator applies them. */
-export type QuotaValues = Pick<RoleSpec, 'guarantees' | 'limits' | 'tierLimits' | 'pools'>;
+export type QuotaValues = Pick<
+  RoleSpec,
+  'guarantees' | 'limits' | 'tierLimits' | 'pools' | 'isRefused'
+>;
 
 /**
  * Returns the quota values currently in effect. If the spec is rejected or not yet validated, the
- * previous values from the status stay in effect. If there are no previous values, the spec applies
- * immediately.
+ * previous values from the status stay in effect. A new spec applies immediately. If it is then
+ * refused, it loses its guarantees but keeps its limits, so that a mistake lifts no limit.
  */
 export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   if (quota === undefined) return NO_QUOTA;
@@ -177,8 +193,20 @@ export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   const judged = status?.inEffect;
   const holds =
     spec.force === true || judged === undefined || judged.generation === (metadata.generation ?? 0);
-  return holds ? quotaAsked(quota) : valuesOf(judged);
+  if (holds) return quotaAsked(quota);
+  if (wasAccepted(quota)) return valuesOf(judged);
+  return { ...withoutGuarantees(quotaAsked(quota)), isRefused: true };
 }
+
+/** True if the status records that a spec of this Quota, present or former, was accepted. */
+export const wasAccepted = ({ status }: QuotaObject): boolean =>
+  (status?.inEffect?.generation ?? 0) > 0;
+
+/** True if the values limit anything: in the cluster, in a tier or in a pool. */
+export const hasLimits = ({ limits, tierLimits = {}, pools = [] }: QuotaValues): boolean =>
+  [limits, ...Object.values(tierLimits), ...pools.map((pool) => pool.limits)].some(
+    (amounts) => Object.keys(amounts).length > 0,
+  );
 
 /** Returns the values in a quota's spec, whether or not they are in effect. */
 export const quotaAsked = (quota: QuotaObject): QuotaValues => valuesOf(quota.spec);
@@ -200,7 +228,7 @@ const valuesOf = memoize(
     limits,
     tierLimits,
     pools,
-  }: Pick<QuotaObject['spec'], keyof QuotaValues>): QuotaValues => ({
+  }: Pick<QuotaObject['spec'], Exclude<keyof QuotaValues, 'isRefused'>>): QuotaValues => ({
     guarantees: parseResources(guarantees),
     limits: parseLimits(limits),
     ...(pools && {

@@ -23,12 +23,13 @@ import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { startsAsStep } from '../../../common/schema/steps.ts';
 import { isNodeReady } from '../capacity/agents.ts';
-import { gatherRoles } from '../capacity/namespaceRoles.ts';
+import { deletedRoleEvents, gatherRoles } from '../capacity/namespaceRoles.ts';
 import { budgetOfPod, protectingBudget } from '../placement/protectingBudget.ts';
-import type { Cache } from '../runtime/cache.ts';
+import type { Cache, CacheEvent } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
@@ -244,7 +245,7 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
     if (!equalJson(settingsOf(before), settingsOf(event.object)))
       revise('dependsOn', `Namespace/${event.object.metadata.name}`);
   });
-  world.roles.subscribe((event) => {
+  const followRole = (event: CacheEvent<RoleObject>): void => {
     if (!isSpecChange(event)) return;
     const { path } = event.object.spec;
     const names: readonly unknown[] = [path, roleLabel(path)];
@@ -256,7 +257,9 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
     for (const namespace of world.namespaces.list())
       if (isListChange || rolesNamedBy(namespace).some((name) => names.includes(name)))
         revise('dependsOn', `Namespace/${namespace.metadata.name}`);
-  });
+  };
+  world.roles.subscribe(followRole);
+  deletedRoleEvents(world).subscribe(followRole);
   world.budgets.subscribe((event) => {
     const before = event.kind === 'modified' ? event.previous.status : undefined;
     const isResized = before?.desiredHealthy !== event.object.status?.desiredHealthy;

@@ -17,7 +17,7 @@ import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { linkedResources, PoolGuarantees } from '../allocator/poolGuarantees.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
-import { limitExcesses, type QuotaExcess } from '../allocator/quotaCheck.ts';
+import { limitExcesses, type QuotaExcess, specsByPath } from '../allocator/quotaCheck.ts';
 import { tierExcesses } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent, Backing, QuotaScope, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
@@ -194,7 +194,7 @@ function tierLimitVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
     task.tier === excess.tier &&
     isWithin(task.role, excess.role) &&
     amountOf(task.resources, excess.resource) + amountOf(task.revocable, excess.resource) > 0;
-  return {
+  return withRefusedQuota(use, excesses, {
     code: 'TierLimit',
     resource: excess.resource,
     limitOf: excess.role,
@@ -202,7 +202,22 @@ function tierLimitVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
       excesses.map((each) => tierExcessSentence(each)).join('; ') +
       rollbackRemark(rollbacks, excesses),
     isEasedBy,
-  };
+  });
+}
+
+/**
+ * The limit of a refused Quota may be a typing error, so no task is evicted to get below it. If a role
+ * runs 100 CPUs and its new Quota says 10, one task of a high priority would otherwise evict 91 others.
+ */
+function withRefusedQuota(
+  { roles }: QuotaUse,
+  excesses: readonly { readonly role: string }[],
+  veto: QuotaVeto,
+): QuotaVeto {
+  const refused = excesses.find(({ role }) => specsByPath(roles).get(role)?.isRefused);
+  if (refused === undefined) return veto;
+  const summary = `${veto.summary}; the Quota of ${refused.role} was refused, so it evicts nothing: correct it as \`mezzo quota\` says`;
+  return { ...veto, summary, isEasedBy: () => false };
 }
 
 function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
@@ -383,7 +398,7 @@ function limitVeto(
   const summary = sentences.join('; ') + rollbackRemark(rollbacks, excesses);
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
-  return {
+  return withRefusedQuota(use, excesses, {
     code,
     ...(use.pool && { detail: use.pool }),
     resource: excess.resource,
@@ -391,7 +406,7 @@ function limitVeto(
     excesses,
     summary,
     isEasedBy,
-  };
+  });
 }
 
 function excessText({ resource, limit, consumed, requested }: QuotaExcess): string {

@@ -40,6 +40,8 @@ export interface ClusterHealth {
     readonly reason: string;
     readonly pods: number;
   }[];
+  /** Quotas whose condition `Ready` is False. */
+  readonly unreadyQuotas: readonly { readonly quota: string; readonly reason: string }[];
   /**
    * For each role with a guarantee, the number of pending instances that fit in that guarantee.
    * Includes instances of descendant roles.
@@ -130,6 +132,7 @@ export function* clusterHealthSteps(
     ...(pools.length > 0 && { pools }),
     waiting: waitingTasks(demands, nowMs),
     refusedPods: refusedPods(gated),
+    unreadyQuotas: unreadyQuotas(world),
     // Guarantees do not cover revocable tasks.
     owedTasks: decideOwedTasks(
       consumption,
@@ -164,6 +167,12 @@ const isAtPoolLimit = (
 ): boolean =>
   !pools.some(({ pendingTasks }) => pendingTasks.has(role)) &&
   pools.some(({ pool }) => wouldExceed(consumption, role, resources, pool) !== null);
+
+const unreadyQuotas = ({ quotas }: World): ClusterHealth['unreadyQuotas'] =>
+  quotas.list().flatMap(({ metadata, status }) => {
+    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+    return ready?.status === 'False' ? { quota: metadata.name, reason: ready.reason } : [];
+  });
 
 const agentsWith = ({ agents }: World, reasons: ReadonlySet<string>): number =>
   agents

@@ -97,6 +97,7 @@ const views = (
     missedRuns: [{ namespace: 'apps', cronJob: 'tick', runs: 3 }],
     heldTasks: 1,
     refusedPods: [{ namespace: 'apps', reason: 'RoleNotFound', pods: 2 }],
+    unreadyQuotas: [{ quota: 'web', reason: 'RoleNotFound' }],
     silentAgents: 1,
     suspectAgents: 2,
     rejectingAgents: 1,

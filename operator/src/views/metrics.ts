@@ -296,6 +296,7 @@ class StateFigures {
     }
     for (const { pods, ...labels } of health.refusedPods.slice(0, JOB_SERIES_LIMIT))
       this.#set('mezzo_refused_pods', labels, pods);
+    for (const labels of health.unreadyQuotas) this.#set('mezzo_unready_quota_objects', labels, 1);
     for (const [role, tasks] of health.owedTasks)
       this.#set('mezzo_role_owed_tasks', { role }, tasks);
     for (const { namespace, cronJob, runs } of health.missedRuns.slice(0, JOB_SERIES_LIMIT))

@@ -6,7 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { hasEnded } from '../capacity/ledger.ts';
-import { DEFAULT_ROLE, roleTableOf } from '../capacity/roleTable.ts';
+import { DEFAULT_ROLE, roleTableOf, wasAccepted } from '../capacity/roleTable.ts';
 import { namespaceSettingsOf } from '../guests/guestBook.ts';
 import { judgeQuotas } from '../platform/role/judgeQuotas.ts';
 import { clusterUse } from '../platform/role/scopeUse.ts';
@@ -143,7 +143,7 @@ function nextVersions<T extends RoleObject | QuotaObject>(
   });
 }
 
-/** Applies the Roles, and those Quotas that the quota controller would accept. */
+/** Applies the Roles, and what the quota controller would put into effect of the Quotas. */
 function supposePolicy(
   { world, clock, allocation }: WhatIfOptions,
   writtenRoles: readonly KubeObject[],
@@ -155,11 +155,14 @@ function supposePolicy(
   const table = roleTableOf(roles.list(), overlay(world.quotas, asked).list());
   const verdicts = asked.length > 0 && judgeQuotas({ ...clusterUse(allocation.totals()), table });
   const notes: string[] = [];
-  const accepted = asked.flatMap(({ status: _status, ...quota }): QuotaObject[] => {
+  const applied = asked.flatMap((quota): QuotaObject[] => {
+    const { inEffect: _inEffect, ...status } = quota.status ?? {};
     const verdict = verdicts && verdicts.get(quota.metadata.name);
-    if (!verdict || verdict.kind !== 'refused') return [quota];
+    if (!verdict || verdict.kind !== 'refused') return [{ ...quota, status }];
     notes.push(`Quota ${quota.metadata.name} would be refused: ${verdict.message}`);
-    return [];
+    return wasAccepted(quota)
+      ? []
+      : [{ ...quota, status: { ...status, inEffect: { generation: 0 } } }];
   });
   for (const { metadata } of [...newRoles, ...asked])
     for (const kind of ['Role', 'Quota']) {
@@ -169,9 +172,9 @@ function supposePolicy(
     }
   const changed = [
     ...newRoles.map(({ spec }) => spec.path),
-    ...accepted.map(({ spec }) => spec.role),
+    ...applied.map(({ spec }) => spec.role),
   ];
-  return { roles, quotas: overlay(world.quotas, accepted), changed, notes };
+  return { roles, quotas: overlay(world.quotas, applied), changed, notes };
 }
 
 /** The default role also carries the settings of the top level, and the past use of all roles. */

@@ -14,6 +14,7 @@ import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
 import { isMezzo, isTerminal, placeOf, podsIn, roleOf } from '../podFacts.ts';
+import { rolesListing } from '../safety/facts/deletedRoles.ts';
 
 // How the simulation reads guests. Names are spelled as users write them, and no code is shared
 // with the operator.
@@ -116,7 +117,8 @@ export function guestRoleOf(api: FakeApiServer, pod: Pod): string | undefined {
   const namespace = api.peek(NAMESPACES, { name: pod.metadata.namespace ?? '' });
   const isAdmitted = isGated(pod) || isReleased(pod) || isInAdmittedNamespace(api, pod);
   const fallback =
-    namespace?.metadata.annotations?.['mezzo.dev/role'] ?? (isAdmitted ? '*' : undefined);
+    namespace?.metadata.annotations?.['mezzo.dev/role'] ??
+    (isAdmitted ? (rolesListing(api, pod.metadata.namespace ?? '')[0] ?? '*') : undefined);
   return fallback && (roleOf(pod) || queueRoleOf(api, pod, namespace) || fallback);
 }
 

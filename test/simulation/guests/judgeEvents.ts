@@ -21,6 +21,7 @@ import {
   readRequests,
   sum,
 } from '../safety/facts/amounts.ts';
+import { lastingRoles } from '../safety/facts/deletedRoles.ts';
 import { largest, neededMembers, waitersSince } from '../safety/facts/demand.ts';
 import { isReady } from '../safety/facts/facts.ts';
 import { borrowedBy, type PodRecord } from '../safety/facts/podRecord.ts';
@@ -249,7 +250,8 @@ function mayRoleBe(
   const role = ([...facts.api.all(ROLES)] as RoleObject[]).find(
     ({ spec }) => spec.path === guest.role,
   );
-  return test(role?.spec) || (role !== undefined && facts.hasEdit(role, sinceMs));
+  const spec = role?.spec ?? lastingRoles(facts.api).find(({ path }) => path === guest.role);
+  return test(spec) || (role !== undefined && facts.hasEdit(role, sinceMs));
 }
 
 /** A gang of guests backs off only after a member that showed an error has been stopped. */

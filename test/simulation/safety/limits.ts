@@ -9,7 +9,8 @@ import {
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, RESOURCES, type Resource, show, sum } from './facts/amounts.ts';
-import { largest, waitersSince } from './facts/demand.ts';
+import { lastingRoles } from './facts/deletedRoles.ts';
+import { largest, roleIn, waitersSince } from './facts/demand.ts';
 import type { Facts } from './facts/facts.ts';
 import { isReady, REACTION_MS } from './facts/facts.ts';
 import { type PodRecord, tierCharge } from './facts/podRecord.ts';
@@ -32,7 +33,12 @@ export function limits(books: Books): Check {
       if (!isLaunch(change)) return;
       const { after: launched, by } = change;
       const old = vacancies.fill(launched);
-      for (const specs of quotas.certain) {
+      if (leavesDeletedRole(facts, launched))
+        yield {
+          kind: 'deleting a Role lifts its limit',
+          message: `${by} launched ${podKey(launched.pod)} in role *, although the Quota of its namespace's deleted Role exists`,
+        };
+      for (const specs of quotas.limiting) {
         if (!isWithin(launched.role, specs[0]?.role ?? '')) continue;
         for (const name of RESOURCES.filter((used) => tierCharge(launched, used)))
           for (const bound of boundsOn(books, { specs, launched, name, by })) {
@@ -45,6 +51,16 @@ export function limits(books: Books): Check {
       }
     },
   };
+}
+
+/** An owner with an older task in `*` may have an allowance there. */
+function leavesDeletedRole(facts: Facts, { role, owner = '', pod }: PodRecord): boolean {
+  const { namespace, uid } = pod.metadata;
+  const isOwn = ({ path }: { path: string }) => path === roleIn(facts, '*', namespace);
+  if (role !== '*' || !lastingRoles(facts.api).some(isOwn)) return false;
+  return !facts
+    .podsOf(owner)
+    .some((other) => other.kind === 'task' && other.role === '*' && other.pod.metadata.uid !== uid);
 }
 
 interface Launch {

@@ -10,7 +10,7 @@ import { type Quota, quotasIn } from './facts/quotaRules.ts';
 
 interface Release {
   readonly record: PodRecord;
-  readonly quotas: Books['quotas']['certain'];
+  readonly quotas: Books['quotas']['limiting'];
 }
 
 /**
@@ -31,7 +31,7 @@ export function pools({ facts, quotas }: Books): Check {
       });
       if (isLaunch(change)) {
         if (before && isGated(before.pod))
-          released.set(metadata.uid, { record: after, quotas: quotas.certain });
+          released.set(metadata.uid, { record: after, quotas: quotas.limiting });
         if (!isListed(facts, after)) yield fault('a task starts outside its list of pools');
         if (leavesItsGang(facts, after)) yield fault('a gang spans several pools');
       }

@@ -81,7 +81,15 @@ test.each<[string, readonly QuotaObject[], readonly string[]]>([
 ])('the ledger %s', (_name, quotas, roles) => {
   const ledger = new QuotaLedger();
   ledger.review(quotas, running(2), 0);
-  expect(ledger.inEffect(quotas).map(({ role }) => role)).toEqual(roles);
+  expect(quotas.flatMap((each) => (ledger.isAccepted(each) ? each.spec.role : []))).toEqual(roles);
+});
+
+test('of a Quota that was never accepted, only the limits are in effect', () => {
+  const ledger = new QuotaLedger();
+  const quotas = [quota('eng', { ...limit(1), ...guarantee(1) })];
+  ledger.review(quotas, running(2), 0);
+  const [{ guarantees, limits } = {}] = ledger.inEffect(quotas);
+  expect([guarantees?.cpus ?? 0, limits?.cpus]).toEqual([0, 1000]);
 });
 
 test('a refused edit leaves the former values in effect, until it has fitted for some time', () => {
@@ -99,7 +107,11 @@ test('a refused edit leaves the former values in effect, until it has fitted for
 
 test.each<[string | undefined, QuotaObject]>([
   [undefined, quota('eng', limit(2), 1, accepted(limit(2)))],
-  [undefined, quota('eng', limit(1), 1, { observedGeneration: 1 })],
+  [undefined, quota('eng', limit(1), 1, accepted({ generation: 0, ...limit(1) }))],
+  [
+    'status.inEffect differs from the accepted spec',
+    quota('eng', limit(1), 1, { observedGeneration: 1 }),
+  ],
   ['a Quota that fits is refused', quota('eng', limit(2), 1, { observedGeneration: 1 })],
   ['a Quota that does not fit is accepted', quota('eng', limit(1), 1, accepted(limit(1)))],
   ['status.inEffect differs from the accepted spec', quota('eng', limit(2), 1, accepted({}))],

@@ -89,8 +89,9 @@ const age = (quota: QuotaObject): string =>
 export class QuotaLedger {
   readonly #entries = new Map<string | undefined, Entry>();
 
+  /** Of a Quota that was never accepted, only the limits are in effect. */
   inEffect(objects: readonly QuotaObject[]): readonly Quota[] {
-    return objects.flatMap((object) => this.#entry(object).inEffect ?? []);
+    return objects.map((object) => this.#valuesOf(object));
   }
 
   isAccepted(object: QuotaObject): boolean {
@@ -108,7 +109,8 @@ export class QuotaLedger {
       .filter((object) => !this.isAccepted(object))
       .toSorted((left, right) => (age(left) < age(right) ? -1 : 1));
     for (const object of waiting) if (object.spec.force) this.#accept(object);
-    let certain: Cluster = { ...cluster, quotas: this.inEffect(objects) };
+    const accepted = objects.flatMap((object) => this.#entry(object).inEffect ?? []);
+    let certain: Cluster = { ...cluster, quotas: accepted };
     let possible = certain;
     for (const object of waiting.filter(({ spec }) => !spec.force)) {
       const { metadata, spec } = object;
@@ -142,10 +144,21 @@ export class QuotaLedger {
     const isClaimed = isClaimedBy(object);
     if (isClaimed !== this.isAccepted(object))
       return isClaimed ? 'a Quota that does not fit is accepted' : 'a Quota that fits is refused';
-    const truth = this.#entry(object).inEffect ?? readQuota(spec.role, {});
-    return amountsIn(truth) === amountsIn(readQuota(spec.role, status.inEffect ?? {}))
+    return amountsIn(this.#valuesOf(object)) ===
+      amountsIn(readQuota(spec.role, status.inEffect ?? {}))
       ? undefined
       : 'status.inEffect differs from the accepted spec';
+  }
+
+  #valuesOf(object: QuotaObject): Quota {
+    const { role, limits, tierLimits, pools } = object.spec;
+    const poolLimits = pools?.map((pool) => ({ name: pool.name, limits: pool.limits }));
+    return (
+      this.#entry(object).inEffect ?? {
+        ...readQuota(role, { limits, tierLimits, pools: poolLimits }),
+        isRefused: true,
+      }
+    );
   }
 
   #accept(object: QuotaObject): void {

@@ -388,9 +388,23 @@ export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> 
   }
 }
 
+/** Nothing is evicted for the limit of a Quota that was never accepted. */
+const meetsRefusedLimit = (cluster: Cluster, job: Job, agent: Agent): boolean =>
+  cluster.quotas.some(
+    ({ role, isRefused }) =>
+      isRefused &&
+      faultsOn(cluster, job, agent).some((code) =>
+        [`RoleLimit:${role}`, `TierLimit:${role}`].includes(code),
+      ),
+  );
+
 export function legalPreemption(cluster: Cluster, job: Job): Witness | undefined {
   for (const witness of waysToMakeRoom(cluster, job))
-    if (refusingBudgets(cluster, witness.victims).length === 0) return witness;
+    if (
+      refusingBudgets(cluster, witness.victims).length === 0 &&
+      !meetsRefusedLimit(cluster, job, witness.agent)
+    )
+      return witness;
   return undefined;
 }
 

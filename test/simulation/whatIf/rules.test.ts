@@ -97,11 +97,11 @@ test('an imagined Quota counts, and changes neither later answers nor the cluste
   expect(world.runningTasks('real')).toHaveLength(2);
 });
 
-test('a Quota that would be refused does not count, and the answer says why', async () => {
+test('a new Quota that would be refused still limits its role, and the answer says why', async () => {
   const world = await start();
   await world.deploy('web/old', 4);
   const { texts, notes } = await ask(world, [job('a', 4)], [quota(2)]);
-  expect(texts[0]).toContain('4 of 4');
+  expect(texts[0]).toMatch(/role web is at its limit/);
   expect(notes).toEqual([
     expect.stringMatching(/^Quota web would be refused: limits.cpus 2 is below/),
   ]);

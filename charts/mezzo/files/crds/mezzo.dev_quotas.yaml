@@ -656,7 +656,8 @@ spec:
                 inEffect:
                   description: >-
                     Amounts in effect. A refused change to the spec does not alter them; the Ready condition
-                    then gives the reason.
+                    then gives the reason. If no spec was ever accepted, they are the limits of the spec,
+                    without its guarantees.
                   type: object
                   required:
                     - generation
@@ -748,6 +749,50 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                   x-kubernetes-preserve-unknown-fields: true
+                roles:
+                  description: >-
+                    Roles of namespaces for which this is the nearest Quota with a limit. If such a Role is
+                    deleted, its namespaces keep the role, and so the limit, until this Quota is deleted or
+                    they get another role.
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required:
+                      - path
+                    properties:
+                      path:
+                        description: Path of the Role.
+                        type: string
+                        maxLength: 253
+                      namespaces:
+                        description: Namespaces that may use the role; all when left out.
+                        type: array
+                        maxItems: 256
+                        items:
+                          description: Name of a namespace.
+                          type: string
+                          maxLength: 63
+                        x-kubernetes-list-type: set
+                      tiers:
+                        description: Tiers that the role allows.
+                        type: array
+                        maxItems: 3
+                        items:
+                          description: >-
+                            What a task can be evicted for. A production task may preempt tasks of the other
+                            tiers. A preemptible task may be preempted. A revocable task runs on CPU that
+                            other Pods have requested but leave idle, and is evicted first.
+                          type: string
+                          enum:
+                            - production
+                            - preemptible
+                            - revocable
+                        x-kubernetes-list-type: set
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - path
                 consumed:
                   description: >-
                     Resources counted against the quota: allocations of tasks, and reservations whether used

@@ -6,6 +6,7 @@ import {
   NAMESPACE_TIER,
 } from '../../../../common/model/guest.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
+import { roleLabel } from '../../../../common/model/rolePaths.ts';
 import { findRole } from '../../../../common/schema/givenRoles.ts';
 import { hasSystemName } from '../../inventory/systemNames.ts';
 import { type Case, type Check, check, countPods, shellWord } from '../check.ts';
@@ -61,6 +62,8 @@ function wrongRole({ name, named, given }: Tenant, roles: Facts['roles']): reado
     return given.includes(path)
       ? []
       : [{ where: name, detail: `spec.namespaces of role ${path} does not list it` }];
+  // The Role is deleted, but its Quota keeps the role for the namespace. `NotInEffect` reports that.
+  if (given.some((kept) => kept === named || roleLabel(kept) === named)) return [];
   const usable = roles.flatMap(({ spec }) => (spec.namespaces === undefined ? spec.path : []));
   const [meant, other] = [...given, ...usable].filter((known) => resembles(named, known));
   const setting =

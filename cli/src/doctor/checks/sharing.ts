@@ -45,7 +45,7 @@ export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'NotInEffect',
     severity: 'serious',
-    problem: 'Roles or Quotas are refused, so their settings do not apply.',
+    problem: 'Roles or Quotas do not apply as written, or a Quota lacks its Role.',
     remedy: 'Correct each as its message says, or delete it.',
     needs: ['statuses', 'roles', 'quotas'],
     find: ({ roles, quotas }) => [

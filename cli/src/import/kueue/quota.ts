@@ -44,7 +44,7 @@ export function writeQuotas(members: readonly Member[], flavors: Flavors): void 
       ),
       limits: quantities(parts, limitOf),
       pools: pools.flatMap((pool) => entryFor(pool, parts, isQueue)),
-      // Kueue accepts quotas above the capacity or below the use. A refused Quota would limit nothing.
+      // Kueue accepts quotas above the capacity or below the use. A refused Quota would guarantee nothing.
       force: true,
     });
   }

@@ -5,7 +5,7 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, JobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
-import { isNamedRoleChange } from '../../capacity/namespaceRoles.ts';
+import { deletedRoleEvents, isNamedRoleChange } from '../../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
@@ -71,6 +71,7 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
       isSpecChange(event) ? jobsNear(event.object.spec.path) : [],
     ),
     watch(changesOf(roles), (event) => (mayGiveRoles(event) ? inDefaultRole() : [])),
+    watch(deletedRoleEvents({ roles, quotas }), inDefaultRole),
     watch(changesOf(namespaces), (event) => (isNamedRoleChange(event) ? inDefaultRole() : [])),
     watch(changesOf(quotas), (event) =>
       isQuotaChange(event) ? jobsNear(event.object.spec.role) : [],

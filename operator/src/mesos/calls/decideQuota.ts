@@ -248,7 +248,7 @@ export function decideSetQuota(
   const wanted = [read.value];
   const fault = force ? undefined : overcommitFault(wanted, view);
   if (fault !== undefined) return refuseAs('conflict', `Invalid QuotaConfig: ${fault}`);
-  // Without force, a limit below the consumption would have no effect until the consumption drops.
+  // Without force, a limit below the consumption would be refused until the consumption drops.
   const isForced = force || consumptionFault(wanted, view) !== undefined;
   return ok(quotaWrite(read.value, view, isForced));
 }

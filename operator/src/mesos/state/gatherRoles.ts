@@ -3,7 +3,7 @@ import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleShare } from '../../allocator/types.ts';
-import { quotaAsked, quotaShown, roleTableOf } from '../../capacity/roleTable.ts';
+import { quotaAsked, quotaShown, roleTableOf, storedRole } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { withSubRoles } from '../../capacity/sums.ts';
 import { roleViews, shownRoles, type ViewInput } from '../../views/gatherViews.ts';
@@ -46,7 +46,7 @@ export function viewedRoles(
     .map(({ role, weight, consumed, reserved }) => ({
       role,
       weight,
-      roleObject: table.roleOf.get(rolePath(role))?.metadata.name,
+      roleObject: storedRole(table, role)?.metadata.name,
       ...viewedQuota(table.quotaOf.get(rolePath(role))),
       consumed,
       allocated: treeSums(role).allocated,

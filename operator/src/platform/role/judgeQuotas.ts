@@ -9,6 +9,7 @@ import {
   quotaAsked,
   quotaInEffect,
   type RoleTable,
+  wasAccepted,
 } from '../../capacity/roleTable.ts';
 import { CHECKS_ACROSS_POOLS, type QuotaEdit } from './checksAcrossPools.ts';
 import { firstFault } from './firstFault.ts';
@@ -74,7 +75,8 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
   for (const [path, quota] of quotaOf) {
     if (isDecided(quota)) verdicts.set(quota.metadata.name, { kind: 'inEffect' });
     else waiting.push(quota);
-    const isNew = quota.status?.inEffect === undefined && quota.spec.force !== true;
+    // The limits of a Quota that was never accepted bind too, but they are no baseline for an edit.
+    const isNew = !wasAccepted(quota) && quota.spec.force !== true;
     if (!isNew && !withoutRole.has(path)) values.set(path, quotaInEffect(quota));
   }
   let trees: GuaranteeTrees | undefined;
@@ -120,7 +122,7 @@ function judge(edit: QuotaEdit, use: ClusterUse): QuotaVerdict {
 function faultInPools(reason: QuotaFault, edit: QuotaEdit, use: ClusterUse): string | undefined {
   for (const asked of edit.asked.pools ?? []) {
     const pool = asked.name;
-    // A refusal would lift the limits too, and the pool's first agent would be filled past them.
+    // A refused edit would not set its limits, and the pool's first agent would be filled past them.
     if (reason === 'GuaranteesAboveCapacity' && !isLive(use, pool)) continue;
     const [former, tree] = [quotaIn(edit.former, pool), edit.trees.inPool(pool)];
     const message = CHECKS[reason]({ path: edit.path, asked, former, tree }, useOfPool(use, pool));

@@ -1,8 +1,10 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import { givenRoles, namedRoleOf } from '../../../../common/schema/givenRoles.ts';
 import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { gatherRoles, isNamedRoleChange } from '../../capacity/namespaceRoles.ts';
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { quotasOver, roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares, type ShareSources } from '../../reservations/reservedShares.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
@@ -27,11 +29,23 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
   const accepted = new WeakSet<QuotaObject>();
   const withPools = () =>
     world.quotas.list().flatMap(({ metadata, spec }) => (spec.pools ? metadata.name : []));
+  const over = (role: string) => quotasOver(world, role).map(({ metadata }) => metadata.name);
   return {
     name: 'quota',
     ...edits,
     watches: [
       ...edits.watches,
+      // A Role must be recorded before it can be deleted, so these do not wait for the next refresh.
+      watch(world.roles, (event) => (isSpecChange(event) ? over(event.object.spec.path) : [])),
+      watch(world.namespaces, (event) =>
+        event.kind === 'added' || isNamedRoleChange(event)
+          ? givenRoles(
+              gatherRoles(world),
+              event.object.metadata.name,
+              namedRoleOf(event.object),
+            ).flatMap(over)
+          : [],
+      ),
       watch(world.pools, (event) => (isSpecChange(event) ? withPools() : [])),
     ],
     async reconcile(name) {
@@ -57,6 +71,7 @@ async function writeQuota(
     ...clusterUse(options.totals(false)),
     accepted,
     ledger: options.ledger(),
+    namespaces: world.namespaces.list(),
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
       reservedShares(
@@ -68,7 +83,7 @@ async function writeQuota(
     tierUse: taskTableOf(world.pods).sums.tiers,
   };
   // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
-  // it could get the Quota refused, and so lift the limit that the preemption is keeping.
+  // it could get the Quota refused, although the preemption keeps the role within the limit.
   const isNew = !isDecided(quota) && quota.status?.inEffect === undefined;
   const verdict = judgeQuota({ ...figures, ...(isNew && clusterUse(options.totals(true))) }, quota);
   if (verdict?.kind === 'inEffect') accepted.add(quota);

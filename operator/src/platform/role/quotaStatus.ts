@@ -2,6 +2,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { PoolObject, QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { poolNamed } from '../../../../common/schema/poolTable.ts';
 import {
@@ -16,16 +17,19 @@ import type { ReservedShare } from '../../capacity/describeReserved.ts';
 import { scopeKey } from '../../capacity/limits.ts';
 import { beyondConsumed, promisedIn, type QuotaLedger } from '../../capacity/quotaLedger.ts';
 import {
+  hasLimits,
   type QuotaValues,
   quotaAsked,
   quotaInEffect,
   type RoleTable,
   roleNotFound,
+  wasAccepted,
 } from '../../capacity/roleTable.ts';
 import { shownConsumed } from '../../capacity/shownConsumed.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { decidePoolNames } from './decidePoolNames.ts';
+import { decideRoleRecords, deletedRoleCondition } from './decideRoleRecords.ts';
 import { GuaranteeTrees } from './guaranteeTrees.ts';
 import type { QuotaVerdict } from './judgeQuotas.ts';
 import { type ClusterUse, isLive, livePools, useOfPool } from './scopeUse.ts';
@@ -33,6 +37,7 @@ import { type ClusterUse, isLive, livePools, useOfPool } from './scopeUse.ts';
 export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
   readonly ledger: QuotaLedger;
+  readonly namespaces: readonly KubeObject[];
   readonly poolObjects: readonly PoolObject[];
   /** Returns the Reservations that count against these limits of the Quota's role. */
   readonly reservedShares: (limits: Resources, pool?: string) => readonly ReservedShare[];
@@ -67,16 +72,20 @@ export function quotaStatus(
     name: pool.name,
     ...consumption({ role, pool: pool.name }, pool, figures),
   }));
-  const unknown = table.withoutRole.has(quota.spec.role)
-    ? roleNotFound(quota.spec.role)
-    : decidePoolNames(values, figures.poolObjects, livePools(figures));
+  const roles = decideRoleRecords(quota, table, figures.namespaces);
+  const unknown =
+    deletedRoleCondition(roles, table) ??
+    (table.withoutRole.has(role)
+      ? roleNotFound(role)
+      : decidePoolNames(values, figures.poolObjects, livePools(figures)));
   const ready =
-    verdict.kind === 'refused' ? refusal(verdict, inEffect) : (unknown ?? accepted(quota, over));
+    verdict.kind === 'refused' ? refusal(verdict, decided) : (unknown ?? accepted(quota, over));
   const conditions = withMainCondition(quota.status?.conditions, ready, observation);
   return {
     observedGeneration: generation,
     conditions: withCondition(conditions, over, generation, nowIso),
     inEffect,
+    ...(roles.length > 0 && { roles: [...roles] }),
     ...consumption({ role }, values, figures),
     ...(pools.length > 0 && { pools }),
     ...(values.tierLimits === undefined
@@ -146,12 +155,17 @@ function effectAfter(
   quota: QuotaObject,
   verdict: QuotaVerdict,
 ): NonNullable<QuotaStatus['inEffect']> {
-  if (verdict.kind === 'refused') return quota.status?.inEffect ?? { generation: 0 };
-  const asked = quotaAsked(quota);
-  const { tierLimits, pools } = asked;
+  if (verdict.kind === 'inEffect')
+    return { generation: quota.metadata.generation ?? 0, ...formatValues(quotaAsked(quota)) };
+  if (quota.status?.inEffect && wasAccepted(quota)) return quota.status.inEffect;
+  const inEffect = { generation: 0 };
+  return { ...inEffect, ...formatValues(quotaInEffect({ ...quota, status: { inEffect } })) };
+}
+
+function formatValues(values: QuotaValues) {
+  const { tierLimits, pools } = values;
   return {
-    generation: quota.metadata.generation ?? 0,
-    ...formatAmounts(asked),
+    ...formatAmounts(values),
     ...(pools && { pools: pools.map((pool) => ({ name: pool.name, ...formatAmounts(pool) })) }),
     ...(tierLimits === undefined
       ? {}
@@ -191,13 +205,17 @@ function treesWith(figures: QuotaFigures, role: string, values: QuotaValues): Gu
 
 function refusal(
   { reason, message }: Extract<QuotaVerdict, { kind: 'refused' }>,
-  { generation }: { readonly generation: number },
+  quota: QuotaObject,
 ): ConditionValue {
-  const meanwhile =
-    generation === 0
-      ? 'Until then the quota has no effect.'
-      : `Until then generation ${generation} stays in effect (status.inEffect).`;
-  return { type: 'Ready', status: 'False', reason, message: `${message}. ${meanwhile}` };
+  return { type: 'Ready', status: 'False', reason, message: `${message}. ${meanwhile(quota)}` };
+}
+
+function meanwhile(quota: QuotaObject): string {
+  if (wasAccepted(quota))
+    return `Until then generation ${quota.status?.inEffect?.generation} stays in effect (status.inEffect).`;
+  return hasLimits(quotaInEffect(quota))
+    ? 'Until then the quota guarantees nothing, but no new Pod starts above its limits.'
+    : 'Until then the quota has no effect.';
 }
 
 const IN_EFFECT: ConditionValue = {
@@ -209,7 +227,7 @@ const IN_EFFECT: ConditionValue = {
 
 /**
  * Computes the OverCommitted condition. It is True if the cluster cannot meet a quota that is in
- * effect, because the quota was forced, Reservations exceed it, or agents are gone or closed.
+ * effect, because it was forced or never accepted, Reservations exceed it, or agents are gone or closed.
  */
 function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures): ConditionValue {
   const { limits, guarantees, tierLimits } = values;

@@ -234,9 +234,37 @@ describe('a Quota', () => {
     await caching.reconcile('ops');
     consumed = new Map([['web', { cpus: 3000 }]]);
     await caching.reconcile('web');
-    expect(quotaStatus('web')?.inEffect).toEqual({ generation: 0 });
+    expect(quotaStatus('web')?.inEffect).toMatchObject({ generation: 0 });
   });
-  test('has no effect if it is new and was refused', async () => {
+  test('keeps its limits, but not its guarantees, if it is new and was refused', async () => {
+    all.make(ROLES, 'web', { path: 'web' });
+    const amounts = { guarantees: { cpus: '1' }, limits: { cpus: '2' } };
+    const tierLimits = [{ tier: 'production', limits: { cpus: '0' } }];
+    all.make(QUOTAS, 'web', {
+      role: 'web',
+      ...amounts,
+      tierLimits,
+      pools: [{ name: 'p', ...amounts }],
+    });
+    consumed = new Map([['web', { cpus: 3000 }]]);
+    await reconcile('Quota/web');
+    await reconcile('Quota/web');
+    const limits = { cpus: '2' };
+    expect(quotaStatus('web')?.inEffect).toEqual({
+      generation: 0,
+      guarantees: {},
+      limits,
+      tierLimits,
+      pools: [{ name: 'p', guarantees: {}, limits }],
+    });
+    expect(quotaStatus('web')?.conditions).toMatchObject([
+      { type: 'OverCommitted', status: 'True' },
+      { reason: 'LimitBelowConsumption', message: expect.stringContaining('no new Pod starts') },
+      { type: 'Reconciling' },
+    ]);
+    expect([inForce('web')?.guarantees, inForce('web')?.limits]).toEqual([{}, { cpus: 2000 }]);
+  });
+  test('has no effect if it is new, has no limit and was refused', async () => {
     all.make(QUOTAS, 'web', { role: 'web', guarantees: { cpus: '10' } });
     await reconcile('Quota/web');
     expect(quotaStatus('web')).toMatchObject({
@@ -338,7 +366,13 @@ describe('a Quota', () => {
     });
   });
   test.each([
-    [false, 'False', 'TierLimitBelowConsumption', 'False', 'consumption is within the limits'],
+    [
+      false,
+      'False',
+      'TierLimitBelowConsumption',
+      'True',
+      'cpus: consumed 2 is 1 above the limit 1 of tier production',
+    ],
     [
       true,
       'True',

@@ -7,7 +7,7 @@ import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { ClusterTotals } from '../../allocator/types.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
-import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
+import { DEFAULT_ROLE, roleTableOf, storedRole } from '../../capacity/roleTable.ts';
 import { withOffers } from '../../capacity/sums.ts';
 import { taskChanges } from '../../capacity/taskChanges.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
@@ -98,7 +98,7 @@ export class RoleRows {
       return;
     }
     const role = rolePath(path);
-    const objects = { object: table.roleOf.get(role), quota: table.quotaOf.get(role) };
+    const objects = { object: storedRole(table, role), quota: table.quotaOf.get(role) };
     const row = decideRoleRow(path, { ...figures, ...objects, specs }, roundedSums(sums));
     const pools = poolShares({ ...figures, world, totals }, path)?.map((share) => ({
       ...share,

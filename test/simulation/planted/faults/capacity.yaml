@@ -132,3 +132,11 @@
   replacement: const REJECTIONS_IN_A_ROW = 300
   scenario: training
   caughtBy: 'placement: a node that rejects'
+
+- name: refusedQuotaLimitsNothing
+  bug: a Quota that was never accepted has no limits
+  file: capacity/roleTable.ts
+  text: '...withoutGuarantees(quotaAsked(quota)), isRefused'
+  replacement: '...NO_QUOTA, isRefused'
+  scenario: untidy
+  caughtBy: quota

@@ -6,6 +6,7 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { habitsOf } from '../../frameworkJobs.ts';
 import { isProtectedDatabase } from '../../guests/guestFacts.ts';
 import { type Amounts, copiesIn, perResource, readAmounts, readRequests } from './amounts.ts';
+import { rolesListing } from './deletedRoles.ts';
 import type { Facts } from './facts.ts';
 import {
   hasFinished,
@@ -44,15 +45,13 @@ export const largest = ({ sizes }: Waiter): Amounts =>
 /** Returns the role of new work that names `role`. Source: docs/concepts/namespace-roles.md. */
 export function roleIn({ api, roles }: Facts, role: string, name = ''): string {
   if (role !== '*') return role;
-  const listing = (roles.latest ?? []).flatMap(({ spec }) =>
-    spec.namespaces?.includes(name) ? spec.path : [],
-  );
+  const listing = rolesListing(api, name);
   const { annotations, labels } = api.peek(NAMESPACES, { name })?.metadata ?? {};
   const written = annotations?.['mezzo.dev/role'] ?? labels?.['mezzo.dev/role'];
   const named =
     roles.latest?.find(({ spec }) => spec.path.replaceAll('/', '.') === written)?.spec.path ??
     written;
-  return listing.includes('*') ? '*' : (named ?? listing.toSorted()[0] ?? '*');
+  return listing.includes('*') ? '*' : (named ?? listing[0] ?? '*');
 }
 
 /**

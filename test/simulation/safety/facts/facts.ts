@@ -19,6 +19,7 @@ import type { ProcessClock } from '../../../support/fakeClock.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
 import { Cases } from '../cases.ts';
 import { readAmounts } from './amounts.ts';
+import { noteDeletedRole } from './deletedRoles.ts';
 import { GangOwners } from './gangOwners.ts';
 import { type MoveClaim, MoveClaims } from './moveClaims.ts';
 import { DEFAULT_POOL, poolFor } from './nodePools.ts';
@@ -421,6 +422,8 @@ export class Facts {
 
   #noteSetting({ plural, type, object, atMs }: Edit): void {
     if (plural === POOLS.plural) this.pools.add(atMs, [...this.api.all(POOLS)] as PoolObject[]);
+    if (plural === ROLES.plural && type === 'deleted')
+      noteDeletedRole(this.api, object as RoleObject);
     if (plural === ROLES.plural) this.roles.add(atMs, [...this.api.all(ROLES)] as RoleObject[]);
     if (plural === MAINTENANCE_WINDOWS.plural)
       this.windows.note(object as MaintenanceWindowObject, type === 'deleted', this.api.clock);

@@ -10,6 +10,8 @@ export interface Quota {
   readonly guarantees: Amounts;
   readonly limits: Amounts;
   readonly tierLimits: { readonly [tier: string]: Amounts };
+  /** Set if the Quota was never accepted. */
+  readonly isRefused?: boolean;
   readonly pools?: { readonly [pool: string]: Pick<Quota, 'guarantees' | 'limits'> };
 }
 

@@ -6,7 +6,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { isWithin, type Resource, readAmounts, sum } from './amounts.ts';
 import { largest, waitersSince } from './demand.ts';
-import { type Edit, type Facts } from './facts.ts';
+import { type Edit, type Facts, REACTION_MS } from './facts.ts';
 import { tierCharge } from './podRecord.ts';
 import { isRefused, type Quota, readQuota } from './quotaRules.ts';
 import { poolsWithin, type Reservations, totalOf } from './reservations.ts';
@@ -30,11 +30,17 @@ export class Quotas {
     return [...this.#settings.values()].flatMap((setting) => setting.specs(sinceMs));
   }
 
-  /** The specs of each Quota of which one must be in effect. */
-  get certain(): readonly (readonly Quota[])[] {
-    return [...this.#settings.values()]
-      .filter(({ candidates }) => !candidates.includes(undefined))
-      .map((setting) => setting.specs());
+  /**
+   * The specs of each Quota of which one must limit its role. A Quota that exists limits its role,
+   * whether or not it was ever accepted.
+   */
+  get limiting(): readonly (readonly Quota[])[] {
+    return [...this.#settings.values()].flatMap(({ candidates, createdMs }) => {
+      const since = candidates.lastIndexOf(undefined) + 1;
+      const specs = candidates.slice(since).filter((spec) => spec !== undefined);
+      const isKnown = since === 0 || this.#facts.hasHad(REACTION_MS, createdMs);
+      return specs.length > 0 && isKnown ? [specs] : [];
+    });
   }
 
   /** The specs that the operator says are in effect. No finding rests on them. */

@@ -11,6 +11,8 @@ export class Setting<Spec> {
   /** The specs that may be in effect, the oldest first. `undefined` means that none is. */
   candidates: readonly (Spec | undefined)[] = [undefined];
   writtenMs = 0;
+  /** When the object was last created. */
+  createdMs = 0;
   /** Since when the latest spec has been acceptable without interruption. */
   #acceptableMs: number | undefined;
   /** The specs that cannot be in effect any more, and since when. */
@@ -23,6 +25,7 @@ export class Setting<Spec> {
   }
 
   write(facts: Facts, spec: Spec | undefined): void {
+    if (this.candidates.at(-1) === undefined) this.createdMs = facts.nowMs;
     this.candidates = [...this.candidates, spec];
     this.writtenMs = facts.nowMs;
     this.#acceptableMs = undefined;

@@ -4,6 +4,7 @@ import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 import type { Allowance } from '../../../../../common/schema/crd/allowance.ts';
 import { allowsTierOf } from '../../../capacity/allowance.ts';
 import {
+  deletedRoleEvents,
   gatherNamespaceRole,
   gatherRoles,
   isNamedRoleChange,
@@ -50,9 +51,11 @@ export class OpenRoles {
           this.apply(registration);
     };
     this.#stops = [
-      options.world.roles.subscribe((event) => {
-        if (isSpecChange(event)) applyTo(event.object.spec.path, DEFAULT_ROLE);
-      }),
+      ...[options.world.roles, deletedRoleEvents(options.world)].map((source) =>
+        source.subscribe((event) => {
+          if (isSpecChange(event)) applyTo(event.object.spec.path, DEFAULT_ROLE);
+        }),
+      ),
       options.world.namespaces.subscribe((event) => {
         if (isNamedRoleChange(event)) applyTo(DEFAULT_ROLE);
       }),

@@ -1,0 +1,79 @@
+/**
+ * A Role ties a namespace to the limit of a Quota. If that tie ended with the Role, a GitOps tool
+ * that deletes and creates the Role would let the namespace's whole backlog start in `*`. So the
+ * Quota records the tie in its status, where a new leader finds it too, and the role table puts a
+ * stand-in in the place of the deleted Role. The record ends with the Quota, or when no namespace
+ * has the role any more.
+ */
+import type { RolePath } from '../../../../common/model/ids.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { MAX_RECORDED_ROLES } from '../../../../common/schema/crd/quota.ts';
+import {
+  givenRoles,
+  isDeletedRole,
+  namedRoleOf,
+  type RoleRecord,
+} from '../../../../common/schema/givenRoles.ts';
+import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { shortList } from '../../capacity/rolePermissions.ts';
+import { DEFAULT_ROLE, hasLimits, type RoleTable } from '../../capacity/roleTable.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+
+/** The roles that some namespace has, by the path of the nearest Quota with a limit. */
+interface RolesInUse {
+  readonly all: ReadonlySet<string>;
+  readonly byQuota: ReadonlyMap<string | undefined, readonly RolePath[]>;
+}
+
+/** The specs stay the same object while only statuses change. */
+const known = memoize((_specs: RoleTable['specs']) => new WeakMap<object, RolesInUse>());
+
+/** If the operator may not read namespaces, every namespace that a Role lists is taken to exist. */
+function rolesInUse({ roleOf, specs }: RoleTable, namespaces: readonly KubeObject[]): RolesInUse {
+  const given =
+    namespaces.length > 0
+      ? namespaces.flatMap((each) => givenRoles(roleOf, each.metadata.name, namedRoleOf(each)))
+      : [...roleOf.values()]
+          .flatMap(({ spec }) => spec.namespaces ?? [])
+          .flatMap((name) => givenRoles(roleOf, name, undefined));
+  const all = new Set(given.filter((path) => path !== DEFAULT_ROLE));
+  const limited = new Set<string>(specs.filter(hasLimits).map(({ path }) => path));
+  const nearest = (path: string) => pathAndAncestors(path).find((above) => limited.has(above));
+  return { all, byQuota: Map.groupBy(all, nearest) };
+}
+
+/** Returns the Roles that a Quota records, by path. The record of a deleted Role stays where it is. */
+export function decideRoleRecords(
+  { spec, status }: QuotaObject,
+  table: RoleTable,
+  namespaces: readonly KubeObject[],
+): readonly RoleRecord[] {
+  const used = known(table.specs).get(namespaces) ?? rolesInUse(table, namespaces);
+  known(table.specs).set(namespaces, used);
+  const deleted = deletedAmong(status?.roles ?? [], table).filter(({ path }) => used.all.has(path));
+  const existing = (used.byQuota.get(spec.role) ?? []).flatMap((path): RoleRecord[] => {
+    const role = table.roleOf.get(path);
+    if (role === undefined || isDeletedRole(role)) return [];
+    const { namespaces: listed, tiers } = role.spec;
+    return [{ path, ...(listed && { namespaces: listed }), ...(tiers && { tiers }) }];
+  });
+  return [...deleted, ...existing]
+    .slice(0, MAX_RECORDED_ROLES)
+    .toSorted((left, right) => (left.path < right.path ? -1 : 1));
+}
+
+const deletedAmong = (records: readonly RoleRecord[], { roleOf }: RoleTable) =>
+  records.filter(({ path }) => isDeletedRole(roleOf.get(path as RolePath)));
+
+/** Returns the condition of a Quota that still limits the namespaces of a deleted Role. */
+export function deletedRoleCondition(
+  records: readonly RoleRecord[],
+  table: RoleTable,
+): ConditionValue | undefined {
+  const paths = deletedAmong(records, table).map(({ path }) => `\`${path}\``);
+  if (paths.length === 0) return undefined;
+  const message = `the Role of ${shortList(paths)} is missing, but this Quota still limits the namespaces that had the role; create the Role again, give those namespaces another role, or delete this Quota`;
+  return { type: 'Ready', status: 'False', reason: 'RoleNotFound', message };
+}
