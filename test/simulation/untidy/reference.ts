@@ -376,9 +376,21 @@ export function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
   return sets.toSorted((left, right) => left.length - right.length);
 }
 
+/** Nothing is evicted for the limit of a Quota that was never accepted. */
+export const meetsRefusedLimit = (cluster: Cluster, job: Job, agent: Agent): boolean =>
+  cluster.quotas.some(
+    ({ role, isRefused }) =>
+      isRefused &&
+      faultsOn(cluster, job, agent).some((code) =>
+        [`RoleLimit:${role}`, `TierLimit:${role}`].includes(code),
+      ),
+  );
+
 /** Yields every set of victims that makes room, the smallest first. Budgets are ignored. */
 export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> {
-  const agents = cluster.agents.filter((agent) => nodeFaults(job, agent).length === 0);
+  const agents = cluster.agents.filter(
+    (agent) => nodeFaults(job, agent).length === 0 && !meetsRefusedLimit(cluster, job, agent),
+  );
   const candidates = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
   for (const victims of subsets(candidates).slice(1)) {
     if (!victims.every((pod) => ranksAbove(cluster, job, pod, victims))) continue;
@@ -388,23 +400,9 @@ export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> 
   }
 }
 
-/** Nothing is evicted for the limit of a Quota that was never accepted. */
-const meetsRefusedLimit = (cluster: Cluster, job: Job, agent: Agent): boolean =>
-  cluster.quotas.some(
-    ({ role, isRefused }) =>
-      isRefused &&
-      faultsOn(cluster, job, agent).some((code) =>
-        [`RoleLimit:${role}`, `TierLimit:${role}`].includes(code),
-      ),
-  );
-
 export function legalPreemption(cluster: Cluster, job: Job): Witness | undefined {
   for (const witness of waysToMakeRoom(cluster, job))
-    if (
-      refusingBudgets(cluster, witness.victims).length === 0 &&
-      !meetsRefusedLimit(cluster, job, witness.agent)
-    )
-      return witness;
+    if (refusingBudgets(cluster, witness.victims).length === 0) return witness;
   return undefined;
 }
 

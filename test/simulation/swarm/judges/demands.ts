@@ -31,7 +31,7 @@ import {
 } from '../../untidy/cluster.ts';
 import { EXEMPT, gradeOf } from '../../untidy/essential.ts';
 import { withHoldsOfOthers } from '../../untidy/gathered.ts';
-import { fits, outranks, withTask } from '../../untidy/reference.ts';
+import { fits, meetsRefusedLimit, outranks, withTask } from '../../untidy/reference.ts';
 import { forBorrowers, type Rest, workloads } from './restScene.ts';
 import { retryWaitOf } from './retries.ts';
 
@@ -203,6 +203,7 @@ export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   return tier === 'production' &&
     mayPreempt &&
     !onlyReclaims(framework) &&
+    !scene.agents.some((agent) => meetsRefusedLimit(scene, demand.job, agent)) &&
     canStart(rest, demand, after)
     ? 'the room of victims'
     : undefined;

@@ -165,9 +165,10 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
     agents: cluster.agents.map((agent) => ({ ...agent, isCordoned: !facts.isOpen(agent.name) })),
     // The Pod of a borrower requests nothing, but its memory is allocated.
     pods: cluster.pods.map((pod) => ({ ...pod, amounts: recordOf(facts, pod).amounts })),
-    quotas: ([...api.all(QUOTAS)] as QuotaObject[]).map(({ spec, status }) =>
-      readQuota(spec.role, status?.inEffect ?? {}),
-    ),
+    quotas: ([...api.all(QUOTAS)] as QuotaObject[]).map(({ spec, status }) => ({
+      ...readQuota(spec.role, status?.inEffect ?? {}),
+      isRefused: status?.inEffect?.generation === 0,
+    })),
   };
   const withNodes = (before: Scene, job: SharedJob): Scene =>
     isPerAgent(run, job) ? withPerAgentJob(facts, before, job, readAgents(facts, job)) : before;
