@@ -24,9 +24,12 @@ const STORE_OPERATOR =
 
 const repositoryOf = (image = ''): string => image.replace(/@.*/, '').replace(/:[^:/]*$/, '');
 
-/** Each sign returns its reason, which continues the sentence "The Pod …". */
-const STATE_SIGNS: readonly ((pod: Pod, asStep: boolean) => string | undefined)[] = [
-  (pod) => (controllerOf(pod)?.kind === 'StatefulSet' ? 'belongs to a StatefulSet' : undefined),
+const isOfStatefulSet = (pod: Pod): boolean => controllerOf(pod)?.kind === 'StatefulSet';
+
+/** Returns its reason, which continues the sentence "The Pod …". */
+type Sign = (pod: Pod, asStep: boolean) => string | undefined;
+
+const STORE_SIGNS: readonly Sign[] = [
   (pod) => {
     const { apiVersion = '' } = controllerOf(pod) ?? {};
     return STORE_OPERATOR.test(apiVersion)
@@ -37,6 +40,20 @@ const STATE_SIGNS: readonly ((pod: Pod, asStep: boolean) => string | undefined)[
     const store = spec.containers.find(({ image }) => STORE_IMAGE.test(repositoryOf(image)));
     return store && `runs the image ${repositoryOf(store.image)}`;
   },
+  (pod) => {
+    // A StatefulSet names the claim of a `volumeClaimTemplate` after the template and the Pod.
+    const own = pod.spec.volumes?.find(
+      ({ name, persistentVolumeClaim: claim }) =>
+        claim?.claimName === `${name}-${pod.metadata.name}`,
+    );
+    return own && isOfStatefulSet(pod) ? 'has a claim of its own in a StatefulSet' : undefined;
+  },
+];
+
+/** These also fit CI runners and training workers, so they count only under a namespace's label. */
+const STATE_SIGNS: readonly Sign[] = [
+  (pod) => (isOfStatefulSet(pod) ? 'belongs to a StatefulSet' : undefined),
+  ...STORE_SIGNS,
   ({ spec: { volumes = [] } }, asStep) => {
     // Steps pass files to each other in claims.
     if (asStep) return undefined;
@@ -45,6 +62,10 @@ const STATE_SIGNS: readonly ((pod: Pod, asStep: boolean) => string | undefined)[
     return written && `mounts the claim ${written.claimName}`;
   },
 ];
+
+/** True if a Pod has the image or the operator of a store, or a claim of its own in a StatefulSet. */
+export const looksLikeStore = (pod: Pod): boolean =>
+  STORE_SIGNS.some((sign) => sign(pod, false) !== undefined);
 
 /**
  * Returns why a Pod looks like a database or holds other state, such as `belongs to a StatefulSet`.

@@ -9,6 +9,7 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { controllerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { looksLikeStore } from '../../../common/schema/stateSigns.ts';
 import { inGangService, isKnownOwner, isReplica } from './ownerKinds.ts';
 import { forbidsDisruption } from './scaleDownHints.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
@@ -73,6 +74,11 @@ export interface OwnerTerms extends Pick<TaskGroup, 'gang'> {
 const BY_ITSELF: readonly (readonly [why: string, applies: (guest: Pod) => boolean])[] = [
   ['owns other Pods', ({ guest }) => guest?.ownsPods === true],
   ['is the head of its service', (pod) => inGangService(pod)?.isHead === true],
+  // Only a replica: backups use the images of their databases, and training workers have claims.
+  [
+    'looks like a member of a database or another store',
+    (pod) => isReplica(pod) && looksLikeStore(pod),
+  ],
   ['tells autoscalers not to disrupt it', forbidsDisruption],
   ['has no controller that is known to repeat it', (pod) => !isRepeated(pod)],
 ];

@@ -190,12 +190,26 @@ function forbidsDisruption({ metadata: { annotations = {} }, status }: Pod, nowM
   return ms > 0 && (!status?.startTime || nowMs < Date.parse(status.startTime) + ms);
 }
 
+/** Whether a replica of a service runs the image of a store, or has the claim that its StatefulSet made for it. */
+function isOfStore({ metadata, spec }: Pod): boolean {
+  const kind = metadata.ownerReferences?.[0]?.kind;
+  const hasOwnClaim = spec.volumes?.some(({ persistentVolumeClaim }) =>
+    persistentVolumeClaim?.claimName.endsWith(`-${metadata.name}`),
+  );
+  return (
+    (kind === 'ReplicaSet' || kind === 'StatefulSet') &&
+    (spec.containers.some(({ image }) => /^(etcd|postgres|redis)(:|$)/.test(image)) ||
+      (kind === 'StatefulSet' && hasOwnClaim === true))
+  );
+}
+
 /** Whether a guest is essential however many Pods its owner has. */
 export function isIrreplaceable(api: FakeApiServer, guest: Pod): boolean {
   const { metadata } = guest;
   return (
     !metadata.ownerReferences?.[0] ||
     !isRepeated(guest) ||
+    isOfStore(guest) ||
     forbidsDisruption(guest, api.clock.nowMs()) ||
     podsIn(api).some(
       (pod) => pod.metadata.ownerReferences?.[0]?.uid === metadata.uid && isActive(pod),
