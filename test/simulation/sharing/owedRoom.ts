@@ -1,6 +1,6 @@
 import { isGuessed, onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
-import { outranks, ranksAbove } from '../untidy/reference.ts';
+import { meetsRefusedLimit, outranks, ranksAbove } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
 import { COVERS } from './entitlements.ts';
 import { isOwedToGuess } from './guesses.ts';
@@ -76,6 +76,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     return hasRoom(job.tier === 'production' ? backedByBorrowers(held) : held, job, agents);
   };
   if (fitsIn(scene)) return { kind: `${who} does not get free room`, job, seconds: SLACK_SECONDS };
+  if (agents.every((agent) => meetsRefusedLimit(scene, job, agent))) return undefined;
   const suspect = (kind: string, victims: readonly LivePod[], waitSeconds = 0): Suspicion => ({
     kind: `${who} ${kind}`,
     job,

@@ -17,7 +17,7 @@ import {
 import { exceeds, staysWithin, type View } from '../../sharing/standings.ts';
 import { isWithin, type LivePod, matches } from '../../untidy/cluster.ts';
 import { ESSENTIAL, gradeOf, hasExempt } from '../../untidy/essential.ts';
-import { refusingBudgets } from '../../untidy/reference.ts';
+import { meetsRefusedLimit, refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
 import { isPinned, missedNodes } from './judgeDue.ts';
 import { outdatedTasks, replaceable } from './judgeServices.ts';
@@ -64,6 +64,9 @@ export function reasonNotToReclaim(rest: Rest, demand: Demand): string | undefin
   const { job, tasks } = demand;
   const reasons = {
     'its role may not preempt': !job.mayPreempt,
+    'the limit of a refused Quota evicts nothing': rest.scene.agents.every((agent) =>
+      meetsRefusedLimit(rest.scene, job, agent),
+    ),
     'its job pauses after abandoned attempts': job.isPaused,
     'a released Pod is pinned': isPinned(rest, demand),
     'the extra Pod of a rollout gets the room of an old one': awaitsOldPod(rest, job),
