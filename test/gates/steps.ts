@@ -258,7 +258,7 @@ export const STEPS: readonly Step[] = [
   }),
   cost('short', 'the cost of four loads'),
   cost('long', 'planted loops', '--planted'),
-  seeds('long', 'all', 200, 10),
+  seeds('long', 'all', 203, 10),
   seeds('extra', 'all', 210, 30),
   seeds('extra', 'faults', 0, 200),
   {
