@@ -156,6 +156,9 @@ async function installLastRelease(): Promise<void> {
     ...cluster.values,
     `${CONSOLE},console.extraArgs={--operator-url,http://${operator}:8080}`,
     `--set=journal.store.enabled=true,journal.store.size=1Gi,journal.store.clusterIP=${journal}`,
+    // The promise excludes that one of Mezzo's Pods takes the room of another: see limits.md. The room of
+    // a restarting node agent and what the backlog leaves are too small for that, but not with the journal's.
+    '--set-string=journal.store.resources.requests.cpu=0',
     `--set=guests.gate=webhook,image.tag=${LAST_RELEASE}`,
   );
 }
