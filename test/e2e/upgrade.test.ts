@@ -156,8 +156,8 @@ async function installLastRelease(): Promise<void> {
     ...cluster.values,
     `${CONSOLE},console.extraArgs={--operator-url,http://${operator}:8080}`,
     `--set=journal.store.enabled=true,journal.store.size=1Gi,journal.store.clusterIP=${journal}`,
-    // The promise excludes that one of Mezzo's Pods takes the room of another: see limits.md. The room of
-    // a restarting node agent and what the backlog leaves are too small for that, but not with the journal's.
+    // If the journal requested CPU, a new operator could take that CPU while the journal restarts, and
+    // Mezzo would evict a task for the journal. That is a known limit: docs/reference/limits.md, section 11.
     '--set-string=journal.store.resources.requests.cpu=0',
     `--set=guests.gate=webhook,image.tag=${LAST_RELEASE}`,
   );
