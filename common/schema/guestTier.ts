@@ -1,4 +1,4 @@
-import { type Guest, isSystemPod } from '../model/guest.ts';
+import { type Guest, isSystemPod, NAMESPACE_TIER } from '../model/guest.ts';
 import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
 import type { RoleObject } from './mezzoKinds.ts';
@@ -16,6 +16,10 @@ interface TierFacts {
 /** Reads a setting of a guest from its labels, or else from its annotations. */
 export const settingOf = ({ metadata }: Pick<Pod, 'metadata'>, key: string): string | undefined =>
   (metadata.labels?.[key] ?? metadata.annotations?.[key])?.trim() || undefined;
+
+/** True if an administrator lets other roles evict the essential Pods of this namespace. */
+export const waivesProtection = (namespace: Pick<Pod, 'metadata'> | undefined): boolean =>
+  namespace !== undefined && settingOf(namespace, NAMESPACE_TIER) === 'preemptible';
 
 /** The names under which kube-scheduler runs. GKE gives the second to Pods that name none. */
 const KUBE_SCHEDULER: ReadonlySet<string | undefined> = new Set([

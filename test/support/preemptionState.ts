@@ -133,6 +133,7 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     keepingRoom: cluster.bursts ?? [],
     books: books && (() => books),
     hasReclaim: books !== undefined,
+    hasGuarantees: books !== undefined,
     quota: quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, []),
     cluster: seenCluster(cluster),
   });

@@ -4,7 +4,6 @@ import {
   type Guest,
   NAMESPACE_ADMIT,
   NAMESPACE_PROTECT_STATEFUL,
-  NAMESPACE_TIER,
   NO_AGENT,
   NOT_REPEATED,
   podSetKeyOf,
@@ -21,7 +20,11 @@ import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
-import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
+import {
+  hasOtherScheduler,
+  settingOf,
+  waivesProtection,
+} from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
@@ -101,7 +104,7 @@ const settingsOf = (namespace: KubeObject | undefined) => ({
   priorityClasses: namespace?.metadata.annotations?.[NAMESPACE_PRIORITIES],
   admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
   protectsStateful: namespace?.metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
-  namesTier: namespace !== undefined && settingOf(namespace, NAMESPACE_TIER) === 'preemptible',
+  namesTier: waivesProtection(namespace),
 });
 
 function rolesNamedBy(namespace: KubeObject): readonly (string | undefined)[] {

@@ -52,6 +52,7 @@ export interface Workload<Task extends Demand = Demand> {
   readonly awaitsTurn?: OwnerTerms['awaitsTurn'];
   /** True if its author allows no second try. Its tasks are evicted after other spare tasks. */
   readonly hasNoRetries?: boolean | undefined;
+  readonly isWaived?: () => OwnerTerms['isWaived'];
   readonly gang?: TaskGroup['gang'];
   /** The placement rules that the workload's Pods do not show. */
   readonly rules?: Pick<TaskGroup, 'constraints' | 'needsLinux'>;
@@ -144,6 +145,7 @@ export const ownerTermsOf = ({
   stalledReplicas,
   awaitsTurn,
   hasNoRetries,
+  isWaived,
   gang,
 }: Workload): OwnerTerms => ({
   minAvailable,
@@ -151,6 +153,7 @@ export const ownerTermsOf = ({
   stalledReplicas: stalledReplicas?.(),
   awaitsTurn,
   hasNoRetries,
+  isWaived: isWaived?.(),
   ...(gang && { gang }),
 });
 

@@ -1,5 +1,5 @@
 import { GRADE, GRADES, type Grade, withGraded } from '../../../common/model/grade.ts';
-import { entryOf } from '../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../common/model/memo.ts';
 import {
   add,
   max,
@@ -10,7 +10,14 @@ import {
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../allocator/types.ts';
-import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideEntitlements.ts';
+import {
+  COVERS,
+  type Cover,
+  decideEntitlements,
+  type Entitlements,
+  ownPath,
+  topOf,
+} from './decideEntitlements.ts';
 import type { PoolShare, Totals } from './pools/decidePoolEntitlements.ts';
 import {
   type CountedClass,
@@ -55,7 +62,7 @@ export class ShareBook {
   readonly #classes = new Map<string, Map<string, CountedClass>>();
   readonly #held = new Map<string, Resources>();
   #heldByAll: Resources | undefined;
-  readonly #fillings = new Map<string, { [cover in Cover]?: Filling }>();
+  readonly #fillings = new Map<string, { [bound in Cover | 'despiteTiers']?: Filling }>();
   readonly #excesses = new Map<TaskClass, Excesses[]>();
   /** The keys of `#excesses`, by top-level role. */
   readonly #judgedUnder = new Map<string, TaskClass[]>();
@@ -207,12 +214,34 @@ export class ShareBook {
 
   /** Whether the class has more tasks of its grade or above than the bound of its role covers. */
   exceeds(taskClass: TaskClass, cover: Cover): boolean {
+    return this.#exceeds(taskClass, this.covered(taskClass.role, cover));
+  }
+
+  /**
+   * Like `exceeds` for the fair share, but as if production did not come first in the division.
+   * Otherwise a role could shrink the others' shares with a label, and then evict what lies beyond.
+   *
+   * Example: three equal roles want all of 9 CPUs, and one runs 7 as production. The other two are
+   * entitled to 1 each, but this share stays 3.
+   */
+  exceedsDespiteTiers(taskClass: TaskClass): boolean {
+    const { role } = taskClass;
+    const inner = this.covered(role, 'guaranteed');
+    const fillings = entryOf(this.#fillings, role, () => ({}));
+    fillings.despiteTiers ??= fill(
+      withoutTiers(this.entitlements).ofTasks.entitled.get(ownPath(role)) ?? {},
+      this.#placed(role),
+      inner,
+      { isShare: true },
+    );
+    return this.#exceeds(taskClass, fillings.despiteTiers);
+  }
+
+  #exceeds(taskClass: TaskClass, covered: Filling): boolean {
     // A quorum over several classes may count the task's grade in another of them.
     const least = Math.min(1, this.countOf(taskClass));
-    return (
-      Math.max(least, this.countOf(taskClass, taskClass.grade)) >
-      (this.covered(taskClass.role, cover).get(taskClass.key) ?? 0)
-    );
+    const count = Math.max(least, this.countOf(taskClass, taskClass.grade));
+    return count > (covered.get(taskClass.key) ?? 0);
   }
 
   /** Returns the tasks of a role that are within a bound, or within one inside it. */
@@ -223,14 +252,19 @@ export class ShareBook {
     const inner = COVERS[COVERS.indexOf(cover) - 1];
     return (fillings[cover] ??= fill(
       this.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
-      Array.from(this.classesOf(role), (all) =>
-        this.scope
-          ? { ...all, count: all.count - this.misplacedOf(all), minCount: this.minCountOf(all) }
-          : all,
-      ),
+      this.#placed(role),
       inner && this.covered(role, inner),
       { isShare: cover !== 'guaranteed' },
     ));
+  }
+
+  /** Returns the tasks of a role, without the misplaced ones. */
+  #placed(role: string): readonly CountedClass[] {
+    return Array.from(this.classesOf(role), (all) =>
+      this.scope
+        ? { ...all, count: all.count - this.misplacedOf(all), minCount: this.minCountOf(all) }
+        : all,
+    );
   }
 
   /** Whether the bound would cover one more task of the class, before tasks that rank lower. */
@@ -252,6 +286,10 @@ export class ShareBook {
     return Math.max(1, this.minCountOf(taskClass) - this.countOf(taskClass));
   }
 }
+
+const withoutTiers = memoize(({ input }: Entitlements) =>
+  decideEntitlements({ ...input, production: new Map() }),
+);
 
 export const leadsOutOf = (
   pools: readonly string[] = [],

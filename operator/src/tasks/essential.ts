@@ -21,20 +21,15 @@ export interface Quorum {
   readonly minimum: number;
   /** The minimum, plus the Pods without which no drain or rollout could go on. */
   readonly wanted: number;
-  /** The grade of the minimum. See `gradeBeside` for the other Pods. */
-  readonly grade: Grade;
+  /** How many of the wanted Pods are exempt. */
+  readonly exempt: number;
+  /** True for the guests of a service that has not waived its protection. */
+  readonly mayExceedShare?: boolean;
   /** Completes "Pod NAME …" for a wanted Pod. */
   readonly why: string;
 }
 
-type Counts = Pick<Quorum, 'minimum' | 'wanted' | 'grade'>;
-
-/**
- * A margin of several Pods is never exempt. A Deployment of 10 that may not shrink needs 11 to roll
- * out, and would otherwise keep 9 borrowed Pods for as long as somebody restarts it.
- */
-export const marginGradeOf = ({ minimum, wanted, grade }: Counts): Grade =>
-  wanted > minimum + 1 ? GRADE.essential : grade;
+type Counts = Omit<Quorum, 'key' | 'why'>;
 
 /** Returns the grade of a Pod beside so many `others` of each of its quorums. */
 export function gradeBeside<Each extends Counts>(
@@ -43,7 +38,7 @@ export function gradeBeside<Each extends Counts>(
 ): Grade {
   const short = quorums.find((quorum) => others(quorum) < quorum.wanted);
   if (short === undefined) return GRADE.spare;
-  return others(short) < short.minimum ? short.grade : marginGradeOf(short);
+  return others(short) < short.exempt ? GRADE.exempt : GRADE.essential;
 }
 
 /** What the owner of a task would lose with it. */
@@ -69,6 +64,8 @@ export interface OwnerTerms extends Pick<TaskGroup, 'gang'> {
   /** Returns true while the extra Pod of the rollout may not exceed its role's share. */
   readonly awaitsTurn?: (() => boolean) | undefined;
   readonly hasNoRetries?: boolean | undefined;
+  /** Set for a ServiceJob whose namespace waives the protection. A guest has `isTierNamed`. */
+  readonly isWaived?: boolean | undefined;
 }
 
 const BY_ITSELF: readonly (readonly [why: string, applies: (guest: Pod) => boolean])[] = [
@@ -96,44 +93,51 @@ export const serviceOf = (
   task: { readonly [field in 'jobKey' | 'jobUid' | 'service']?: string | undefined },
 ) => (task.jobKey?.startsWith('ServiceJob/') ? task.jobUid : task.service);
 
-/** A named tier is consent to reclaim. Mezzo's own jobs count as named. */
-const essentialGradeOf = ({
-  jobKey,
-  isTierNamed,
-}: Pick<TaskGroup, 'jobKey' | 'isTierNamed'>): Grade =>
-  isPodSetKey(jobKey) && !isTierNamed ? GRADE.exempt : GRADE.essential;
-
-function countsOf({ minAvailable = 0, rolloutSize = 0, stalledReplicas, gang }: OwnerTerms = {}) {
-  const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
+/** Counts the Pods that a service needs. Of a ServiceJob only the last Pod or gang is exempt. */
+function countsOf(terms: OwnerTerms = {}): Counts {
+  const { minAvailable = 0, rolloutSize = 0, stalledReplicas, gang, isWaived } = terms;
+  const last = Math.max(1, gang?.minCount ?? 0);
+  const minimum = Math.max(last, minAvailable);
   const forRollout = stalledReplicas === undefined ? rolloutSize : 0;
-  return { minimum, wanted: Math.max(minimum, minAvailable + 1, forRollout) };
+  const wanted = Math.max(minimum, minAvailable + 1, forRollout);
+  return { minimum, wanted, exempt: isWaived ? 0 : last };
+}
+
+/**
+ * Of guests, the extra Pod of a rollout is exempt too, and a named tier waives it all. A margin of
+ * several Pods is never exempt. A Deployment of 10 that may not shrink needs 11 to roll out, and
+ * would otherwise keep 9 borrowed Pods for as long as somebody restarts it.
+ */
+function countsFor(
+  { jobKey, isTierNamed }: Pick<TaskGroup, 'jobKey' | 'isTierNamed'>,
+  { minimum, wanted, exempt }: Counts,
+): Counts {
+  if (!isPodSetKey(jobKey)) return { minimum, wanted, exempt };
+  if (isTierNamed) return { minimum, wanted, exempt: 0 };
+  return { minimum, wanted, exempt: wanted > minimum + 1 ? minimum : wanted, mayExceedShare: true };
 }
 
 export function stakeOf(task: TaskView, terms: OwnerTerms = {}): Stake {
   const { pod, jobKey = '', jobUid } = task;
   const { stalledReplicas } = terms;
-  const essential = essentialGradeOf({ jobKey, isTierNamed: pod.guest?.isTierNamed });
+  const isTierNamed = pod.guest?.isTierNamed;
   const isGivenUp = stalledReplicas !== undefined && task.readySinceMs === undefined;
   const why =
     pod.guest && !isGivenUp ? BY_ITSELF.find(([, applies]) => applies(pod))?.[0] : undefined;
   const key = serviceOf({ jobKey, jobUid, service: serviceOfGuest(pod) });
-  const { minimum, wanted } = countsOf(terms);
-  const purpose = wanted > minimum ? 'serve, roll out or be drained' : 'serve';
+  const counts = countsFor({ jobKey, isTierNamed }, countsOf(terms));
+  const purpose = counts.wanted > counts.minimum ? 'serve, roll out or be drained' : 'serve';
   return {
-    grade: why ? essential : GRADE[terms.hasNoRetries ? 'withoutRetries' : 'spare'],
+    grade: why
+      ? GRADE[isTierNamed ? 'essential' : 'exempt']
+      : GRADE[terms.hasNoRetries ? 'withoutRetries' : 'spare'],
     why,
     stalledReplicas,
     isRollingOut: (terms.rolloutSize ?? 0) > 0,
     service:
       key === undefined
         ? undefined
-        : {
-            key,
-            minimum,
-            wanted,
-            grade: essential,
-            why: `is needed for its service to ${purpose}`,
-          },
+        : { ...counts, key, why: `is needed for its service to ${purpose}` },
     budget: pod.budget && budgetQuorum(pod.metadata.namespace ?? '', pod.budget, stalledReplicas),
   };
 }
@@ -160,7 +164,7 @@ export function quorumsOfWaiting(
     budgetQuorum(parseJobKey(group.jobKey).namespace, group.budget, stalledReplicas);
   return [
     ...[own ?? budget ?? []].flat(),
-    { key, minimum, wanted, grade: essentialGradeOf(group) },
+    { key, ...countsFor(group, { ...counts, minimum, wanted }) },
   ];
 }
 
@@ -169,14 +173,17 @@ export const serviceOfGuest = (pod: Pod): string | undefined =>
   isReplica(pod) || inGangService(pod) ? ownerKeyOfPod(pod) : undefined;
 
 /** No consent lets a fair share take the last disruption, because every drain would then stop. */
-const budgetQuorum = (
+function budgetQuorum(
   namespace: string,
   { name, desiredHealthy: minimum }: NonNullable<Pod['budget']>,
   stalledReplicas: number | undefined,
-): Quorum => ({
-  key: `PodDisruptionBudget ${namespace}/${name}`,
-  minimum,
-  wanted: minimum === stalledReplicas ? minimum : minimum + 1,
-  grade: GRADE.exempt,
-  why: `is needed for PodDisruptionBudget ${namespace}/${name} to allow one disruption`,
-});
+): Quorum {
+  const wanted = minimum === stalledReplicas ? minimum : minimum + 1;
+  return {
+    key: `PodDisruptionBudget ${namespace}/${name}`,
+    minimum,
+    wanted,
+    exempt: wanted,
+    why: `is needed for PodDisruptionBudget ${namespace}/${name} to allow one disruption`,
+  };
+}

@@ -37,7 +37,7 @@ test('a role keeps its limit if a guest grows just before the victim of another 
   const { world, cpusOfWeb, grow } = await halfFull([2]);
   world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
   const podSpec = onHost('node-2');
-  const victims = await world.deploy('batch/victim', 1, { podSpec });
+  const victims = await world.deploy('batch/victim', 1, { podSpec, tier: 'preemptible' });
   world.kubelets.cutOff('node-2');
   world.run(Deployment, 'web/next', 1, { podSpec, tier: 'production' });
   await world.until(() => !victims.pods.every(isActive));

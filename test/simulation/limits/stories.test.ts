@@ -112,7 +112,12 @@ describe('the successor of a guest', () => {
 test('a pending instance that grows just before its victim ends passes no limit', async () => {
   // Role `eng/web` uses 1 of its 3 CPUs for `other`. A slow victim runs on node-1, which has 2.
   const world = await startWithLimit('role', 3, { nodes: [2, 4] });
-  await world.deploy('batch/victim', 1, { cpus: 2, stopSeconds: 15, ...onHost('node-1') });
+  await world.deploy('batch/victim', 1, {
+    tier: 'preemptible',
+    cpus: 2,
+    stopSeconds: 15,
+    ...onHost('node-1'),
+  });
   await world.serve('other', WEB, 1, { ...PRODUCTION, spec: onNode('node-2') });
   const seen = watchPods(world);
   world.service('first', WEB, 1, { ...PRODUCTION, spec: onNode('node-1'), cpus: 2 });

@@ -29,7 +29,7 @@ import { coversInForce, findVictims } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
 import { isWithin, type LivePod, onlyPool, sum } from '../untidy/cluster.ts';
-import { hasExempt } from '../untidy/essential.ts';
+import { hasExempt, reportsKeptVictim } from '../untidy/essential.ts';
 import { outranks } from '../untidy/reference.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from './weightedShares.ts';
@@ -190,6 +190,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
         isCandidate: ({ node }) => poolAt(scene, node).name === pool,
         mayGoTogether: (set) =>
           !(isShare && (hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
+          !reportsKeptVictim(scene, job, set) &&
           set.every((pod, at) => mayGo(ownerOf(scene, pod) ?? job, set.slice(0, at))),
         hasRoom: fitsIn,
       });

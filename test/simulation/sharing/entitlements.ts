@@ -47,12 +47,16 @@ export interface Entitlements {
   readonly ofTasks: (cover: Cover, role: string) => Bound;
   /** Whether the base share of the role's tasks is cut for a higher priority. */
   readonly isCut: (role: string) => boolean;
+  /** The amounts that the role's own tasks would fill if production did not come first. */
+  readonly despiteTiers: (role: string) => Bound;
 }
 
 /** What is divided, and among which tasks. */
 interface Demand {
   readonly capacity: Size;
   readonly classesOf: (role: string) => readonly TaskClass[];
+  /** If set, production does not come first in the division. */
+  readonly ignoresTiers?: boolean;
 }
 
 interface Claim {
@@ -116,7 +120,8 @@ const demandIn = (scene: Scene): Demand => ({
   ],
 });
 
-function ownClaim(scene: Scene, role: string, { capacity, classesOf }: Demand): Claim {
+function ownClaim(scene: Scene, role: string, wanted: Demand): Claim {
+  const { capacity, classesOf, ignoresTiers } = wanted;
   const pods = scene.pods.filter(({ task }) => task?.role === role);
   const limits = scene.quotas.flatMap((quota) => (isWithin(role, quota.role) ? quota.limits : []));
   const classes = merged(classesOf(role)).map((taskClass) => ({
@@ -126,7 +131,8 @@ function ownClaim(scene: Scene, role: string, { capacity, classesOf }: Demand): 
       ...[capacity, ...limits].map((bound) => copies(taskClass.size, bound)),
     ),
   }));
-  const production = sizeOf(pods.filter((pod) => isActive(pod) && pod.task?.tier === 'production'));
+  const first = ignoresTiers ? [] : pods.filter(({ task }) => task?.tier === 'production');
+  const production = sizeOf(first.filter(isActive));
   const demand = sized((name) => Math.max(production[name], totalOf(classes)[name]));
   const own = { path: leafOf(role), weight: 1, guarantee: {}, children: [] };
   return { ...own, production, floor: production, demand, classes };
@@ -315,8 +321,8 @@ export function usableIn(scene: Scene, root = claimOf(scene, ROOT, demandIn(scen
   });
 }
 
-function compute(scene: Scene): Entitlements {
-  const wanted = demandIn(scene);
+function compute(scene: Scene, ignoresTiers = false): Omit<Entitlements, 'despiteTiers'> {
+  const wanted = { ...demandIn(scene), ignoresTiers };
   const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
   const usable = usableIn(scene, root);
   const entitled = new Map(
@@ -357,8 +363,10 @@ function compute(scene: Scene): Entitlements {
 
 /** Returns the entitlements at the scene's demand. They are computed when they are first read. */
 export function entitlements(scene: Scene): Entitlements {
-  let known: Entitlements | undefined;
+  let known: ReturnType<typeof compute> | undefined;
+  let tierless: typeof known;
   return {
+    despiteTiers: (role) => (tierless ??= compute(scene, true)).ofTasks('entitled', role),
     ofBranch: (cover, path) => (known ??= compute(scene)).ofBranch(cover, path),
     ofTasks: (cover, role) => (known ??= compute(scene)).ofTasks(cover, role),
     isCut: (role) => (known ??= compute(scene)).isCut(role),

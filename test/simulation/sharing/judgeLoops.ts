@@ -1,7 +1,7 @@
 import { mayDisplace } from '../untidy/reference.ts';
 import type { SharingOracle } from './oracle.ts';
 import { ownerOf } from './scene.ts';
-import { protectingCover } from './standings.ts';
+import { isKeptFromTier, protectingCover } from './standings.ts';
 
 /** A victim may start elsewhere and be preempted again, but not more often than this. */
 const MAX_EVICTIONS_PER_INSTANCE = 3;
@@ -11,6 +11,8 @@ export const loops: SharingOracle = {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
     if (victims.some((pod) => ownerOf(scene, pod) && !mayDisplace(scene, job, pod, victims)))
       yield 'a victim does not have a lower rank';
+    if (isKeptFromTier({ scene, entitled }, job, victims, 'may'))
+      yield 'a tier takes an essential guest within the fair share of another role';
     if (job.tier === 'production' || victims.length === 0) return;
     // A priority does not reach into a bound that would not cover the preemptor.
     const cover = protectingCover({ scene, entitled }, job, victims, 'may');

@@ -18,6 +18,7 @@ import {
 import {
   findVictims,
   hasExemptWithinShare,
+  isKeptFromTier,
   protectingCover,
   type Standing,
   standingsOf,
@@ -87,7 +88,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     isCandidate: (pod) => ranksAbove(scene, job, pod),
     mayGoTogether: (victims) =>
       victims.every((pod) => ranksAbove(scene, job, pod, victims)) &&
-      (job.tier === 'production' || !protectingCover(moment, job, victims, 'must')),
+      !(job.tier === 'production' ? isKeptFromTier : protectingCover)(moment, job, victims, 'must'),
     hasRoom: fitsIn,
   });
   if (lower !== undefined) return suspect(`of tier ${job.tier} does not preempt`, lower);

@@ -1,5 +1,5 @@
 import { memoize } from '../../../common/model/memo.ts';
-import { type LivePod, sum } from '../untidy/cluster.ts';
+import { type Job, type LivePod, sum } from '../untidy/cluster.ts';
 import {
   ESSENTIAL,
   EXEMPT,
@@ -7,6 +7,7 @@ import {
   gradesOf,
   growsInto,
   hasExempt,
+  isKeptWithinShare,
   SPARE,
 } from '../untidy/essential.ts';
 import { refusingBudgets, subsets } from '../untidy/reference.ts';
@@ -111,6 +112,30 @@ export const hasExemptWithinShare = (
       pod === extra ? rest.pods.find((other) => isOfRollout(other) && isActive(other)) : pod;
     return judged === undefined || !exceeds({ scene: rest, entitled }, judged, 'entitled', 'must');
   });
+
+/**
+ * Whether the job's tier must leave one of the victims to the fair share of its role. That share is
+ * divided as if production did not come first. Source: docs/concepts/essential.md.
+ */
+export function isKeptFromTier(
+  { scene, entitled }: View,
+  job: Job,
+  victims: readonly LivePod[],
+  mode: Mode,
+): boolean {
+  const ofTasks: Entitlements['ofTasks'] = (cover, role) =>
+    cover === 'entitled' ? entitled.despiteTiers(role) : entitled.ofTasks('guaranteed', role);
+  const isKept = (pod: LivePod, gone: readonly LivePod[]): boolean => {
+    const rest = dropping(scene, (other) => other !== pod && gone.includes(other));
+    const view = { scene: rest, entitled: { ...entitled, ofTasks } };
+    return isKeptWithinShare(rest, job, pod) && !exceeds(view, pod, 'entitled', mode);
+  };
+  // The operator may take a victim before or after those of other jobs.
+  return victims.some((pod) => {
+    const turns = [victims.filter(({ task }) => task?.job === pod.task?.job), victims];
+    return turns[mode === 'may' ? 'every' : 'some']((gone) => isKept(pod, gone));
+  });
+}
 
 /** Returns the view with the job's next task, and that task. */
 function withNext({ scene, entitled }: View, job: SharedJob): [View, LivePod] {

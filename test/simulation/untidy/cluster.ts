@@ -88,6 +88,8 @@ export interface Job extends Shape {
   readonly rollout?: RolloutFacts | undefined;
   /** True for guests whose tier nobody has named. */
   readonly isUnnamed?: boolean;
+  /** The last Pods of a ServiceJob, which no fair share takes: one, or its gang's minimum. */
+  readonly last?: number;
   /** See `isFragileStep`. */
   readonly isFragile?: boolean;
   /** Keys of the taints that the job tolerates. */
@@ -243,7 +245,7 @@ export function readCluster(api: FakeApiServer): Cluster {
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
       .concat(frameworkJobs(api))
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-      .map((job) => readJob(job, roles))
+      .map((job): Job => ({ ...readJob(job, roles), last: lastPodsOf(api, job) }))
       .concat(
         guestJobs(api)
           .map((job) => ({ job, rollout: readRollout(api, job.pods) }))
@@ -350,6 +352,12 @@ export function essentialCount({ spec }: JobObject, isUpdating: boolean): number
 
 export const neededBy = (job: ServiceJobObject): number =>
   job.kind === ADHOC_JOBS.kind || habitsOf(job) ? 0 : essentialCount(job, false);
+
+const lastPodsOf = (api: FakeApiServer, job: ServiceJobObject): number =>
+  neededBy(job) === 0 ||
+  hasNamedTier(api, { metadata: { namespace: job.metadata.namespace } } as Pod)
+    ? 0
+    : (job.spec.gang?.minCount ?? 1);
 
 export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
   const { kind, metadata, spec, status } = job;

@@ -34,6 +34,7 @@ function gradeBeside(
   )
     return EXEMPT;
   const own = others.filter(({ task }) => task?.job === job?.name).length;
+  if (own < (job?.last ?? 0)) return EXEMPT;
   if ((!isIrreplaceable || isGivenUp) && own >= (job?.needed ?? 0)) return SPARE;
   const isInMargin = (!isIrreplaceable || isGivenUp) && hasWideMargin(job) && own > 0;
   return job?.isUnnamed && !isInMargin ? EXEMPT : ESSENTIAL;
@@ -84,6 +85,31 @@ export const gradesOf = (cluster: Cluster, pods: readonly LivePod[]): readonly n
 /** Returns the grade of the job's next task while it waits. */
 export const gradeOfNext = (cluster: Cluster, job: Job): number =>
   job.needed ? gradeBeside(cluster, job, job, cluster.pods.filter(isLive)) : SPARE;
+
+/** Whether a rank that nobody chose leaves the task alone. Of Mezzo's own jobs, it spares only what a budget needs. */
+export const isExemptFromDefault = (cluster: Cluster, pod: LivePod, gone?: readonly LivePod[]) =>
+  gradeOf(jobOf(cluster, pod)?.isGuest ? cluster : { ...cluster, jobs: [] }, pod, gone) === EXEMPT;
+
+/** Whether the job's tier takes the task only if that exceeds the fair share of its role. */
+export function isKeptWithinShare(
+  cluster: Cluster,
+  job: Job,
+  pod: LivePod,
+  gone?: readonly LivePod[],
+): boolean {
+  const owner = jobOf(cluster, pod);
+  if (job.tier !== 'production' || !owner?.isGuest || owner.role === job.role) return false;
+  const least = owner.isUnnamed ? ESSENTIAL : EXEMPT;
+  return owner.tier === 'preemptible' && gradeOf(cluster, pod, gone) >= least;
+}
+
+/**
+ * For a judge that cannot compute the shares: the job says that a fair share keeps a Pod from it, and
+ * one of the victims is of that kind. `isKeptFromTier` checks the share itself.
+ */
+export const reportsKeptVictim = (cluster: Cluster, job: Job, victims: readonly LivePod[]) =>
+  job.status.pending?.summary.includes('is within the fair share of role') === true &&
+  victims.some((pod) => isKeptWithinShare(cluster, job, pod, victims));
 
 /** Whether only their grades decide between the tasks of two jobs. */
 export const arePeers = (job: Job, other: Job | undefined): boolean =>

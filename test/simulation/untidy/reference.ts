@@ -16,7 +16,7 @@ import {
   sum,
   type Term,
 } from './cluster.ts';
-import { displaces, growsInto } from './essential.ts';
+import { displaces, growsInto, reportsKeptVictim } from './essential.ts';
 
 // A slow, plain answer to "where may one more task of this job run, and at whose cost?". It shares
 // no decision code with the operator, and tries every set of victims.
@@ -402,7 +402,11 @@ export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> 
 
 export function legalPreemption(cluster: Cluster, job: Job): Witness | undefined {
   for (const witness of waysToMakeRoom(cluster, job))
-    if (refusingBudgets(cluster, witness.victims).length === 0) return witness;
+    if (
+      refusingBudgets(cluster, witness.victims).length === 0 &&
+      !reportsKeptVictim(cluster, job, witness.victims)
+    )
+      return witness;
   return undefined;
 }
 

@@ -26,7 +26,7 @@ const ON_NAMESPACES: KeySection = {
     [
       'tier',
       'label',
-      "With `preemptible`, reclaim for a fair share may also evict the namespace's [protected replicas](../concepts/essential.md).",
+      "With `preemptible`, other roles' fair shares and production Pods may also evict the namespace's [protected Pods](../concepts/essential.md).",
     ],
     [
       'queues',

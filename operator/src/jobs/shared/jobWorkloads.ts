@@ -9,6 +9,7 @@ import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { waivesProtection } from '../../../../common/schema/guestTier.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
@@ -106,6 +107,9 @@ export class JobWorkloads implements WorkloadSource {
 
   constructor(options: JobWorkloadsOptions) {
     this.#options = options;
+    options.world.namespaces.track((before, after) => {
+      if (waivesProtection(before) !== waivesProtection(after)) this.version += 1;
+    });
     for (const kind of JOB_KINDS) {
       const jobs: CacheReader<JobObject> = options.world[KINDS[kind].cache];
       jobs.track((before) => {
@@ -179,6 +183,7 @@ export class JobWorkloads implements WorkloadSource {
       tier: spec.tier ?? 'preemptible',
       priority: spec.priority ?? 0,
       minAvailable: minAvailableOf(job),
+      isWaived: () => waivesProtection(world.namespaces.get({ name: metadata.namespace ?? '' })),
       gang: gangOf(job),
       rules: rulesOf(spec),
       isUpdating: isUpdating(job),

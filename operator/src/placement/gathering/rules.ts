@@ -105,7 +105,7 @@ function goesFirstInRole({ state: { forecast }, group, gatherer }: Rivals): bool
 
 /** A guarantee keeps its room also against a higher tier, and while reclaim is off. */
 function hasBetterGuarantee({ state: { forecast }, group, gatherer, pool }: Rivals): boolean {
-  const { books } = forecast;
+  const books = forecast.guarantees;
   if (books === undefined || group.role === gatherer.role) return false;
   const isGuaranteed = (own: TaskGroup, other: TaskGroup): boolean =>
     new Taker(books.in(pool), books.classOfWaiting(own)).levelTo(other.role).isGuaranteed;

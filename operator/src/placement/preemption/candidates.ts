@@ -175,14 +175,22 @@ export class Candidates {
   /** Completes the message "preemption is blocked …" if the task is spared only because it is exempt. */
   exemptionOf(task: TaskView): string | undefined {
     const { why, isForBudget } = this.forecast.essentials.judge(task);
-    if (!this.#rights.isExempt(task) || this.#rights.ruleFor(task) !== undefined) return undefined;
+    const isWithinShare = this.#rights.isKeptFromTier(task);
+    if (!(isWithinShare || this.#rights.isExempt(task)) || this.#rights.ruleFor(task))
+      return undefined;
     const extra = this.forecast.essentials.surgingIn(task.role, { takesTurns: true });
-    if (extra && this.#rights.isExempt(extra))
+    if (!isWithinShare && extra && this.#rights.isExempt(extra))
       return `by the rollout of ${serviceOfGuest(extra.pod)}, whose extra Pod keeps its room until it replaces an old Pod, or until its progress deadline of at most 600 s`;
     const remedy = isForBudget
       ? 'relax that budget'
       : `allow their eviction with the label ${NAMESPACE_TIER}=preemptible on namespace ${task.pod.metadata.namespace},`;
-    return `by ${ARE_ESSENTIAL}, such as ${task.key}, which ${why}; ${remedy} or add capacity`;
+    const [share, guarantee] = isWithinShare
+      ? [
+          ` and is within the fair share of role ${task.role}`,
+          `give role ${this.group.role} a guarantee, `,
+        ]
+      : ['', ''];
+    return `by ${ARE_ESSENTIAL}, such as ${task.key}, which ${why}${share}; ${guarantee}${remedy} or add capacity`;
   }
 
   ruleWithConsent(task: TaskView): EvictionRule | undefined {

@@ -1,10 +1,9 @@
-import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
+import { type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import {
   gradeBeside,
-  marginGradeOf,
   type OwnerTerms,
   type Quorum,
   quorumsOfWaiting,
@@ -84,9 +83,14 @@ export class Essentials {
 
   /** True if a rollout of exempt guests has the turn, and its extra Pod is no larger than a live one. */
   lacksSurge(group: TaskGroup): boolean {
-    const { key = '', minimum = 0, wanted = 0, grade } = this.#quorumsFor(group).at(-1) ?? {};
+    const {
+      key = '',
+      minimum = 0,
+      wanted = 0,
+      mayExceedShare,
+    } = this.#quorumsFor(group).at(-1) ?? {};
     const lacksOnlyExtraPod = wanted > minimum && this.#liveIn(key) === wanted - 1;
-    if (grade !== GRADE.exempt || !lacksOnlyExtraPod) return false;
+    if (!mayExceedShare || !lacksOnlyExtraPod) return false;
     // `awaitsTurn` does not know an extra Pod for which room is held, or which is being released.
     if (this.#awaitsTurn(group) || this.surgingIn(group.role, { takesTurns: true })) return false;
     return [...this.#quorums.membersOf(group.service ?? '').tasks].some(({ resources }) =>
@@ -94,18 +98,20 @@ export class Essentials {
     );
   }
 
-  /** Returns one Pod of the service, if its margin is too wide to be exempt (`marginGradeOf`). */
+  /** Returns one Pod of the service, if its margin is too wide to be exempt. */
   withWideMargin(service = ''): TaskView | undefined {
     const quorum = this.#quorums.stakeIn(service).service;
-    return quorum && marginGradeOf(quorum) < quorum.grade ? this.#memberOf(service) : undefined;
+    return quorum?.mayExceedShare && quorum.exempt < quorum.wanted
+      ? this.#memberOf(service)
+      : undefined;
   }
 
   /** Returns one Pod of a rollout in the role whose extra Pod runs or has a place. Only exempt, preemptible ones take turns. */
   surgingIn(role: string, { takesTurns = false } = {}): TaskView | undefined {
     for (const key of this.#quorums.rollingOut) {
-      const { minimum = 0, wanted = 0, grade } = this.#quorums.stakeIn(key).service ?? {};
+      const { minimum = 0, wanted = 0, mayExceedShare } = this.#quorums.stakeIn(key).service ?? {};
       const member = this.#memberOf(key);
-      if (takesTurns && (grade !== GRADE.exempt || member?.tier !== 'preemptible')) continue;
+      if (takesTurns && (!mayExceedShare || member?.tier !== 'preemptible')) continue;
       const beyond = this.#liveIn(key) - wanted;
       const hasExtraPod = this.withWideMargin(key) ? beyond >= 0 : beyond === 0 && wanted > minimum;
       if (hasExtraPod && member?.role === role) return member;

@@ -55,6 +55,7 @@ export interface ForecastInput
    */
   readonly books?: (() => ShareBooks) | undefined;
   readonly hasReclaim?: boolean;
+  readonly hasGuarantees?: boolean;
 }
 
 /**
@@ -159,7 +160,11 @@ export class Forecast {
     return this.#input.hasReclaim ? this.books : undefined;
   }
 
-  /** Set while any role has a guarantee, or reclaim is on. */
+  /** The `books`, but only while any role has a guarantee. */
+  get guarantees(): ShareBooks | undefined {
+    return this.#input.hasGuarantees ? this.books : undefined;
+  }
+
   get books(): ShareBooks | undefined {
     this.#shares ??= this.#input.books?.();
     for (const change of this.#unbooked.splice(0)) if (this.#shares) this.#book(...change);

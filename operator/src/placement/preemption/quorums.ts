@@ -9,7 +9,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { byPrecedence, type TaskClass } from '../../sharing/taskClasses.ts';
-import { marginGradeOf, type OwnerTerms, type Quorum, type Stake } from '../../tasks/essential.ts';
+import type { OwnerTerms, Quorum, Stake } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The running tasks of one class, whose counts by grade `Quorums` keeps current. */
@@ -44,7 +44,7 @@ class QuorumMembers extends Members {
 
 export const NO_MEMBERS = new Members();
 const SPARE: Stake = { grade: GRADE.spare };
-const NO_QUORUM = { ...SPARE, minimum: 0, wanted: 0 };
+const NO_QUORUM = { wanted: 0, exempt: 0 };
 
 export const quorumsOf = ({ budget, service }: Stake): readonly Quorum[] =>
   [budget, service].filter((quorum) => quorum !== undefined);
@@ -121,11 +121,11 @@ export class Quorums {
         .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
         .flatMap(([running, all]) => {
           const count = Math.min(all, quorum.wanted - taken);
-          const ofMinimum = Math.min(count, Math.max(0, quorum.minimum - taken));
+          const exempt = Math.min(count, Math.max(0, quorum.exempt - taken));
           taken += count;
           return [
-            [running, quorum.grade, ofMinimum],
-            [running, marginGradeOf(quorum), count - ofMinimum],
+            [running, GRADE.exempt, exempt],
+            [running, GRADE.essential, count - exempt],
           ] as const;
         });
       book(members, 1);

@@ -1,9 +1,9 @@
 import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { coverAt, type Level } from '../../sharing/levels.ts';
 import {
   arePeers,
@@ -23,6 +23,8 @@ import { serviceOfGuest } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { isOwnWork } from './isOwnWork.ts';
+import { kindsByBranch } from './kindsByBranch.ts';
+import { type Claim, claimOfHold, claimOfTask, keepsFromTier, spares } from './protection.ts';
 import { isNeededByGang, ruleForMember, ruleInFamily } from './ruleInFamily.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
@@ -321,8 +323,7 @@ export class Rights {
   /** Returns the rule that allows the group to preempt the task, or undefined if none does. */
   ruleFor(task: TaskView): EvictionRule | undefined {
     const rule = this.ruleWithConsent(task);
-    if (rule === undefined || !this.#needsConsent(rule)) return rule;
-    if (!this.isExempt(task)) return rule;
+    if (rule === undefined || !this.#spares(rule, this.#claimOf(task))) return rule;
     this.hasMetExempt = true;
     return rule === EVICTION_RULES.higherTier ? this.#ruleForGuarantee(task) : undefined;
   }
@@ -334,12 +335,20 @@ export class Rights {
     return this.#borrowsOnlyExtraPod(serviceOfGuest(task.pod), this.#asEssential(task));
   }
 
-  /** Whether the rule takes no exempt task: it is for a fair share, or for a rank that nobody chose. */
-  #needsConsent(rule: EvictionRule): boolean {
-    return isReclaim(rule) ? isForShare(rule) : this.#group.isRankedByDefault === true;
+  /** Whether the task's role has a fair share that keeps the task from the group's tier. */
+  isKeptFromTier(task: TaskView): boolean {
+    return keepsFromTier(this.#group, this.#claimOf(task));
   }
 
-  /** A task that is production by default takes exempt tasks only as any other would: for a guarantee. */
+  #spares(rule: EvictionRule, claim: Claim): boolean {
+    return !this.#terms.isForMezzo && spares(rule, this.#group, claim);
+  }
+
+  #claimOf(task: TaskView): Claim {
+    return claimOfTask(this.#state.forecast, task, () => this.isExempt(task));
+  }
+
+  /** Where its tier is not enough, a production task may still reclaim as any other would: for a guarantee. */
   #ruleForGuarantee(task: TaskView): EvictionRule | undefined {
     const { pool } = this.#state.forecast.index.classOf(task);
     const group = { ...this.#group, onlyReclaims: true };
@@ -392,14 +401,16 @@ export class Rights {
    * Whether the group could preempt or reclaim the task of a hold. That task has no run time, so
    * the group waits for the minimum run time instead. `hasBurst` supposes a burst for that task.
    */
-  mayDisplace({ group: held, agent, isWhole }: Placed, hasBurst?: true): boolean {
+  mayDisplace(placed: Placed, hasBurst?: true): boolean {
+    const { group: held, agent, isWhole } = placed;
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
     const { forecast } = this.#state;
     const grade = forecast.essentials.gradeOfWaiting(held, { isPlaced: isWhole });
     let isExempt = grade === GRADE.exempt;
+    const claim = claimOfHold(forecast, placed, grade, () => isExempt);
     const allows = (rule: EvictionRule | undefined) =>
-      rule !== undefined && !(isExempt && this.#needsConsent(rule));
+      rule !== undefined && !this.#spares(rule, claim);
     if (!this.taker || !this.#books) return allows(this.#ruleByRank(held, grade));
     const booked = isWhole ? undefined : forecast.place(held, agent);
     const taskClass = { ...this.#books.classOfWaiting(held), grade };
@@ -534,11 +545,3 @@ const isBorrowed = (own: Booked | undefined): boolean =>
   own?.book.exceeds(own.taskClass, 'entitled') === true;
 
 const isOwedAt = (level: Level): boolean => coverAt(level) !== undefined;
-
-/** Maps each role to the kinds of tasks in that role and in its sub-roles. */
-export const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {
-  const byPath = new Map<string, TaskKind[]>();
-  for (const kind of kinds)
-    for (const path of pathAndAncestors(kind.rank.role)) entryOf(byPath, path, () => []).push(kind);
-  return byPath;
-});

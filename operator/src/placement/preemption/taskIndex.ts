@@ -362,6 +362,7 @@ const isAlike = (left: Standing, right: Standing): boolean =>
   left.minAvailable === right.minAvailable &&
   left.rolloutSize === right.rolloutSize &&
   left.stalledReplicas === right.stalledReplicas &&
+  left.isWaived === right.isWaived &&
   left.hasNoRetries === right.hasNoRetries;
 
 function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {

@@ -6,6 +6,8 @@ export interface Terms {
   readonly forSharesOf?: readonly string[] | undefined;
   /** The pool in which the instance would start. Default: its first pool that owes it room. */
   readonly pool?: string | undefined;
+  /** True for a Pod of Mezzo itself. It belongs to no team, so no team's share stops it. */
+  readonly isForMezzo?: boolean;
   /** True if the instance's role may not preempt now. */
   readonly stopsNothing?: boolean;
   /**

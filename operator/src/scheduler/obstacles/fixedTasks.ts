@@ -6,7 +6,7 @@ import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { totalFor } from '../../capacity/roomFor.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
-import { kindsByBranch } from '../../placement/preemption/rights.ts';
+import { kindsByBranch } from '../../placement/preemption/kindsByBranch.ts';
 import {
   lowestGradeIn,
   type Stock,

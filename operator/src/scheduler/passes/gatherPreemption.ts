@@ -62,10 +62,7 @@ export function gatherPreemption(
   const [nowMs, refusals] = [clock.nowMs(), sources.refusedEvictions.current()];
   const current = sources.shares.refresh();
   const roles = imaginedRoles ?? current.roles;
-  const books =
-    hasReclaim(roles) || hasGuarantees(roles)
-      ? () => sources.shares.read(current, imagined, roles)
-      : undefined;
+  const books = () => sources.shares.read(current, imagined, roles);
   // A question about a job's next tasks must not find them in the forecast already.
   const requests = allocation
     .unspent(holds.requests())
@@ -73,6 +70,7 @@ export function gatherPreemption(
   const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, {
     books,
     hasReclaim: hasReclaim(roles),
+    hasGuarantees: hasGuarantees(roles),
     requests,
   });
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
@@ -113,7 +111,9 @@ function forecastOf(
   {
     requests,
     ...sharing
-  }: Pick<ForecastInput, 'books' | 'hasReclaim'> & { readonly requests: readonly HoldRequest[] },
+  }: Pick<ForecastInput, 'books' | 'hasReclaim' | 'hasGuarantees'> & {
+    readonly requests: readonly HoldRequest[];
+  },
 ): Forecast {
   const gathered = allocation.snapshot();
   const { snapshot } = gathered;

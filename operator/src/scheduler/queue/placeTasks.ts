@@ -197,8 +197,8 @@ class Placing {
     const [{ precedence }, { role, framework }] = [this.#input, client];
     const own = this.#nextOf(client, pool);
     if (own === undefined) return false;
-    const colleague = framework && this.#nextIn(pool, role);
-    if (colleague && precedence?.couldPreempt(colleague, own)) return true;
+    const colleague = framework && this.#queues.of(pool, role).at(-1);
+    if (colleague && precedence?.couldPreempt(colleague.task, own, colleague.rank)) return true;
     if (own.tier === 'production') return false;
     for (const line of this.#preempting) if (this.#queues.mayReach(line, pool)) return true;
     return this.#reclaimerOf(own, pool) !== undefined;

@@ -10,7 +10,7 @@ import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { Offer } from '../../offers/types.ts';
 import { copiesIn } from '../../placement/roomWhenEmpty.ts';
 import { needOf } from '../../placement/sampleHosts.ts';
-import { preemptsByTier, ruleFor } from '../../sharing/rank.ts';
+import { preemptsByTier, type Rank, ruleFor } from '../../sharing/rank.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { ruleOnceStarted } from '../../sharing/taker.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
@@ -91,8 +91,8 @@ export class Precedence {
     return !group.neverPreempts && (preemptsFromMs(role, sinceMs) ?? Infinity) <= clock.nowMs();
   }
 
-  couldPreempt(waiting: PendingTask, starting: TaskGroup): boolean {
-    return ruleFor(waiting.group, starting) !== undefined && this.mayPreempt(waiting);
+  couldPreempt(waiting: PendingTask, starting: TaskGroup, rank: Rank = waiting.group): boolean {
+    return ruleFor(rank, starting) !== undefined && this.mayPreempt(waiting);
   }
 
   /** False if no waiting task could reclaim the group's next task soon. It reads no books, as a rule. */

@@ -187,11 +187,19 @@
 
 - name: shareTakesExempt
   bug: a fair share takes essential guests without consent
-  file: placement/preemption/rights.ts
-  text: "!this.#needsConsent(rule)"
-  replacement: "true"
+  file: placement/preemption/protection.ts
+  text: "isForShare(rule) && claim.isExempt()"
+  replacement: "false"
   scenario: swarm
   caughtBy: essential
+
+- name: tierIgnoresShares
+  bug: the tier production takes essential guests within the fair share of another role
+  file: placement/preemption/protection.ts
+  text: "!claim.exceedsShare()"
+  replacement: "false"
+  scenario: sharing-guests
+  caughtBy: loops
 
 - name: exemptIgnoresShares
   bug: a new service takes the fair share of another role, as only a drained one may

@@ -120,9 +120,17 @@
 - name: namedTierIsNoConsent
   bug: a fair share takes no essential guest, even if its tier is named
   file: tasks/essential.ts
-  text: "isPodSetKey(jobKey) && !isTierNamed"
-  replacement: isPodSetKey(jobKey)
+  text: "if (isTierNamed) return { minimum, wanted, exempt: 0 };"
+  replacement: ""
   scenario: sharing-guests
+
+- name: shareTakesLastTask
+  bug: a fair share takes the last Pod of a ServiceJob
+  file: tasks/essential.ts
+  text: "isWaived ? 0 : last"
+  replacement: "0"
+  scenario: swarm
+  caughtBy: essential
 
 - name: evictedServiceLosesRoom
   bug: the room of a replica that an autoscaler evicts goes to other work
@@ -135,7 +143,7 @@
 - name: rolloutKeepsBorrowedRoom
   bug: a rollout that may not shrink makes all its replicas exempt from fair shares
   file: tasks/essential.ts
-  text: "wanted > minimum + 1 ? GRADE.essential : grade"
-  replacement: grade
+  text: "wanted > minimum + 1 ? minimum : wanted"
+  replacement: wanted
   scenario: swarm
   caughtBy: 'shares: a role stays below'

@@ -5,6 +5,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
+import { entitlements } from '../../sharing/entitlements.ts';
 import { seenBy } from '../../sharing/room.ts';
 import {
   activeTasks,
@@ -15,6 +16,7 @@ import {
   type SharedJob,
   waitingJobs,
 } from '../../sharing/scene.ts';
+import { isKeptFromTier } from '../../sharing/standings.ts';
 import { appOf, GangController } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
 import { freeOn } from '../../untidy/books.ts';
@@ -29,9 +31,11 @@ import {
   RESOURCES,
   waitingCount,
 } from '../../untidy/cluster.ts';
-import { EXEMPT, gradeOf } from '../../untidy/essential.ts';
+import { isExemptFromDefault, reportsKeptVictim } from '../../untidy/essential.ts';
 import { withHoldsOfOthers } from '../../untidy/gathered.ts';
 import { fits, meetsRefusedLimit, outranks, withTask } from '../../untidy/reference.ts';
+import { withExtremeFactors } from './pastUse.ts';
+import { hasPlainShares } from './plainShares.ts';
 import { forBorrowers, type Rest, workloads } from './restScene.ts';
 import { retryWaitOf } from './retries.ts';
 
@@ -195,9 +199,19 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
 export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   if (canStart(rest, demand, scene)) return 'free room';
   const { tier, mayPreempt, framework, isUnnamed } = demand.job;
+  const isKept = (set: readonly LivePod[]): boolean =>
+    reportsKeptVictim(scene, demand.job, set) &&
+    (!hasPlainShares(rest) ||
+      withExtremeFactors(rest).some((each) =>
+        isKeptFromTier({ scene: each, entitled: entitlements(each) }, demand.job, set, 'must'),
+      ));
   const victims: LivePod[] = [];
   for (const pod of scene.pods)
-    if (isPlainVictim(rest, pod) && !(isUnnamed && gradeOf(scene, pod, victims) === EXEMPT))
+    if (
+      isPlainVictim(rest, pod) &&
+      !(isUnnamed && isExemptFromDefault(scene, pod, victims)) &&
+      !isKept([...victims, pod])
+    )
       victims.push(pod);
   const after = dropping(scene, (pod) => victims.includes(pod));
   return tier === 'production' &&

@@ -24,7 +24,7 @@ import {
 import type { Run } from '../run.ts';
 import { type Demand, demandsOf, isFor } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
-import { hasPlainShares } from './judgeEssential.ts';
+import { hasPlainShares } from './plainShares.ts';
 import { type Rest, workloads } from './restScene.ts';
 import { levelsOf, useSince } from './siblings.ts';
 

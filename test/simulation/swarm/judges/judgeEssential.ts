@@ -9,14 +9,7 @@ import { instanceOf, type PodRecord, stopIntent } from '../../safety/facts/podRe
 import type { Quota } from '../../safety/facts/quotaRules.ts';
 import { entitlements } from '../../sharing/entitlements.ts';
 import { owedRoom } from '../../sharing/owedRoom.ts';
-import {
-  dropping,
-  hasUnknownDemand,
-  heldPlaces,
-  ownerOf,
-  policyBetween,
-  type Scene,
-} from '../../sharing/scene.ts';
+import { dropping, heldPlaces, ownerOf, policyBetween, type Scene } from '../../sharing/scene.ts';
 import { unmet } from '../../untidy/books.ts';
 import {
   isOpen,
@@ -28,7 +21,14 @@ import {
   readPod,
   waitingCount,
 } from '../../untidy/cluster.ts';
-import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
+import {
+  arePeers,
+  EXEMPT,
+  gradeOf,
+  gradeOfNext,
+  isExemptFromDefault,
+  SPARE,
+} from '../../untidy/essential.ts';
 import { outranks, withTask } from '../../untidy/reference.ts';
 import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
@@ -36,6 +36,7 @@ import { pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
 import { recordsOf } from './judgeStops.ts';
 import { withExtremeFactors } from './pastUse.ts';
+import { hasPlainShares, hasRules } from './plainShares.ts';
 import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
@@ -45,9 +46,6 @@ import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from '.
 const DECISION_MS = 4000;
 /** The room of a service's Pod is held for at least this long. */
 const VACANCY_MS = 10_000;
-
-const hasRules = ({ ports, antiAffinity, affinity }: Job): boolean =>
-  ports.length + antiAffinity.length + affinity.length > 0;
 
 /** Returns the spare tasks of the job's peers that are at least as large, so that a share which covers one covers the job. */
 const sparesFor = (
@@ -81,26 +79,6 @@ export const judgeEssentialDue = (rest: Rest): readonly Verdict[] =>
         excuse: isPinned(rest, demand) && 'a released Pod is pinned',
       };
     });
-
-/** Whether the reference of `sharing` can compute the entitlements of this state, whatever has led to it. */
-export const hasPlainShares = ({ run, facts, scene }: Rest): boolean =>
-  run.gangs.size +
-    run.tenants.size +
-    scene.reservations.length +
-    (facts.pools.latest?.length ?? 0) ===
-    0 &&
-  scene.agents.every(({ isCordoned, taints }) => !isCordoned && taints.length === 0) &&
-  scene.pods.every(({ task, state }) => task && ['starting', 'running'].includes(state)) &&
-  scene.quotas.every(({ tierLimits }) => Object.keys(tierLimits).length === 0) &&
-  scene.jobs.every(
-    (job) =>
-      !hasRules(job) &&
-      !job.update &&
-      job.maxPerValue.length === 0 &&
-      job.tier !== 'revocable' &&
-      !hasUnknownDemand(scene, job) &&
-      (job.sizes ?? []).every((size) => equalJson(size, job.sizes?.[0])),
-  );
 
 /** A fair share comes back from spare tasks, and from essential ones whose tier is named. */
 export function judgeSharesDue(rest: Rest): readonly Verdict[] {
@@ -200,7 +178,10 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
     isUnnamed && later.includes(pod.uid ?? '') ? { ...pod, state: victim.state } : pod,
   );
   const grade = gradeOf({ ...scene, pods }, victim);
-  if (grade === EXEMPT && (rule === 'ReclaimFairShare' || isUnnamed))
+  if (
+    (grade === EXEMPT && rule === 'ReclaimFairShare') ||
+    (isUnnamed && isExemptFromDefault({ ...scene, pods }, victim))
+  )
     return 'a fair share or an unnamed tier takes an exempt task';
   if (grade === SPARE) return undefined;
   if (isGuessed(taker.framework)) return 'a guess takes an essential task';

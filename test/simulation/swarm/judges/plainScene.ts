@@ -1,7 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { activeTasks, type Scene, type SharedJob } from '../../sharing/scene.ts';
 import { type LivePod, perResource, sum, waitingCount } from '../../untidy/cluster.ts';
-import { hasPlainShares } from './judgeEssential.ts';
+import { hasPlainShares } from './plainShares.ts';
 import type { Rest } from './restScene.ts';
 
 /** Placement rules limit the demand only of a job that waits. An update that keeps the size changes none. */

@@ -1,0 +1,89 @@
+/**
+ * Which eviction rules spare an essential task. The rules in `sharing/rank.ts` allow an eviction, and
+ * this file can only forbid one. docs/concepts/essential.md shows the table to users.
+ */
+
+import { GRADE, type Grade } from '../../../../common/model/grade.ts';
+import { isPodSetKey } from '../../../../common/model/guest.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { lazy } from '../../../../common/model/memo.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import { type EvictionRule, isForShare, isReclaim, preemptsByTier } from '../../sharing/rank.ts';
+import { inGrade } from '../../sharing/taskClasses.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Forecast, Placed } from './forecast.ts';
+
+/** What a running task, or the task of a hold, can put forward. The functions cost work. */
+export interface Claim extends Pick<TaskGroup, 'role' | 'tier' | 'isTierNamed'> {
+  readonly isGuest: boolean;
+  readonly grade: () => Grade;
+  /** Whether a user's disruption budget needs the task. */
+  readonly isForBudget: () => boolean;
+  /** Whether no fair share may take the task. */
+  readonly isExempt: () => boolean;
+  /** See `ShareBook.exceedsDespiteTiers`. */
+  readonly exceedsShare: () => boolean;
+}
+
+/**
+ * Any tenant can write the tier `production`, so the tier alone takes no essential guest that the
+ * fair share of another role covers. Beyond the share it does, or an annotation that forbids
+ * disruption would keep borrowed room from production for ever.
+ */
+export function keepsFromTier(taker: TaskGroup, claim: Claim): boolean {
+  if (!preemptsByTier(taker) || claim.role === taker.role) return false;
+  if (!claim.isGuest || claim.tier !== 'preemptible') return false;
+  const least = claim.isTierNamed ? GRADE.exempt : GRADE.essential;
+  return claim.grade() >= least && !claim.exceedsShare();
+}
+
+/** Whether the task stays, although the rule would let the taker evict it. */
+export function spares(rule: EvictionRule, taker: TaskGroup, claim: Claim): boolean {
+  if (isReclaim(rule)) return isForShare(rule) && claim.isExempt();
+  if (keepsFromTier(taker, claim)) return true;
+  // Nobody chose this rank, so it counts for no more than a share. Mezzo's own jobs yield to any.
+  return (
+    taker.isRankedByDefault === true && (claim.isGuest || claim.isForBudget()) && claim.isExempt()
+  );
+}
+
+export function claimOfTask(forecast: Forecast, task: TaskView, isExempt: () => boolean): Claim {
+  const { role, tier, pod } = task;
+  const loss = lazy(() => forecast.essentials.judge(task));
+  return {
+    role,
+    tier,
+    isGuest: pod.guest !== undefined,
+    isTierNamed: pod.guest?.isTierNamed,
+    grade: () => loss().grade,
+    isForBudget: () => loss().isForBudget,
+    isExempt,
+    exceedsShare() {
+      const [{ books }, running] = [forecast, forecast.index.classOf(task)];
+      if (books === undefined) return true;
+      const own = inGrade(books.classOfRunning(running), loss().grade);
+      return books.in(running.pool).exceedsDespiteTiers(own);
+    },
+  };
+}
+
+export const claimOfHold = (
+  forecast: Forecast,
+  { group, agent, isWhole }: Placed,
+  grade: Grade,
+  isExempt: () => boolean,
+): Claim => ({
+  role: group.role,
+  tier: group.tier,
+  isGuest: isPodSetKey(group.jobKey),
+  isTierNamed: group.isTierNamed,
+  grade: () => grade,
+  isForBudget: () => group.budget !== undefined,
+  isExempt,
+  exceedsShare() {
+    const { books } = forecast;
+    if (books === undefined) return true;
+    const [book, own] = [books.in(poolOf(agent).name), { ...books.classOfWaiting(group), grade }];
+    return book.supposing(own, Number(!isWhole), () => book.exceedsDespiteTiers(own));
+  },
+});
