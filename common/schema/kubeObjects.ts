@@ -173,6 +173,8 @@ export interface Pod extends KubeObject {
   readonly payer?: RolePath | undefined;
   /** Derived too: the node on which this Pod of a DaemonSet or of the chart waits for room. */
   readonly awaitedNode?: string | undefined;
+  /** Derived too: its resources that a node or a Quota names. Unset if that is true of all. */
+  readonly countedNames?: readonly string[] | undefined;
   /** Derived too: why reclaim may not get the room of this preemptible Pod back. */
   readonly protectedBy?: string | undefined;
   /** Derived too: the user's PodDisruptionBudget over this task, if that needs any Pods. */

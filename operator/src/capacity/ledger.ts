@@ -7,7 +7,7 @@ import { podRequests } from '../../../common/schema/podRequests.ts';
 import type { CacheReader } from '../runtime/cache.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../tasks/endCause.ts';
-import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
+import { chargedTaskOf, countedPart, type TaskView } from '../tasks/taskView.ts';
 
 /** The allocated resources of nodes, always computed from live Pods. */
 export interface Ledger {
@@ -42,7 +42,10 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     if (agent === undefined) return;
     podCount.set(agent, (podCount.get(agent) ?? 0) + 1);
     if (task === undefined)
-      foreign.set(agent, add(foreign.get(agent) ?? NO_RESOURCES, podRequests(pod)));
+      foreign.set(
+        agent,
+        add(foreign.get(agent) ?? NO_RESOURCES, countedPart(pod, podRequests(pod))),
+      );
     else if (isLost) lost.set(agent, [...(lost.get(agent) ?? []), task]);
     else tasks.push(task);
   };

@@ -30,6 +30,7 @@ import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/
 import { PauseBook } from '../capacity/devices/pauseBook.ts';
 import { FailureBook } from '../capacity/failureBook.ts';
 import { PoolBook } from '../capacity/poolBook.ts';
+import { RESOURCE_NAME_INDEXERS, ResourceNames } from '../capacity/resourceNames.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { followHintEnds } from '../guests/hintEnds.ts';
 import { OwnerReads } from '../guests/ownerReads.ts';
@@ -94,7 +95,8 @@ export class Watches {
 
   constructor(options: WatchesOptions) {
     this.#options = options;
-    const nodesAndPods = this.#nodesAndPods();
+    const names = new ResourceNames(Object.values(options.deviceResources ?? {}));
+    const nodesAndPods = this.#nodesAndPods(names);
     this.#pauses = new PauseBook({ ...nodesAndPods, clock: options.clock });
     const failures = new FailureBook(nodesAndPods.pods, options.clock);
     this.world = {
@@ -107,6 +109,7 @@ export class Watches {
       ...independentCaches((ref, own) => this.#cache(ref, own)),
     };
     this.revisePod = (key, revised) => nodesAndPods.pods.revise(key, revised);
+    names.follow(this.world, nodesAndPods.pods);
     followGuests(this.world, nodesAndPods.pods);
     followHintEnds(nodesAndPods.pods, options.clock);
     this.ownerReads = new OwnerReads({ ...options, world: this.world, pods: nodesAndPods.pods });
@@ -209,7 +212,7 @@ export class Watches {
     return new Map(this.#reflectors.map((entry) => [entry.kind, entry.reflector.stalenessMs()]));
   }
 
-  #nodesAndPods(): Pick<World, 'pools' | 'devices' | 'keptPods'> & {
+  #nodesAndPods(names: ResourceNames): Pick<World, 'pools' | 'devices' | 'keptPods'> & {
     readonly nodes: Cache<Node>;
     readonly pods: Cache<Pod>;
   } {
@@ -234,7 +237,7 @@ export class Watches {
       aside: { cache: keptPods, takes: isKeptPod },
       decode(raw, former) {
         const pod = daemons.withAwaitedNode(podCache.decode(raw, former), former);
-        return devices?.withCharge(pod) ?? pod;
+        return names.withCountedNames(devices?.withCharge(pod) ?? pod);
       },
     });
     const daemons: DaemonBook = new DaemonBook({ nodes, pods, clock, namespace });
@@ -325,6 +328,7 @@ const keyOf = (ref: ResourceRef): string => `${ref.group}/${ref.plural}`;
 export const POD_INDEXERS = {
   ...GUEST_INDEXERS,
   ...DAEMON_INDEXERS,
+  ...RESOURCE_NAME_INDEXERS,
   node: (pod: Pod) => valuesOf(agentOfPod(pod)),
   jobUid: (pod: Pod) => valuesOf(jobOfPod(pod)?.uid),
   /** Index by job key, so that the Pods of a deleted job can still be found. */

@@ -164,10 +164,20 @@ function readTask(pod: Pod): TaskView {
  * its other resources come from an annotation.
  */
 function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
-  const requested = sharedAmounts(podRequests(pod));
+  const requested = sharedAmounts(countedPart(pod, podRequests(pod)));
   const annotated = pod.metadata.annotations?.[ANNOTATION.resources];
   if (annotated === undefined) return requested;
-  return { ...requested, resources: add(requested.resources, parseAnnotation(annotated)) };
+  const more = countedPart(pod, parseAnnotation(annotated));
+  return { ...requested, resources: add(requested.resources, more) };
+}
+
+/**
+ * Leaves out the resources that do not exist: see `ResourceNames`. A waiting Pod keeps them, because
+ * it must not seem to fit.
+ */
+export function countedPart(pod: Pod, amounts: Resources): Resources {
+  if (pod.countedNames === undefined || agentOfPod(pod) === undefined) return amounts;
+  return resources(Object.fromEntries(pod.countedNames.map((name) => [name, amounts[name]])));
 }
 
 const MAX_SIZES = 10_000;
