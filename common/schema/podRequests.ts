@@ -43,6 +43,17 @@ export function requestsAsked(spec: Pod['spec']): Resources {
   return known;
 }
 
+/** A status reports amounts with at most this many names. */
+const MAX_RESOURCES = 32;
+
+/** Says what is wrong if a Pod asks for too many resources. While it waits, each is tried on each node. */
+export function whyTooManyResources(spec: Pod['spec']): string | undefined {
+  const count = Object.keys(requestsAsked(spec)).length;
+  return count > MAX_RESOURCES
+    ? `resources.requests and resources.limits of the containers name ${count} different resources; name at most ${MAX_RESOURCES}`
+    : undefined;
+}
+
 /** Returns the requests that admission has added to a Pod. */
 export const addedRequests = (written: Pod['spec'], admitted: Pod['spec']): Resources =>
   subtract(requestsAsked(admitted), requestsAsked(written));
@@ -57,6 +68,7 @@ const AS_ASKED: Reading = { container: requestOf, whole: (requests) => requests 
 
 function readingOf({ spec, status = {} }: Pod): Reading {
   const statuses = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+  const byName = new Map(statuses.map((each) => [each.name, each]));
   const isInfeasible =
     status.conditions?.some(
       (condition) =>
@@ -70,8 +82,7 @@ function readingOf({ spec, status = {} }: Pod): Reading {
     return isInfeasible ? has : max(wanted, has);
   };
   return {
-    container: (container) =>
-      larger(requestOf(container), heldBy(statuses.find(({ name }) => name === container.name))),
+    container: (container) => larger(requestOf(container), heldBy(byName.get(container.name))),
     whole: (requests) => larger(requests, withoutOverhead(status, spec.overhead)),
   };
 }
@@ -98,12 +109,17 @@ function withoutOverhead(
 }
 
 function readRequests(spec: Pod['spec'], reading: Reading): Resources {
-  let sidecars: Resources = {};
-  let most: Resources = {};
+  const sidecars: { [name: string]: number } = {};
+  const most: { [name: string]: number } = {};
   for (const init of spec.initContainers ?? []) {
     const isSidecar = init.restartPolicy === 'Always';
-    if (isSidecar) sidecars = add(sidecars, reading.container(init));
-    most = max(most, isSidecar ? sidecars : add(sidecars, requestOf(init)));
+    const own = isSidecar ? reading.container(init) : requestOf(init);
+    // Its other resources are those of earlier sidecars, which `running` includes.
+    for (const name in own) {
+      const amount = amountOf(sidecars, name) + amountOf(own, name);
+      if (isSidecar) sidecars[name] = amount;
+      else most[name] = Math.max(amountOf(most, name), amount);
+    }
   }
   const running = add(sumOf(spec.containers.map(reading.container)), sidecars);
   return add(inPlaceOf(max(running, most), spec, reading), resourcesFromKube(spec.overhead));

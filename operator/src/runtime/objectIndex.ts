@@ -46,9 +46,15 @@ export class ObjectIndex<T extends KubeObject> {
       if (index === undefined || indexer === undefined) continue;
       const values = indexer(object);
       // Most changes do not affect the index values.
-      if (former !== undefined)
-        for (const value of indexer(former))
-          if (!values.includes(value)) removeFrom(index, value, key);
+      if (former !== undefined) {
+        const formerValues = indexer(former);
+        let kept: ReadonlySet<string> | undefined;
+        for (let at = 0; at < formerValues.length; at += 1) {
+          const value = formerValues[at] as string;
+          if (value === values[at]) continue;
+          if (!(kept ??= new Set(values)).has(value)) removeFrom(index, value, key);
+        }
+      }
       for (const value of values) {
         const bucket = index.get(value);
         if (bucket === undefined) index.set(value, new Map([[key, object]]));

@@ -1,3 +1,5 @@
+import { ownValue } from '../../../../common/model/ownKeys.ts';
+
 type Fields = { readonly [name: string]: unknown };
 
 /**
@@ -8,30 +10,45 @@ type Fields = { readonly [name: string]: unknown };
  */
 export function droppedFields(sent: unknown, kept: unknown, path: string): readonly string[] {
   if (kept === undefined || kept === null) return hasEffect(sent, path) ? [path] : [];
-  if (Array.isArray(sent) && Array.isArray(kept))
-    return sent.flatMap((entry, index) => droppedFromEntry(entry, kept, path, index));
+  if (Array.isArray(sent) && Array.isArray(kept)) return droppedFromList(sent, kept, path);
   if (!isFields(sent) || !isFields(kept)) return [];
   return Object.entries(sent).flatMap(([name, value]) =>
-    droppedFields(value, kept[name], `${path}.${name}`),
+    droppedFields(value, ownValue(kept, name), `${path}.${name}`),
   );
 }
 
+/** How far admission may move a list entry among those of the same name, or without a name. */
+const MAX_SHIFT = 64;
+
 /**
- * Compares a list entry with the most similar entry in `kept`, because admission may insert entries
+ * Compares each entry with the most similar entry in `kept`, because admission may insert entries
  * into lists.
  */
-function droppedFromEntry(
-  entry: unknown,
+function droppedFromList(
+  sent: readonly unknown[],
   kept: readonly unknown[],
   listPath: string,
-  index: number,
 ): readonly string[] {
-  if (!isFields(entry)) return [];
-  const name = nameOf(entry);
-  const path = `${listPath}[${name ?? index}]`;
+  const keptByName = Map.groupBy(kept, nameOf);
+  const passed = new Map<string | undefined, number>();
+  return sent.flatMap((entry, index) => {
+    if (!isFields(entry)) return [];
+    const name = nameOf(entry);
+    const [namesakes, at] = [keptByName.get(name) ?? [], passed.get(name) ?? 0];
+    passed.set(name, at + 1);
+    const before = namesakes.slice(Math.max(0, at - MAX_SHIFT), at);
+    const candidates = [...namesakes.slice(at, at + MAX_SHIFT), ...before];
+    return droppedFromEntry(entry, candidates, `${listPath}[${name ?? index}]`);
+  });
+}
+
+function droppedFromEntry(
+  entry: Fields,
+  candidates: readonly unknown[],
+  path: string,
+): readonly string[] {
   let fewest: readonly string[] | undefined;
-  for (const candidate of kept) {
-    if (nameOf(candidate) !== name) continue;
+  for (const candidate of candidates) {
     const dropped = droppedFields(entry, candidate, path);
     if (dropped.length === 0) return dropped;
     if (fewest === undefined || dropped.length < fewest.length) fewest = dropped;

@@ -2,7 +2,8 @@ import { fetchItemOf, type WantedFile } from '../../../../common/model/fetchItem
 import type { JobFault } from '../../../../common/model/job.ts';
 import { processFaults } from '../../../../common/model/processes/processFaults.ts';
 import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
-import type { Container } from '../../../../common/schema/kubeObjects.ts';
+import type { Container, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
+import { whyTooManyResources } from '../../../../common/schema/podRequests.ts';
 import {
   gpuConflictMessage,
   hasGpuConflict,
@@ -70,7 +71,14 @@ function podTemplateFault(fields: JobTemplateFields): JobFault | undefined {
     unreadable(`${where}.resources.limits`, spec.resources?.limits),
     unreadable(`${where}.overhead`, spec.overhead),
   ];
-  return faults.find((fault) => fault !== undefined) ?? borrowingFault(fields);
+  return faults.find((fault) => fault !== undefined) ?? tooLarge(spec) ?? borrowingFault(fields);
+}
+
+function tooLarge(spec: PodTemplateSpec['spec']): JobFault | undefined {
+  const why = whyTooManyResources(spec);
+  return why === undefined
+    ? undefined
+    : { reason: 'PodInvalid', message: `spec.podTemplate: ${why}` };
 }
 
 function borrowingFault(fields: JobTemplateFields): JobFault | undefined {
