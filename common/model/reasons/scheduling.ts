@@ -77,7 +77,7 @@ export const SCHEDULING_REASONS = [
       Pending:
         "The Pod is waiting at Mezzo's scheduling gate. The message says what it is waiting for.",
       InvalidSetting:
-        'A `mezzo.dev` label or annotation of the Pod is invalid. Correct it on the Pod and in its template.',
+        'A `mezzo.dev` label or annotation of the Pod is invalid, or the Pod requests too many different resources. Correct it on the Pod and in its template.',
       QueueNotFound:
         "The Pod or its owner has Kueue's queue label, but that queue is not in the namespace's annotation `mezzo.dev/queues`. Correct the label or the annotation.",
       RevocableHasRequests:

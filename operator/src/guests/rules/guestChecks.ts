@@ -6,9 +6,11 @@ import { findRole, givenRoles } from '../../../../common/schema/givenRoles.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { whyTooManyResources } from '../../../../common/schema/podRequests.ts';
 import { closesDefaultRole } from '../../capacity/namespaceRoles.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import {
   borrowingObstacleOf,
   describeObstacle,
@@ -52,6 +54,7 @@ interface CheckInput {
 /** The reasons to refuse a guest whose role is valid, in the order in which they are reported. */
 const GUEST_CHECKS: readonly ((input: CheckInput) => Fault | undefined)[] = [
   ({ settings }) => (settings.error === undefined ? undefined : invalid(settings.error)),
+  tooManyResources,
   tierNotAllowed,
   cannotBorrow,
   ({ settings, tier }) =>
@@ -87,6 +90,14 @@ const invalid = (error: string): Fault => ({
 export function decideAskedTier(pod: Pod, settings: Settings, isGated: boolean): Tier | undefined {
   const tier = requestsLentCpu(pod.spec) ? 'revocable' : settings.tier;
   return tier === 'revocable' && !isGated && borrowingObstacleOf(pod.spec) ? 'preemptible' : tier;
+}
+
+/** A Pod without the gate runs all the same, and a fault would make it unevictable. */
+function tooManyResources({ pod }: CheckInput): Fault | undefined {
+  const why = hasAdmissionGate(pod) ? whyTooManyResources(pod.spec) : undefined;
+  return why === undefined
+    ? undefined
+    : { reason: 'InvalidSetting', message: `${why}, and create the Pod again` };
 }
 
 function tierNotAllowed({ pod, role, tier, settings }: CheckInput): Fault | undefined {
