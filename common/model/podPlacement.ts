@@ -1,5 +1,11 @@
 import type { Toleration } from './taints.ts';
 
+/**
+ * The most terms that Mezzo reads from each list of a Pod's rules about other Pods. Each term is
+ * counted over the Pods of the cluster, so its cost does not depend on its own size alone.
+ */
+export const MAX_POD_TERMS = 32;
+
 /** One condition on labels. Source: Kubernetes `LabelSelectorRequirement`. */
 export interface LabelRequirement {
   readonly key: string;
@@ -85,6 +91,8 @@ export interface PodPlacement {
   readonly podAffinity: readonly PodTerm[];
   readonly podAntiAffinity: readonly PodTerm[];
   readonly spread: readonly SpreadRule[];
+  /** A field of the Pod that has more required terms than the three lists above hold. */
+  readonly overfullField?: string;
   readonly hostPorts: readonly HostPort[];
   readonly os?: string;
   readonly preferred: {

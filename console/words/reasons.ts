@@ -71,6 +71,7 @@ export const CHECK_TEXTS = {
   PodAffinity: 'podAffinity: no matching Pod',
   PodAntiAffinity: 'podAntiAffinity in its %',
   AvoidedByPods: 'Avoided by Pods in its %',
+  TooManyTerms: 'Too many terms in %',
   NodeDeleting: 'Node is being deleted',
   PodLimitReached: 'Pod limit reached',
   OtherAgent: 'Not meant for this instance',

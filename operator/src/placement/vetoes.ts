@@ -1,3 +1,5 @@
+import { MAX_POD_TERMS } from '../../../common/model/podPlacement.ts';
+
 /**
  * The verb phrase that describes a veto: the singular form, and the plural form if it differs. `%`
  * is replaced by the veto's detail.
@@ -77,6 +79,9 @@ export const SENTENCES = {
   AvoidedByPods: [
     'has a Pod whose podAntiAffinity excludes this task from its %',
     'have a Pod whose podAntiAffinity excludes this task from their %',
+  ],
+  TooManyTerms: [
+    `cannot be checked, because % has more than ${MAX_POD_TERMS} terms; remove or merge some`,
   ],
   DevicesPaused: [
     'has rejected several Pods with such devices, and gets none for now',

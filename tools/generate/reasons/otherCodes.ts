@@ -66,6 +66,8 @@ export const OTHER_CODES: readonly ReasonSection[] = [
       PodAntiAffinity: "The node's topology domain X has a Pod that the `podAntiAffinity` forbids.",
       AvoidedByPods:
         "The node's topology domain X has a Pod whose own `podAntiAffinity` excludes this Pod.",
+      TooManyTerms:
+        'The field X of the Pod has [more terms than Mezzo reads](bounds.md#pods-and-pod-templates). Remove or merge some of them.',
       HostPort: 'The host port X is already in use on the node.',
       DevicesPaused:
         'The node has rejected several Pods that asked for the same devices, so these devices are quarantined for now.',

@@ -89,6 +89,8 @@ export class UnplacedGuests {
  * default pool. It reads no node, because the Pod may wait for a pool that has none.
  */
 function requiredPools(objects: readonly PoolObject[], pod: Pod): readonly string[] {
-  const pools = requiredLabelsOf(pod).map((each) => poolForLabels(objects, each) ?? DEFAULT_POOL);
+  const pools = requiredLabelsOf(pod, objects).map(
+    (each) => poolForLabels(objects, each) ?? DEFAULT_POOL,
+  );
   return [...new Set(pools.map(({ name }) => name))];
 }

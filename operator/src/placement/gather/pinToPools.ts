@@ -58,7 +58,7 @@ export function pinPlaced(
   const node = world.nodes.get({ name: agent });
   if (node === undefined) return pod;
   const { group } = task;
-  const { labels = {} } = node.metadata;
+  const { labels } = seenNodeOf(node);
   const isSafe = (pool: string): boolean =>
     pool === poolOfNode(node) ||
     (!group.gang?.choosesPool &&
@@ -123,7 +123,7 @@ function usablePools(
   return new Map(
     names
       .flatMap((name) => poolNamed(objects, name) ?? [])
-      .flatMap(({ selector }) => labelsWithin(pod, selector))
+      .flatMap(({ selector }) => labelsWithin(pod, objects, selector))
       .map((labels) => [(poolForLabels(objects, labels) ?? DEFAULT_POOL).name, labels]),
   );
 }

@@ -36,6 +36,8 @@ interface Index {
 /** Beyond the first two limits, the tallies that were unused for longest are dropped. */
 const MAX_TALLIES = 10_000;
 const MAX_MEMBERS = 500_000;
+/** A tally outlasts its Pod, and tests each Pod that changes. A larger shape is counted at each use. */
+const MAX_SHAPE_LENGTH = 4_096;
 /** There is one index per label key in selectors. Beyond this limit, all are dropped. */
 const MAX_INDEXES = 256;
 
@@ -63,6 +65,7 @@ export class PodCounts {
     const tally = this.#tallies.get(shape) ?? this.#start(counter, lookup);
     this.#tallies.delete(shape);
     this.#tallies.set(shape, tally);
+    if (shape.length > MAX_SHAPE_LENGTH) this.#drop(shape, tally);
     this.#trim(MAX_TALLIES);
     return new Map(Array.from(tally.counts, ([key, domains]) => [key, new Map(domains)]));
   }
@@ -154,12 +157,15 @@ export class PodCounts {
     while (this.#tallies.size > maxTallies || this.#members > MAX_MEMBERS) {
       const [oldest] = this.#tallies;
       if (oldest === undefined) return;
-      const [shape, tally] = oldest;
-      const { index, values } = tally.lookup;
-      for (const value of values) removeFrom(this.#index(index).tallies, value, tally);
-      this.#members -= tally.members.size;
-      this.#tallies.delete(shape);
+      this.#drop(...oldest);
     }
+  }
+
+  #drop(shape: string, tally: Tally): void {
+    const { index, values } = tally.lookup;
+    for (const value of values) removeFrom(this.#index(index).tallies, value, tally);
+    this.#members -= tally.members.size;
+    this.#tallies.delete(shape);
   }
 }
 

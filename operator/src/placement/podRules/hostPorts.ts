@@ -1,67 +1,67 @@
-import { equalJson } from '../../../../common/model/hash.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import type { HostPort, PodPlacement } from '../../../../common/model/podPlacement.ts';
 import type { Veto } from '../vetoes.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 const EVERY_ADDRESS = '0.0.0.0';
 
+const keyOf = ({ port, protocol }: HostPort): string => `${port}/${protocol}`;
+
 /**
- * True if two host ports conflict when used on the same node.
+ * Detects conflicts between a Pod's host ports and the ports already in use on nodes.
  * Source: Kubernetes `HostPortInfo.CheckConflict`.
  */
-export const isSamePort = (first: HostPort, other: HostPort): boolean =>
-  first.port === other.port &&
-  first.protocol === other.protocol &&
-  (first.address === other.address ||
-    first.address === EVERY_ADDRESS ||
-    other.address === EVERY_ADDRESS);
-
-/** Detects conflicts between a Pod's host ports and the ports already in use on nodes. */
 export class HostPorts {
-  readonly #wanted: readonly HostPort[];
+  /** The addresses on which the Pod wants each port. */
+  readonly #wanted = new Map<string, Set<string>>();
   readonly #cluster: SeenCluster;
-  readonly #taken = new Map<string, readonly HostPort[]>();
+  /** For each node, how often each wanted port is in use. */
+  readonly #conflicts = new Map<string, Map<number, number>>();
 
   constructor({ hostPorts }: PodPlacement, cluster: SeenCluster) {
-    this.#wanted = hostPorts;
+    for (const port of hostPorts)
+      entryOf(this.#wanted, keyOf(port), () => new Set()).add(port.address);
     this.#cluster = cluster;
   }
 
   /** Updates the used ports after a Pod was added (`by` = 1) or removed (`by` = -1). */
-  change({ node, placement: { hostPorts } }: SeenPod, by: 1 | -1): void {
-    if (hostPorts.length === 0) return;
-    const taken = this.#takenOn(node);
-    this.#taken.set(
-      node,
-      by === 1 ? [...taken, ...hostPorts] : hostPorts.reduce(withoutOne, taken),
-    );
+  change(pod: SeenPod, by: 1 | -1): void {
+    for (const { port } of this.#conflictsOf(pod)) {
+      const conflicts = this.#conflictsOn(pod.node);
+      if (by === 1 || conflicts.has(port)) addCount(conflicts, port, by);
+    }
   }
 
-  conflictsWith({ placement }: SeenPod): boolean {
-    return placement.hostPorts.some((used) => this.#wanted.some((port) => isSamePort(used, port)));
+  conflictsWith(pod: SeenPod): boolean {
+    return this.#conflictsOf(pod).length > 0;
   }
 
-  /**
-   * Checks the Pod's host ports on the node. Returns a veto for the first port that is in use, or
-   * undefined if all ports are free.
-   */
+  /** Returns a veto for the lowest wanted port that is in use on the node, if there is one. */
   faultOn({ name }: SeenNode): Veto | undefined {
-    const taken = this.#takenOn(name);
-    for (const wanted of this.#wanted)
-      for (const used of taken)
-        if (isSamePort(used, wanted)) return { code: 'HostPort', detail: String(wanted.port) };
-    return undefined;
+    const conflicts = this.#conflictsOn(name);
+    if (conflicts.size === 0) return undefined;
+    const lowest = [...conflicts.keys()].reduce((left, right) => Math.min(left, right));
+    return { code: 'HostPort', detail: String(lowest) };
   }
 
-  #takenOn(node: string): readonly HostPort[] {
-    return entryOf(this.#taken, node, () =>
-      this.#cluster.podsOn(node).flatMap((pod) => pod.placement.hostPorts),
-    );
+  #conflictsOf({ placement }: SeenPod): readonly HostPort[] {
+    return placement.hostPorts.filter((used) => {
+      const addresses = this.#wanted.get(keyOf(used));
+      return (
+        addresses !== undefined &&
+        (used.address === EVERY_ADDRESS ||
+          addresses.has(EVERY_ADDRESS) ||
+          addresses.has(used.address))
+      );
+    });
   }
-}
 
-function withoutOne(ports: readonly HostPort[], gone: HostPort): readonly HostPort[] {
-  const at = ports.findIndex((port) => equalJson(port, gone));
-  return at < 0 ? ports : ports.toSpliced(at, 1);
+  #conflictsOn(node: string): Map<number, number> {
+    return entryOf(this.#conflicts, node, () => {
+      const conflicts = new Map<number, number>();
+      for (const pod of this.#cluster.podsOn(node))
+        for (const { port } of this.#conflictsOf(pod)) addCount(conflicts, port, 1);
+      return conflicts;
+    });
+  }
 }

@@ -1,12 +1,13 @@
 import { ownValue } from '../../../../common/model/ownKeys.ts';
-import type {
-  HostPort,
-  LabelRequirement,
-  LabelSelector,
-  PodPlacement,
-  PodTerm,
-  SpreadRule,
-  Weighted,
+import {
+  type HostPort,
+  type LabelRequirement,
+  type LabelSelector,
+  MAX_POD_TERMS,
+  type PodPlacement,
+  type PodTerm,
+  type SpreadRule,
+  type Weighted,
 } from '../../../../common/model/podPlacement.ts';
 import type {
   PodAffinity,
@@ -38,8 +39,10 @@ export function readPlacement({ metadata, spec }: PodLike, namespace: string): P
   const { nodeAffinity, podAffinity, podAntiAffinity } = spec.affinity ?? {};
   const required = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const nodes = nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
+  const overfullField = overfullFieldOf(spec);
   const spreadsBy = (action: SpreadConstraint['whenUnsatisfiable']): readonly SpreadRule[] =>
     (spec.topologySpreadConstraints ?? [])
+      .slice(0, MAX_POD_TERMS)
       .filter((constraint) => constraint.whenUnsatisfiable === action)
       .map((constraint) => spreadRule(constraint, pod.labels));
   return {
@@ -50,6 +53,7 @@ export function readPlacement({ metadata, spec }: PodLike, namespace: string): P
     podAffinity: requiredTerms(podAffinity, pod),
     podAntiAffinity: requiredTerms(podAntiAffinity, pod),
     spread: spreadsBy('DoNotSchedule'),
+    ...(overfullField && { overfullField }),
     hostPorts: hostPortsOf(spec),
     ...(spec.os === undefined ? {} : { os: spec.os.name }),
     preferred: {
@@ -58,6 +62,14 @@ export function readPlacement({ metadata, spec }: PodLike, namespace: string): P
       spread: spreadsBy('ScheduleAnyway'),
     },
   };
+}
+
+function overfullFieldOf({ affinity, topologySpreadConstraints }: PodRules): string | undefined {
+  const [near, apart] = [affinity?.podAffinity, affinity?.podAntiAffinity];
+  if (near?.requiredDuringSchedulingIgnoredDuringExecution?.[MAX_POD_TERMS]) return 'podAffinity';
+  if (apart?.requiredDuringSchedulingIgnoredDuringExecution?.[MAX_POD_TERMS])
+    return 'podAntiAffinity';
+  return topologySpreadConstraints?.[MAX_POD_TERMS] && 'topologySpreadConstraints';
 }
 
 function isEmpty({ preferred, os, nodeAffinity, ...asked }: PodPlacement): boolean {
@@ -72,19 +84,21 @@ function isEmpty({ preferred, os, nodeAffinity, ...asked }: PodPlacement): boole
 type Owner = Pick<PodPlacement, 'namespace' | 'labels'>;
 
 const requiredTerms = (affinity: PodAffinity | undefined, pod: Owner): readonly PodTerm[] =>
-  (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) =>
-    podTerm(term, pod),
-  );
+  (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+    .slice(0, MAX_POD_TERMS)
+    .map((term) => podTerm(term, pod));
 
 const preferredTerms = (
   affinity: PodAffinity | undefined,
   pod: Owner,
   sign: 1 | -1,
 ): readonly Weighted<PodTerm>[] =>
-  (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((weighted) => ({
-    weight: sign * weighted.weight,
-    term: podTerm(weighted.podAffinityTerm, pod),
-  }));
+  (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
+    .slice(0, MAX_POD_TERMS)
+    .map((weighted) => ({
+      weight: sign * weighted.weight,
+      term: podTerm(weighted.podAffinityTerm, pod),
+    }));
 
 /**
  * Converts an affinity term. A term that has neither namespaces nor a namespace selector applies to

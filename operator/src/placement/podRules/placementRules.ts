@@ -91,6 +91,8 @@ export class PlacementRules {
 
   /** Returns why other Pods keep the Pod off the node, or undefined if they do not. */
   podFault(name: string): Veto | undefined {
+    const { overfullField } = this.#placement;
+    if (overfullField !== undefined) return { code: 'TooManyTerms', detail: overfullField };
     if ((this.#ports ?? this.#spreading ?? this.#affinity) === undefined) return undefined;
     const node = this.#node(name);
     if (node === undefined) return undefined;

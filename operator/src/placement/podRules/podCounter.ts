@@ -24,13 +24,17 @@ export function termMatchesPod(term: Selection, pod: Neighbour, cluster: Namespa
 /** Stands for every namespace or label in the values of an index. */
 export const ANY = '*';
 
-/** Returns the labels that a selected Pod must have, each with its allowed values. */
-const requiredLabels = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector = {}) => [
-  ...Object.entries(matchLabels).map(([key, value]) => ({ key, values: [value] })),
-  ...matchExpressions.flatMap(({ key, operator, values = [] }) =>
-    operator === 'In' ? { key, values } : [],
-  ),
-];
+/** Any one label finds all selected Pods, and each label that is tried costs an index of all Pods. */
+const MAX_LOOKUP_LABELS = 4;
+
+/** Returns some labels that a selected Pod must have, each with its allowed values. */
+const requiredLabels = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector = {}) =>
+  [
+    ...Object.entries(matchLabels).map(([key, value]) => ({ key, values: [value] })),
+    ...matchExpressions.flatMap(({ key, operator, values }) =>
+      operator === 'In' ? { key, values: [...new Set(values)] } : [],
+    ),
+  ].slice(0, MAX_LOOKUP_LABELS);
 
 /** Returns at least one lookup. Each finds all Pods that the term selects, and maybe others. */
 export function lookupsFor(term: Selection): readonly PodLookup[] {
@@ -38,7 +42,7 @@ export function lookupsFor(term: Selection): readonly PodLookup[] {
     ({ key, values }): PodLookup => ({ index: `label ${key}`, values }),
   );
   if (term.namespaceSelector === undefined)
-    return [...byLabel, { index: 'namespace', values: term.namespaces }];
+    return [...byLabel, { index: 'namespace', values: [...new Set(term.namespaces)] }];
   return byLabel.length > 0 ? byLabel : [{ index: 'all', values: [ANY] }];
 }
 
@@ -56,14 +60,16 @@ export function matchingAll(terms: readonly PodTerm[], countsLostPods = false): 
 
 /**
  * Returns the values under which the index `avoids` lists a Pod with these anti-affinity terms:
- * `ANY`, and for each term its namespaces with one label that it requires.
+ * `ANY`, and for each term its namespace with one label that it requires. Several namespaces count
+ * as `ANY`, because there would be a value for each pair of a namespace and a label's value.
  */
 export const avoidedValues = (terms: readonly PodTerm[]): readonly string[] => [
   ANY,
   ...terms.flatMap(({ selector, namespaces, namespaceSelector }) => {
     const [label] = requiredLabels(selector);
     const labels = label?.values.map((value) => `${label.key}=${value}`) ?? [ANY];
-    return pairs(namespaceSelector === undefined ? namespaces : [ANY], labels);
+    const hasOne = namespaceSelector === undefined && namespaces.length === 1;
+    return pairs(hasOne ? namespaces : [ANY], labels);
   }),
 ];
 

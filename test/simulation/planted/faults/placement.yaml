@@ -132,8 +132,8 @@
 - name: hostPortsAreShared
   bug: two tasks with the same host port may share an agent
   file: placement/podRules/hostPorts.ts
-  text: first.protocol === other.protocol
-  replacement: first.protocol !== other.protocol
+  text: this.#wanted.get(keyOf(used))
+  replacement: this.#wanted.get(used.protocol)
   scenario: untidy
   caughtBy: placement
 
