@@ -1,3 +1,4 @@
+import { ownValue } from '../../../common/model/ownKeys.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { hasEnded } from '../capacity/ledger.ts';
@@ -13,7 +14,7 @@ const RECHECK_MS = { read: 300_000, failed: 30_000 };
 const MAX_OWNERS = 50_000;
 
 const labelOf = (read: ReadOwner | undefined, key: string): string =>
-  read?.above?.metadata.labels?.[key] ?? read?.object.metadata.labels?.[key] ?? '';
+  ownValue(read?.above?.metadata.labels, key) ?? ownValue(read?.object.metadata.labels, key) ?? '';
 
 /** Reads the user of guests from their owner, if their role has a `userLabel` that the Pods lack. */
 export class OwnerUsers {
@@ -32,7 +33,7 @@ export class OwnerUsers {
     if (pod?.guest === undefined) return undefined;
     const role = gatherRoles(world).get(pod.guest.role);
     const [key, uid] = [userLabelOf(role), controllerOf(pod)?.uid];
-    if (!key || !uid || pod.metadata.labels?.[key] !== undefined) return undefined;
+    if (!key || !uid || ownValue(pod.metadata.labels, key) !== undefined) return undefined;
     const id = `${uid} ${key}`;
     if (this.#known.get(id) === undefined)
       await readOwner({ api, world }, pod).then(

@@ -140,3 +140,16 @@ test('a new schema default changes no hash, so an upgrade restarts no instances'
   const rules = { added: true, health: { added: 5 } };
   expect(shortestForm(newer, rules)).toEqual({ image: 'app:1', health: { http: {} } });
 });
+
+describe('a label that is named like a built-in property', () => {
+  const withLabel = (key: string, value: string): string =>
+    hashOf(specOf({ containers: [{ name: 'web', image: 'app:1' }] }, { labels: { [key]: value } }));
+
+  test.each(['constructor', 'toString', 'valueOf'])('%s counts with its value', (key) => {
+    expect(withLabel(key, 'ann')).not.toBe(withLabel(key, 'bob'));
+  });
+
+  test('constructor keeps the hash that release 0.6.0 gave it', () => {
+    expect(withLabel('constructor', 'bob')).toBe('9jn18faxih');
+  });
+});

@@ -1,3 +1,4 @@
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /** Returns the shortest form of a field, or undefined if the field can be omitted. */
@@ -17,7 +18,7 @@ export function shortestForm(value: unknown, rules: Rules): unknown {
   const fields = value as { readonly [field: string]: unknown };
   const form: { [field: string]: unknown } = {};
   for (const [name, field] of Object.entries(fields)) {
-    const short = field === null ? undefined : shortened(field, rules[name], fields);
+    const short = field === null ? undefined : shortened(field, ownValue(rules, name), fields);
     if (short !== undefined) form[name] = short;
   }
   return form;
@@ -44,7 +45,7 @@ const NAMES: { readonly [kube: string]: string } = { memory: 'mem', 'ephemeral-s
 /** Writes `1024Mi` as `1Gi`. */
 const quantity = (name: string, text: unknown): unknown =>
   typeof text === 'string' || typeof text === 'number'
-    ? (parseQuantity(NAMES[name] ?? name, text) ?? text)
+    ? (parseQuantity(ownValue(NAMES, name) ?? name, text) ?? text)
     : text;
 
 const amounts: Shorten = (value) => {
@@ -100,7 +101,9 @@ const VOLUME: Rules = {
   hostPath: { type: '' },
 };
 
-const METADATA: Rules = { labels: {}, annotations: {}, finalizers: [{}] };
+/** Stored hashes have the value of this key as an object. Another form would replace running Pods. */
+const OF_USER: Rules = { constructor: (value: unknown): unknown => Object(value) };
+const METADATA: Rules = { labels: OF_USER, annotations: OF_USER, finalizers: [{}] };
 
 /**
  * Defaults that the API server adds to a PodTemplateSpec, and `kubectl get -o yaml` shows.

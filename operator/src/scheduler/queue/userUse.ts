@@ -3,6 +3,7 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
+import { ownValue } from '../../../../common/model/ownKeys.ts';
 import { add, type Resources } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -93,7 +94,8 @@ export class UserUse {
   ): UserAccounts | undefined {
     const key = this.#labelKeyIn(role);
     if (key === undefined) return undefined;
-    const user = labels?.[key] ?? this.#options.workloads.get(jobKey)?.labels?.[key] ?? '';
+    const user =
+      ownValue(labels, key) ?? ownValue(this.#options.workloads.get(jobKey)?.labels, key) ?? '';
     const ofNamespace = `${role} ${namespace ?? parseJobKey(jobKey).namespace}`;
     return [ofNamespace, `${ofNamespace}/${user}`];
   }
