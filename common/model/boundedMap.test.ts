@@ -8,3 +8,9 @@ test('a full map evicts the least recently set entry', () => {
     ['c', 4],
   ]);
 });
+
+test('long keys evict the oldest long keys, however many entries the map may have', () => {
+  const map = new BoundedMap<string, string>(100).set('short', 'short');
+  for (const letter of 'abacd') map.set(letter.repeat(5_000_000), letter);
+  expect([...map.values()]).toEqual(['short', 'a', 'c', 'd']);
+});
