@@ -23,11 +23,15 @@ const WORKER_FLAGS = [
 ];
 
 /** Runs loads in a new process. Errors: rejects if that process fails. */
-export async function measure(request: MeasureRequest): Promise<MeasureResult> {
-  const args = [...WORKER_FLAGS, join(import.meta.dirname, 'worker.ts'), JSON.stringify(request)];
+export const measure = (request: MeasureRequest): Promise<MeasureResult> =>
+  runCounted(join(import.meta.dirname, 'worker.ts'), request);
+
+/** Runs a script in a process whose steps can be counted. Its argument and its output are JSON. */
+export async function runCounted<Output>(script: string, input: unknown): Promise<Output> {
+  const args = [...WORKER_FLAGS, script, JSON.stringify(input)];
   // A function from the compile cache has no block counters.
   const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' };
-  const options = { env, maxBuffer: 16 * 2 ** 20 };
+  const options = { env, maxBuffer: 64 * 2 ** 20 };
   const { stdout } = await promisify(execFile)(process.execPath, args, options);
-  return JSON.parse(stdout) as MeasureResult;
+  return JSON.parse(stdout) as Output;
 }

@@ -38,6 +38,12 @@ export const jobSpec = (role: string, instances: number, cpus = 1) => ({
   template: { image: 'app:1', resources: { cpus: String(cpus), mem: '64Mi' } },
 });
 
+interface ClusterSize {
+  readonly cpusPerAgent: number;
+  readonly teams: number;
+  readonly agents?: number;
+}
+
 /** Agents and teams on an in-memory API server, with kubelets and kube-scheduler. */
 export class Cluster {
   readonly clock = new FakeClock({ startMs: START_MS });
@@ -45,7 +51,7 @@ export class Cluster {
   #seededTasks = 0;
 
   /** Each team has a Role, and a Quota whose limit it does not reach. */
-  constructor({ cpusPerAgent, teams }: { readonly cpusPerAgent: number; readonly teams: number }) {
+  constructor({ cpusPerAgent, teams, agents = AGENT_COUNT }: ClusterSize) {
     const { api } = this;
     const stopMsOf = ({ metadata }: Pod) =>
       metadata.deletionGracePeriodSeconds === LONG_GRACE_SECONDS
@@ -54,7 +60,7 @@ export class Cluster {
     pretendKubelet({ api, startMs: 200, stopMsOf });
     pretendScheduler({ api });
     const allocatable = { cpu: String(cpusPerAgent), memory: '64Gi', pods: '110' };
-    for (let index = 0; index < AGENT_COUNT; index += 1) {
+    for (let index = 0; index < agents; index += 1) {
       api.create(NODES, nodeOf(`node-${index}`, allocatable));
       this.make(AGENTS, `node-${index}`, {});
     }
