@@ -7,11 +7,11 @@ const Moment = z.iso
   .datetime({ offset: true, error: 'must be a time such as 2026-01-31T08:00:00Z' })
   .transform((text) => Date.parse(text));
 
-/** A cursor: `milliseconds/id`, where the id may be hashed. */
+/** A cursor: `milliseconds/~hash`, with the hash of an entry's id. */
 const Position = z
   .string()
   .max(2_048)
-  .regex(/^[0-9]{1,15}\/./, 'must be the `next` value from the previous page')
+  .regex(/^[0-9]{1,15}\/~./, 'must be the `next` value from the previous page')
   .transform((text): JournalPosition => {
     const end = text.indexOf('/');
     return { timestampMs: Number(text.slice(0, end)), id: text.slice(end + 1) };

@@ -6,11 +6,9 @@ import type { Journal, JournalPosition, JournalQuery } from '../../../common/por
  * contain object names, and a page may end with an entry that the caller is not allowed to see.
  */
 
-/** Prefix that marks a hashed id. No real id begins with this character. */
-const HASHED = '~';
 const PAGE_SIZE = 1_000;
 
-const hashOf = (id: string): string => `${HASHED}${shortHash(id, 11)}`;
+const hashOf = (id: string): string => `~${shortHash(id, 11)}`;
 
 /** Returns the cursor for the response's `next` field, in the form `milliseconds/~hash`. */
 export const cursorOf = ({ timestampMs, id }: JournalPosition): string =>
@@ -18,13 +16,13 @@ export const cursorOf = ({ timestampMs, id }: JournalPosition): string =>
 
 /**
  * Returns the query with the hashed id in `after` replaced by the real id. The real id is found
- * among the entries with the same timestamp. A cursor with a plain id is used unchanged.
+ * among the entries with the same timestamp.
  */
 export async function resolveCursor(
   journal: Pick<Journal, 'read'>,
   query: JournalQuery,
 ): Promise<JournalQuery> {
-  if (query.after?.id.startsWith(HASHED) !== true) return query;
+  if (query.after === undefined) return query;
   const { timestampMs, id: hash } = query.after;
   const sameTime = { sinceMs: timestampMs, untilMs: timestampMs + 1, limit: PAGE_SIZE };
   let after: JournalPosition | undefined;

@@ -46,7 +46,6 @@ describe('GET /api/journal', () => {
 
   test.each([
     ['among thousands of entries with the same time', '500/~HASH', ['same/0004', 'same/0003']],
-    ['with a plain id', '3000/task/c', ['task/b', 'task/a']],
     ['whose entry has been pruned', '3000/~gone', ['task/b', 'task/a']],
   ])('continues after a cursor %s', async (_what, cursor, ids) => {
     const many = Array.from({ length: 1_100 }, (_, index) => String(index).padStart(4, '0'));
@@ -68,6 +67,7 @@ describe('GET /api/journal', () => {
     '?kind=nonsense',
     '?since=yesterday',
     '?after=x',
+    '?after=3000/task/c',
     '?rolle=eng',
     '?role=a&role=b',
   ])('refuses %s', async (query) => {
