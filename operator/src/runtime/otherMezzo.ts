@@ -7,6 +7,11 @@ import {
 } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { FLOW_SCHEMAS, LEASES } from '../../../common/schema/kubeKinds.ts';
+import {
+  accountIn,
+  OF_OPERATORS,
+  type OperatorFlowSchema,
+} from '../../../common/schema/operatorSign.ts';
 import type { Lease } from './lease.ts';
 
 export interface OtherMezzoOptions {
@@ -72,14 +77,6 @@ export async function findMezzos(
   };
 }
 
-interface FlowSchema extends KubeObject {
-  readonly spec: {
-    readonly rules?: readonly {
-      readonly subjects: readonly { readonly serviceAccount?: { readonly namespace: string } }[];
-    }[];
-  };
-}
-
 /**
  * Lists the leases of all installations of Mezzo. Any tenant may create a Lease of the same name, so
  * one outside `namespace` counts only where the chart is installed. The chart's FlowSchema shows that:
@@ -92,9 +89,11 @@ export async function listMezzoLeases(
 ): Promise<readonly Lease[]> {
   const { items } = await api.list<Lease>(LEASES, all, signal);
   if (items.every(({ metadata }) => metadata.namespace === namespace)) return items;
-  const ofOperators = { labelSelector: 'app.kubernetes.io/component=operator' };
-  const { items: schemas } = await api.list<FlowSchema>(FLOW_SCHEMAS, ofOperators, signal);
-  const accounts = schemas.map(({ spec }) => spec.rules?.[0]?.subjects[0]?.serviceAccount);
-  const installed = new Set([namespace, ...accounts.map((account) => account?.namespace)]);
+  const { items: schemas } = await api.list<KubeObject & OperatorFlowSchema>(
+    FLOW_SCHEMAS,
+    OF_OPERATORS,
+    signal,
+  );
+  const installed = new Set([namespace, ...schemas.map((schema) => accountIn(schema)?.namespace)]);
   return items.filter(({ metadata }) => installed.has(metadata.namespace));
 }

@@ -1,5 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { LEASES } from '../../../../common/schema/kubeKinds.ts';
+import {
+  accountIn,
+  OF_OPERATORS,
+  type OperatorFlowSchema,
+} from '../../../../common/schema/operatorSign.ts';
 import type { KubeObject } from '../../objects.ts';
 import type { Facts, Metadata, Part, Policy, Release } from '../facts.ts';
 import type { Subject } from '../rbac.ts';
@@ -25,13 +30,8 @@ const ownedBy =
       : undefined;
 
 /** A FlowSchema or a ClusterRoleBinding. */
-interface WithAccount extends KubeObject {
+interface WithAccount extends KubeObject, OperatorFlowSchema {
   readonly subjects?: readonly Subject[];
-  readonly spec?: {
-    readonly rules?: readonly {
-      readonly subjects: readonly { readonly serviceAccount?: Subject }[];
-    }[];
-  };
 }
 
 /** An object that shows that a release is installed. */
@@ -41,9 +41,8 @@ export interface Sign {
 }
 
 function signOf(object: WithAccount): Sign | undefined {
-  const { metadata, spec, subjects } = object;
-  const { name: account, namespace } =
-    subjects?.[0] ?? spec?.rules?.[0]?.subjects[0]?.serviceAccount ?? {};
+  const { metadata, subjects } = object;
+  const { name: account, namespace } = subjects?.[0] ?? accountIn(object) ?? {};
   return isOfChart(object) && namespace
     ? { release: { namespace, name: metadata.labels?.[INSTANCE], account }, metadata }
     : undefined;
@@ -55,9 +54,7 @@ export async function gatherSigns(list: List): Promise<readonly Sign[]> {
     kindOf('rbac.authorization.k8s.io', 'clusterrolebindings'),
     kindOf('flowcontrol.apiserver.k8s.io', 'flowschemas'),
   ];
-  const found = await Promise.all(
-    kinds.map((kind) => list(kind, { labelSelector: `${COMPONENT}=operator` }, signOf)),
-  );
+  const found = await Promise.all(kinds.map((kind) => list(kind, OF_OPERATORS, signOf)));
   return found.flat();
 }
 
