@@ -2620,21 +2620,26 @@ spec:
                   maxLength: 253
                 allowance:
                   description: >-
-                    Capacity that the workload may keep in the default role *, after its namespace was given a
-                    role. Further tasks start in the namespace's role.
+                    Capacity that the workload may keep in a role that has closed to its namespace. Beyond an
+                    allowance in *, tasks start in the namespace's role. Beyond one in another role, they
+                    wait.
                   type: object
                   required:
                     - since
                     - tasks
                   properties:
+                    role:
+                      description: 'Role in which the workload keeps the capacity. Default: *.'
+                      type: string
+                      maxLength: 253
                     since:
-                      description: When Mezzo first saw that the namespace has a role.
+                      description: When Mezzo first saw that the role is closed to the namespace.
                       type: string
                       maxLength: 64
                     tasks:
                       description: >-
-                        Maximum number of tasks. It is 0 for a workload that did not run before the namespace
-                        got its role.
+                        Maximum number of tasks. It is 0 for a workload that did not run in the role before it
+                        closed.
                       type: integer
                       minimum: 0
                       maximum: 2147483647

@@ -1586,21 +1586,26 @@ spec:
                   maxLength: 253
                 allowance:
                   description: >-
-                    Capacity that the workload may keep in the default role *, after its namespace was given a
-                    role. Further tasks start in the namespace's role.
+                    Capacity that the workload may keep in a role that has closed to its namespace. Beyond an
+                    allowance in *, tasks start in the namespace's role. Beyond one in another role, they
+                    wait.
                   type: object
                   required:
                     - since
                     - tasks
                   properties:
+                    role:
+                      description: 'Role in which the workload keeps the capacity. Default: *.'
+                      type: string
+                      maxLength: 253
                     since:
-                      description: When Mezzo first saw that the namespace has a role.
+                      description: When Mezzo first saw that the role is closed to the namespace.
                       type: string
                       maxLength: 64
                     tasks:
                       description: >-
-                        Maximum number of tasks. It is 0 for a workload that did not run before the namespace
-                        got its role.
+                        Maximum number of tasks. It is 0 for a workload that did not run in the role before it
+                        closed.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1622,6 +1627,54 @@ spec:
                         - production
                         - preemptible
                         - revocable
+                allowances:
+                  description: Its allowances in roles other than *.
+                  type: array
+                  maxItems: 64
+                  items:
+                    description: >-
+                      Capacity that the workload may keep in a role that has closed to its namespace. Beyond
+                      an allowance in *, tasks start in the namespace's role. Beyond one in another role, they
+                      wait.
+                    type: object
+                    required:
+                      - since
+                      - tasks
+                    properties:
+                      role:
+                        description: 'Role in which the workload keeps the capacity. Default: *.'
+                        type: string
+                        maxLength: 253
+                      since:
+                        description: When Mezzo first saw that the role is closed to the namespace.
+                        type: string
+                        maxLength: 64
+                      tasks:
+                        description: >-
+                          Maximum number of tasks. It is 0 for a workload that did not run in the role before
+                          it closed.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      perAgent:
+                        description: True if the workload may instead run one task on each node.
+                        type: boolean
+                      resources:
+                        description: Maximum resources of one task.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      tier:
+                        description: Highest tier that these tasks may have.
+                        type: string
+                        enum:
+                          - production
+                          - preemptible
+                          - revocable
+                  x-kubernetes-list-type: atomic
                 failedOperations:
                   description: Failed offer operations that the framework has not acknowledged yet.
                   type: array

@@ -198,10 +198,11 @@ spec:
                   x-kubernetes-list-type: set
                 namespaces:
                   description: >-
-                    Namespaces whose jobs may use the role; all when left out. The entry stage-* matches every
-                    namespace that starts with stage-. In a listed namespace, a job with the role * gets the
-                    role that is set on the namespace. If none is set, it gets the first role, by path, that
-                    lists the namespace.
+                    The only namespaces whose workloads may use the role. Without this list, the role is for
+                    the namespaces that have it, or a role above it. A role that nobody has is for the
+                    namespaces without a role. The entry stage-* matches every namespace that starts with
+                    stage-. In a listed namespace, a job with the role * gets the role that is set on the
+                    namespace. If none is set, it gets the first role, by path, that lists the namespace.
                   type: array
                   minItems: 1
                   maxItems: 256
@@ -702,3 +703,8 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                guarded:
+                  description: >-
+                    True once the operator keeps other teams' namespaces out of the role. While an older
+                    operator writes the status, every running Pod that names the role is charged to it.
+                  type: boolean

@@ -24,7 +24,8 @@ export const WITH_OWNERS = {
 export async function setUp(trial: Trial, count: number) {
   const { api } = trial;
   installOwnerCrds(api);
-  const labels = { 'mezzo.dev/admit': 'true' };
+  // The label of a Stage leaves a team's role open to the jobs that `job` puts into another namespace.
+  const labels = { 'mezzo.dev/admit': 'true', 'mezzo.dev/stage': 'team' };
   for (const name of TEAMS)
     api.create(NAMESPACES, { metadata: { name, labels, annotations: { 'mezzo.dev/role': name } } });
   await trial.play([...TEAMS.map((name) => role(name)), ...nodes(count, { gpus: 8 })]);

@@ -202,6 +202,8 @@ export interface Guest {
   /** The only pools in which it starts, in the order in which it tries them. */
   readonly pools?: readonly string[] | undefined;
   readonly gang?: GuestGang | undefined;
+  /** Set if it names a role that is closed to its namespace. That role pays only for a covered Pod. */
+  readonly closed?: { readonly role: RolePath; readonly isCovered: boolean } | undefined;
   /** Why its settings are refused. A gated guest stays gated; any other counts as production. */
   readonly fault?: (JobFault & { readonly unknownRole?: string }) | undefined;
 }

@@ -7,7 +7,7 @@ import type { KubeObject } from '../ports/kubeApi.ts';
 import type { QuotaObject, RoleObject } from './mezzoKinds.ts';
 
 /** The Role objects in effect, by path. */
-type Roles = ReadonlyMap<RolePath, RoleObject>;
+export type Roles = ReadonlyMap<RolePath, RoleObject>;
 
 /** What the status of a Quota records of a Role, so that deleting the Role lifts no limit. */
 export type RoleRecord = NonNullable<NonNullable<QuotaObject['status']>['roles']>[number];

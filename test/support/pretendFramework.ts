@@ -57,7 +57,8 @@ export class PretendFramework extends RecordingSink {
     const subscribe = { framework_info, ...more };
     const call = callOf({ type: 'SUBSCRIBE', framework_id: this.id, subscribe });
     const outcome = await hub?.subscribe(call as never, ALICE);
-    if (outcome?.kind !== 'accepted') throw new Error('the framework was not accepted');
+    if (outcome?.kind !== 'accepted')
+      throw new Error(`the framework was not accepted: ${JSON.stringify(outcome)}`);
     const caller = { principal: ALICE.name, streamId: outcome.streamId };
     this.call = (body) =>
       void hub?.handleCall(callOf({ ...body, framework_id: this.id }) as never, caller);

@@ -6,6 +6,7 @@ import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import { rolesByPath } from '../../cli/src/doctor/tenants.ts';
 import type { PreviewedPod } from '../../common/schema/http/whatIf.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { tenancyOf } from '../../common/schema/roleAccess.ts';
 import { decideGuest } from '../../operator/src/guests/decideGuest.ts';
 import { HEALTHY, pod, role } from '../support/doctorFacts.ts';
 
@@ -112,7 +113,8 @@ test.each(ANNOTATIONS)(
       decideGuest(database, {
         ...home,
         admits: home.isAdmitted,
-        roles: () => rolesByPath([home.role]),
+        tenancy: () => tenancyOf(rolesByPath([home.role]), []),
+        allowances: { recordOf: () => undefined, coveredIn: () => [], hasPaid: () => false },
         namespaceRole: undefined,
         parent: undefined,
         isNodeDown: false,

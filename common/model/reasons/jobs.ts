@@ -119,7 +119,7 @@ export const JOB_REASONS = [
       RoleNotFound:
         'The role does not exist. Create the Role, or use another role. Quotas, Reservations and Stages report this reason too.',
       NamespaceNotAllowed:
-        "The namespace is not in the Role's `spec.namespaces`, or a Pod asks for the default role `*` in a namespace that has roles of its own. Use one of the namespace's roles. Stages report this reason too.",
+        "The role was not given to the namespace, and no allowance covers the Pod. Use one of the namespace's roles, or have the namespace listed in the Role's `spec.namespaces`. Stages report this reason too.",
       TierNotAllowed: "The role does not allow this tier. Use a tier from the Role's `spec.tiers`.",
       QuotaExceeded:
         'A single instance, or the gang, is larger than a quota limit, so it can never start. Lower the requests, or raise the limit in the Quota.',

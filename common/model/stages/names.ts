@@ -4,6 +4,9 @@
  */
 export const STAGE_PREFIX = 'stage-';
 
+/** The label of a namespace that Mezzo has created for a Stage. */
+export const STAGE_LABEL = 'mezzo.dev/stage';
+
 /** The ConfigMap with the parameters of a stage. The chart's RBAC rules name it. */
 export const PARAMETERS_NAME = 'mezzo-stage';
 

@@ -5,9 +5,10 @@ import { count, text, time } from './fields.ts';
 
 export const Allowance = z
   .object({
-    since: time('When Mezzo first saw that the namespace has a role.'),
+    role: text(253, 'Role in which the workload keeps the capacity. Default: *.').optional(),
+    since: time('When Mezzo first saw that the role is closed to the namespace.'),
     tasks: count(
-      'Maximum number of tasks. It is 0 for a workload that did not run before the namespace got its role.',
+      'Maximum number of tasks. It is 0 for a workload that did not run in the role before it closed.',
     ),
     perAgent: z
       .boolean()
@@ -17,7 +18,7 @@ export const Allowance = z
     tier: Tier.optional().describe('Highest tier that these tasks may have.'),
   })
   .describe(
-    "Capacity that the workload may keep in the default role *, after its namespace was given a role. Further tasks start in the namespace's role.",
+    "Capacity that the workload may keep in a role that has closed to its namespace. Beyond an allowance in *, tasks start in the namespace's role. Beyond one in another role, they wait.",
   );
 
 export type Allowance = z.infer<typeof Allowance>;

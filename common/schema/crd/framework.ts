@@ -9,6 +9,8 @@ import { imageReference } from './image.ts';
 import { kube } from './kubeMeta.ts';
 import { PodTemplate } from './podTemplate.ts';
 
+const MAX_ROLES = 64;
+
 const Toleration = z
   .object({
     key: text(317, 'Key of the taint; any when left out.').optional(),
@@ -94,7 +96,7 @@ export const FrameworkSpec = z
     ).optional(),
     roles: z
       .array(RolePathField)
-      .max(64)
+      .max(MAX_ROLES)
       .optional()
       .meta(kube({ description: 'Roles the framework is offered resources for.', list: 'set' })),
     capabilities: z
@@ -188,6 +190,11 @@ export const FrameworkStatus = StatusBase.extend({
   reclaim: FrameworkReclaim.optional(),
   role: InheritedRole.optional(),
   allowance: Allowance.optional(),
+  allowances: z
+    .array(Allowance)
+    .max(MAX_ROLES)
+    .optional()
+    .meta(kube({ description: 'Its allowances in roles other than *.', list: 'atomic' })),
   failedOperations: z
     .array(
       z.object({

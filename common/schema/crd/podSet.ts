@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Allowance } from './allowance.ts';
 import { ResourceAmounts } from './amounts.ts';
 import {
   bornUnobserved,
@@ -14,6 +15,14 @@ import { kube } from './kubeMeta.ts';
 import { RecentMoves } from './moves.ts';
 import { Outbox } from './notices.ts';
 
+export const MAX_ALLOWANCES = 2000;
+
+const OwnerAllowance = Allowance.pick({ tasks: true, resources: true, tier: true }).extend({
+  owner: z
+    .object({ kind: text(253, 'Kind of the owner.'), name: text(253, 'Name of the owner.') })
+    .describe('Workload that has the allowance.'),
+});
+
 const PodSetSpec = z
   .object({
     owner: z
@@ -28,6 +37,17 @@ const PodSetSpec = z
     role: text(253, 'Role to which the Pods are charged.'),
     tier: Tier,
     priority: count('Priority of the Pods within the role.'),
+    allowances: z
+      .array(OwnerAllowance)
+      .max(MAX_ALLOWANCES)
+      .optional()
+      .meta(
+        kube({
+          description:
+            'Capacity that the workloads of the namespace may keep in the role, which has closed to the namespace. A PodSet with this field has no Pods.',
+          list: 'atomic',
+        }),
+      ),
   })
   .describe(
     'What the Pods have in common. Mezzo reads these values from the Pods, so change them on the Pods.',

@@ -125,7 +125,7 @@ export const RoleSpec = z
       .meta(
         kube({
           description:
-            'Namespaces whose jobs may use the role; all when left out. The entry stage-* matches every namespace that starts with stage-. In a listed namespace, a job with the role * gets the role that is set on the namespace. If none is set, it gets the first role, by path, that lists the namespace.',
+            'The only namespaces whose workloads may use the role. Without this list, the role is for the namespaces that have it, or a role above it. A role that nobody has is for the namespaces without a role. The entry stage-* matches every namespace that starts with stage-. In a listed namespace, a job with the role * gets the role that is set on the namespace. If none is set, it gets the first role, by path, that lists the namespace.',
           list: 'set',
         }),
       ),
@@ -255,6 +255,12 @@ export const RoleStatus = StatusBase.extend({
     },
   ),
   receivers: Receivers,
+  guarded: z
+    .boolean()
+    .optional()
+    .describe(
+      "True once the operator keeps other teams' namespaces out of the role. While an older operator writes the status, every running Pod that names the role is charged to it.",
+    ),
 });
 
 export const Role = z

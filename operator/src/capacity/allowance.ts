@@ -1,7 +1,8 @@
 /**
- * When a namespace gets a role, work that runs in `*` gets an allowance of its present size, because
- * the role may lack the quota or the tier for it. A new task starts in `*` if it fits in the unused
- * part of the allowance. Every other task starts in the role of the namespace.
+ * When a role closes to a namespace, work that runs there gets an allowance of its present size, because
+ * the namespace's own role may lack the quota or the tier for it. A new task starts in the closed role
+ * if it fits in the unused part of the allowance. Every other task is new work: if it names `*`, it
+ * starts in the role of the namespace, and otherwise it is refused.
  */
 import { type TaskGroup, TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, fits, max, type Resources } from '../../../common/model/resources.ts';
@@ -10,6 +11,16 @@ import { formatResources, parseResources } from '../../../common/schema/quantity
 
 /** An allowance, whether or not a status has recorded it. */
 export type AllowedSize = Omit<Allowance, 'since'>;
+
+export const isIn = (allowance: AllowedSize | undefined, role: string): boolean =>
+  allowance !== undefined && (allowance.role ?? '*') === role;
+
+/** Returns an allowance as a status records it. */
+export const recordedIn = (role: string, since: string, allowance: AllowedSize): Allowance => ({
+  since,
+  ...allowance,
+  ...(role !== '*' && { role }),
+});
 
 export type TaskSize = Pick<TaskGroup, 'tier' | 'resources' | 'revocable'>;
 

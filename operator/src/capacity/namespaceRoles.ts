@@ -1,26 +1,23 @@
-import { type RolePath, rolePath } from '../../../common/model/ids.ts';
+import { equalJson } from '../../../common/model/hash.ts';
+import type { RolePath } from '../../../common/model/ids.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import {
-  deletedRole,
-  findRole,
-  givenRoles,
-  namedRoleOf,
-} from '../../../common/schema/givenRoles.ts';
+import { deletedRole, findRole, namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  claimOf,
+  roleOfNamespace,
+  type Tenancy,
+  tenancyOf,
+} from '../../../common/schema/roleAccess.ts';
 import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
 import type { Source } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 import { isQuotaChange } from './changes.ts';
-import { DEFAULT_ROLE, type RoleTable, roleTableOf, storedRole } from './roleTable.ts';
+import { type RoleTable, roleTableOf, storedRole } from './roleTable.ts';
 
 type Roles = RoleTable['roleOf'];
-
-/**
- * True if a namespace with these given roles may not start work in `*`. That role has no limit and
- * allows every tier, so it would be a way around the namespace's own roles.
- */
-export const closesDefaultRole = (given: readonly RolePath[]): boolean =>
-  given.length > 0 && !given.includes(DEFAULT_ROLE);
 
 export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 
@@ -28,19 +25,54 @@ export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 export const gatherRoles = ({ roles, quotas }: Pick<World, 'roles' | 'quotas'>): Roles =>
   roleTableOf(roles.list(), quotas.list()).roleOf;
 
-/**
- * Returns the role that `*` stands for in a namespace: its first given role, which also pays for its
- * other Pods. A role that the Namespace names counts even if it is misspelt or deleted, so that a
- * mistake lifts no limit.
- */
-export function gatherNamespaceRole(world: RoleSources, namespace: string): RolePath {
-  const named = namedRoleOf(world.namespaces.get({ name: namespace }));
-  const roles = gatherRoles(world);
-  const given = givenRoles(roles, namespace, named);
-  if (given[0] !== undefined) return closesDefaultRole(given) ? given[0] : DEFAULT_ROLE;
-  if (named === undefined) return DEFAULT_ROLE;
-  return findRole(roles, named) ?? rolePath(named.slice(0, 253));
-}
+export const gatherTenancy = (world: RoleSources): Tenancy =>
+  tenancyOf(gatherRoles(world), world.namespaces.list());
+
+/** Returns the role that `*` stands for in a namespace. */
+export const gatherNamespaceRole = (world: RoleSources, name: string): RolePath =>
+  roleOfNamespace(gatherRoles(world), name, namedRoleOf(world.namespaces.get({ name })));
+
+/** True if a change may have opened or closed the role for the namespace. */
+export type AccessChange = (namespace: string, role: string) => boolean;
+
+const topOf = (role: string) => pathAndAncestors(role).at(-1);
+
+/** Reports each change of a Role or a Namespace that can alter the answers of `decideAccess`. */
+export const accessChanges = (world: RoleSources): Source<AccessChange> => ({
+  subscribe(handler) {
+    const seeRole = (event: CacheEvent<RoleObject>): void => {
+      const [before, after] = versionsIn(event).map((role) => role && (role.spec.namespaces ?? []));
+      if (equalJson(before, after)) return;
+      const [listed, top] = [[before ?? [], after ?? []].flat(), topOf(event.object.spec.path)];
+      handler(
+        (namespace, role) =>
+          topOf(role) === top || (listed.length > 0 && allowsNamespace(listed, namespace)),
+      );
+    };
+    const seeNamespace = (event: CacheEvent<KubeObject>): void => {
+      const [before, after] = versionsIn(event).map(claimOf);
+      if (before === after && !isNamedRoleChange(event)) return;
+      const { name } = event.object.metadata;
+      const isShared = (role: string): boolean =>
+        world.namespaces
+          .list()
+          .some((other) => other.metadata.name !== name && claimOf(other) === role);
+      const tops = [before ?? [], after ?? []]
+        .flat()
+        .filter((role) => role !== '*' && !isShared(role))
+        .map((role) => topOf(findRole(gatherRoles(world), role) ?? role));
+      handler(
+        (namespace, role) => namespace === name || (tops.length > 0 && tops.includes(topOf(role))),
+      );
+    };
+    const stops = [
+      world.roles.subscribeToChanges(seeRole),
+      deletedRoleEvents(world).subscribe(seeRole),
+      world.namespaces.subscribeToChanges(seeNamespace),
+    ];
+    return () => stops.forEach((stop) => stop());
+  },
+});
 
 /**
  * Reports the stand-ins for deleted Roles as if they were Role objects. They come and go with the

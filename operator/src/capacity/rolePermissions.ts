@@ -1,6 +1,8 @@
+import { rolePath } from '../../../common/model/ids.ts';
 import type { JobFault, Tier } from '../../../common/model/job.ts';
-import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import { decideAccess, roleOfNamespace, type Tenancy } from '../../../common/schema/roleAccess.ts';
+import { DEFAULT_ROLE } from './roleTable.ts';
 
 /** Maximum number of roles or namespaces that a message lists. */
 const MAX_LISTED = 8;
@@ -11,17 +13,24 @@ export function shortList(names: readonly string[], most = MAX_LISTED): string {
   return names.slice(0, most).join(', ') + (others > 0 ? ` and ${others} more` : '');
 }
 
-/** Returns why work of a namespace may not use the role. */
+/** Returns why new work of a namespace may not use the role. */
 export function namespaceFault(
-  role: RoleObject | undefined,
+  tenancy: Tenancy,
   namespace: string,
+  role: string,
 ): JobFault | undefined {
-  const { path, namespaces: allowed = [] } = role?.spec ?? {};
-  if (allowsNamespace(allowed, namespace)) return undefined;
-  return {
-    reason: 'NamespaceNotAllowed',
-    message: `role \`${path}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${shortList(allowed)}`,
-  };
+  const access = decideAccess(tenancy, namespace, role);
+  if (access === 'open') return undefined;
+  const refusal = `role \`${role}\` may not be used from namespace ${namespace}`;
+  const { roles, named } = tenancy;
+  const allowed = roles.get(rolePath(role))?.spec.namespaces ?? [];
+  const reason = 'NamespaceNotAllowed';
+  if (access === 'excluded')
+    return { reason, message: `${refusal}; its spec.namespaces allows: ${shortList(allowed)}` };
+  const own = roleOfNamespace(roles, namespace, named.get(namespace));
+  const why = own === DEFAULT_ROLE ? 'because it belongs to others' : 'which has its own role';
+  const message = `${refusal}, ${why}; use role \`${own}\`, or have an administrator list the namespace in spec.namespaces of the Role`;
+  return { reason, message };
 }
 
 export const allowsTier = (role: RoleObject | undefined, tier: Tier): boolean =>

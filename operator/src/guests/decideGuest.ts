@@ -1,9 +1,8 @@
 import { type Guest, isSystemPod, NO_INSTANCE } from '../../../common/model/guest.ts';
 import { shortHash, stableJson } from '../../../common/model/hash.ts';
-import { type RolePath, rolePath } from '../../../common/model/ids.ts';
+import { rolePath } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
-import { givenRoles } from '../../../common/schema/givenRoles.ts';
 import {
   controllerOf,
   guestOwnerOf,
@@ -13,16 +12,17 @@ import {
 import { defaultTier, evictability, hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
+import type { Tenancy } from '../../../common/schema/roleAccess.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
-import { closesDefaultRole } from '../capacity/namespaceRoles.ts';
-import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
+import { describeAllowance } from '../capacity/allowance.ts';
 import { type AdmittedAs, admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
+import { type AllowanceFacts, allowanceOf, isCovered } from './rules/allowances.ts';
 import { decideAskedTier, decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
-import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
+import { decidePayer, defaultPayer, isClosed, type PayerFacts } from './rules/payer.ts';
 import { decideQueueRole, withPriorityClass } from './rules/queues.ts';
 import { decideReading, type ReadingFacts, unreadFault } from './rules/readings.ts';
 import { readSettings, type Settings } from './rules/settings.ts';
@@ -38,7 +38,8 @@ export interface GuestFacts extends ReadingFacts {
   /** True if the namespace names the tier `preemptible`. */
   readonly namesTier?: boolean;
   readonly ownsPods?: boolean;
-  readonly roles: () => RoleTable['roleOf'];
+  readonly tenancy: () => Tenancy;
+  readonly allowances: AllowanceFacts;
   /** The Pod that owns this Pod, or its controller. */
   readonly parent: Pod | undefined;
   readonly isNodeDown: boolean;
@@ -59,11 +60,10 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
   const reading = decideReading(pod, facts);
   const settings = withPriorityClass(pod, readSettings(pod, reading), { ...facts, reading });
-  const payerFor = (recorded: string) => decidePayer(rolePath(recorded), payerFacts(pod, facts));
   const decided = admitted
-    ? { ...admitted, role: payerFor(admitted.role), fault: undefined }
+    ? decideAdmitted(pod, admitted, { ...facts, reading })
     : decideTerms(pod, settings, { ...facts, reading, isManaged, isGated });
-  const { role, tier, priority: own, fault } = decided;
+  const { role, tier, priority: own, fault, closed } = decided;
   const priority =
     own === 0 && isManaged && !fault ? defaultPriority(pod, settings, tier, facts) : own;
   // A rollout may change the PriorityClass, and its Pods must still take each other's place.
@@ -88,12 +88,16 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     pools: settings.pools,
     gang: joinsGang ? settings.gang : undefined,
+    ...(closed && { closed }),
     fault,
   };
 }
 
+const ownerOf = (pod: Pod, reading: Guest['reading']): Guest['owner'] =>
+  reading?.member?.owner ?? guestOwnerOf(pod);
+
 const ownerFields = (pod: Pod, reading: Guest['reading']): Pick<Guest, 'owner' | 'reading'> => ({
-  owner: reading?.member?.owner ?? guestOwnerOf(pod),
+  owner: ownerOf(pod, reading),
   ...(reading && { reading }),
 });
 
@@ -136,47 +140,78 @@ function defaultPriority(
   return (pod.spec.priority ?? 0) + (isRaised ? 1 : 0);
 }
 
-const payerFacts = ({ metadata }: Pod, { roles, namespaceRole }: GuestFacts): PayerFacts => ({
-  roles: roles(),
+const payerFacts = ({ metadata }: Pod, { tenancy }: GuestFacts): PayerFacts => ({
+  tenancy: tenancy(),
   namespace: metadata.namespace ?? '',
-  namespaceRole,
 });
 
-/** The first valid role applies: the Pod's, its queue's, its parent's, its namespace's, or `*`. */
-function decideTerms(
+type Decided = Terms & Pick<Guest, 'fault' | 'closed'>;
+type TermFacts = GuestFacts & { readonly isGated: boolean; readonly isManaged: boolean };
+
+function decideAdmitted(
   pod: Pod,
-  settings: Settings,
-  facts: GuestFacts & { readonly isGated: boolean; readonly isManaged: boolean },
-): Terms & Pick<Guest, 'fault'> {
+  { role: recorded, tier, priority }: AdmittedAs,
+  facts: GuestFacts,
+): Decided {
+  const [payers, role] = [payerFacts(pod, facts), rolePath(recorded)];
+  if (!isClosed(role, payers)) return { role: decidePayer(role, payers), tier, priority };
+  const claim = { role, tier, owner: ownerOf(pod, facts.reading) };
+  const closed = { role, isCovered: isCovered(pod, claim, facts.allowances) };
+  return { role: closed.isCovered ? role : defaultPayer(payers), tier, priority, closed };
+}
+
+/**
+ * The first valid role applies: the Pod's, its queue's, its parent's, its namespace's, or `*`. A closed
+ * role is valid for a Pod that an allowance covers.
+ */
+function decideTerms(pod: Pod, settings: Settings, facts: TermFacts): Decided {
   const payers = payerFacts(pod, facts);
-  const { roles } = payers;
-  const inherited = facts.parent && chargedTaskOf(facts.parent)?.role;
   const named = (name: string | undefined, by: 'Pod' | 'namespace') =>
     name === undefined ? undefined : decideRole({ name, by }, payers);
+  const own = [named(settings.role, 'Pod'), decideQueueRole(pod, facts, payers)];
+  const inherited = named(facts.parent && chargedTaskOf(facts.parent)?.role, 'Pod');
+  // A parent may still run in a role that has closed. Its new Pods then take a given role.
   const verdicts = [
-    named(settings.role, 'Pod'),
-    decideQueueRole(pod, facts, payers),
-    named(inherited && isInherited(inherited, payers) ? inherited : undefined, 'Pod'),
+    ...own,
+    inherited?.ok ? inherited : undefined,
     named(facts.namespaceRole, 'namespace'),
   ].filter((verdict) => verdict !== undefined);
   const role = verdicts.find((verdict) => verdict.ok)?.value ?? defaultPayer(payers);
-  const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
+  const fault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
+  const terms = termsIn(pod, settings, facts, { role, fault });
+  const first = own[0] ?? own[1] ?? inherited;
+  const closed = first?.ok === false ? first.refusal.closed : undefined;
+  if (closed === undefined) return terms;
+  const kept = termsIn(pod, settings, facts, { role: closed });
+  const claim = { role: closed, tier: kept.tier, owner: ownerOf(pod, facts.reading) };
+  if (isCovered(pod, claim, facts.allowances))
+    return { ...kept, closed: { role: closed, isCovered: true } };
+  const allowance = allowanceOf(facts.allowances.recordOf(closed), claim.owner);
+  const uncovered = { closed: { role: closed, isCovered: false } };
+  if (!facts.isGated || fault === undefined || allowance === undefined)
+    return { ...terms, ...uncovered };
+  const message = `${fault.message}; the Pod does not fit in the unused part of its owner's allowance of ${describeAllowance(allowance)}`;
+  // The Pod stays in its PodSet, which keeps the room of a terminating predecessor for it.
+  return { ...kept, ...uncovered, fault: { ...fault, message } };
+}
+
+function termsIn(
+  pod: Pod,
+  settings: Settings,
+  facts: TermFacts,
+  { role, fault: roleFault }: Pick<Guest, 'role' | 'fault'>,
+): Decided {
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
-  const tier =
-    decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, roles.get(role), facts);
+  const object = facts.tenancy().roles.get(role);
+  const tier = decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, object, facts);
   const fault =
     unreadFault(pod, facts.reading) ??
     roleFault ??
-    decideGuestFault({ pod, settings, role: roles.get(role), tier });
+    decideGuestFault({ pod, settings, role: object, tier });
   if (fault !== undefined && !facts.isGated)
     return { role, tier: 'production', priority: 0, fault };
   return { role, tier, priority: settings.priority ?? 0, fault };
 }
-
-/** A parent may still run in `*` after that role has closed. Its new Pods then take a given role. */
-const isInherited = (role: RolePath, { roles, namespace, namespaceRole }: PayerFacts): boolean =>
-  roles.has(role) &&
-  !(role === DEFAULT_ROLE && closesDefaultRole(givenRoles(roles, namespace, namespaceRole)));
 
 /** Returns the name of the Pod's gang. A Pod joins the gang of a parent that expects children. */
 function gangOf(

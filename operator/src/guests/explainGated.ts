@@ -4,7 +4,8 @@ import type { JobFault } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { nearestNames } from '../../../common/model/nearestNames.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import { namespaceFault } from '../capacity/rolePermissions.ts';
+import { decideAccess } from '../../../common/schema/roleAccess.ts';
+import { gatherTenancy } from '../capacity/namespaceRoles.ts';
 import { MAX_SUMMARY, type PendingReport } from '../placement/decidePendingReport.ts';
 import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
@@ -88,13 +89,18 @@ const behind = ([first]: readonly GuestDemand[]): JobFault => ({
 
 /** Adds the likely corrections to the fault of an unknown role. */
 export function withNearestRoles(
-  { roles }: World,
+  world: World,
   namespace: string,
   fault: NonNullable<Guest['fault']>,
 ): JobFault {
   if (fault.unknownRole === undefined) return fault;
-  const usable = roles.list().filter((role) => namespaceFault(role, namespace) === undefined);
-  const paths = usable.map(({ spec }) => spec.path);
+  const tenancy = gatherTenancy(world);
+  // A Namespace may name any role that does not exclude it.
+  const usable = tenancy.named.get(namespace) === fault.unknownRole ? ['open', 'closed'] : ['open'];
+  const paths = world.roles
+    .list()
+    .map(({ spec }) => spec.path)
+    .filter((path) => usable.includes(decideAccess(tenancy, namespace, path)));
   const names = nearestNames(fault.unknownRole, paths);
   if (names.length === 0) return fault;
   const hint = names.some((name) => name.includes('/')) ? ' (in a label, write . for /)' : '';

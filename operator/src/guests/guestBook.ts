@@ -30,7 +30,12 @@ import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { startsAsStep } from '../../../common/schema/steps.ts';
 import { isNodeReady } from '../capacity/agents.ts';
-import { deletedRoleEvents, gatherRoles } from '../capacity/namespaceRoles.ts';
+import {
+  accessChanges,
+  deletedRoleEvents,
+  gatherRoles,
+  gatherTenancy,
+} from '../capacity/namespaceRoles.ts';
 import { budgetOfPod, protectingBudget } from '../placement/protectingBudget.ts';
 import type { Cache, CacheEvent } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
@@ -45,6 +50,8 @@ import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest, type GuestFacts } from './decideGuest.ts';
+import { followAllowances, gatherAllowanceFacts } from './gatherAllowances.ts';
+import { closedRoleKeysOf, IN_CLOSED_ROLE } from './rules/allowances.ts';
 import { isLive, type Members, membersAmong } from './rules/members.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
@@ -53,7 +60,15 @@ import { readingKeysOf } from './rules/readings.ts';
 
 type Sources = Pick<
   World,
-  'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods' | 'budgets' | 'gangsOf'
+  | 'namespaces'
+  | 'roles'
+  | 'quotas'
+  | 'nodes'
+  | 'pods'
+  | 'budgets'
+  | 'gangsOf'
+  | 'podSets'
+  | 'hasSynced'
 >;
 
 /** Returns the key of a guest's PodSet, or no key for any other Pod. */
@@ -71,6 +86,7 @@ export const GUEST_INDEXERS = {
   podSet: podSetKeysOf,
   guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
   reading: readingKeysOf,
+  [IN_CLOSED_ROLE]: closedRoleKeysOf,
   [POD_GROUP]: podGroupKeysOf,
   /** The live Pods that expect children, by namespace. */
   parents: (pod: Pod) =>
@@ -92,7 +108,9 @@ export const GUEST_INDEXERS = {
     const [role, parent] = [settingOf(pod, GUEST_SETTING.role) ?? shared, parentNameOf(pod)];
     return [
       `Namespace/${namespace}`,
-      ...[role ?? [], pod.guest?.role ?? []].flat().map((name) => `Role/${roleLabel(name)}`),
+      ...[role ?? [], pod.guest?.role ?? [], pod.guest?.closed?.role ?? []]
+        .flat()
+        .map((name) => `Role/${roleLabel(name)}`),
       ...(parent === undefined ? [] : [`Pod/${namespace}/${parent}`]),
     ];
   },
@@ -146,7 +164,8 @@ function withTerms(
   const reading = (former ?? pod).guest?.reading;
   const decided = decideGuest(pod, {
     ...namespaceSettingsOf(world, pod),
-    roles: () => gatherRoles(world),
+    tenancy: () => gatherTenancy(world),
+    allowances: gatherAllowanceFacts(world, pod, former ?? pod),
     parent: parentOf(world, pod, reading),
     ownsPods: ownsPods(world, pod),
     isNodeDown: node !== undefined && !isNodeReady(node),
@@ -191,8 +210,7 @@ function protectionOf(world: Sources, pod: Pod): string | undefined {
 function withPayer(world: Sources, pod: Pod): Pod {
   const { namespace = '' } = pod.metadata;
   const recorded = recordedRoleOf(pod);
-  const namespaceRole = namedRoleOf(world.namespaces.get({ name: namespace }));
-  const role = decidePayer(recorded, { roles: gatherRoles(world), namespace, namespaceRole });
+  const role = decidePayer(recorded, { tenancy: gatherTenancy(world), namespace });
   const payer = role === recorded ? undefined : role;
   return payer === pod.payer ? pod : { ...pod, payer };
 }
@@ -239,10 +257,16 @@ function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
 
 /** Revises the cached Pods when an object changes on which their terms depend. */
 export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): void {
-  const revise = (index: string, value: string): void => {
-    for (const pod of world.pods.byIndex(index, value))
-      pods.revise(keyOf(pod), (held) => withGuest(world, held, held));
-  };
+  const revisePod = (pod: Pod) => pods.revise(keyOf(pod), (held) => withGuest(world, held, held));
+  const revise = (index: string, value: string) =>
+    world.pods.byIndex(index, value).forEach(revisePod);
+  followAllowances(world, revisePod);
+  // A role that is given to one namespace closes to the others.
+  accessChanges(world).subscribe((concerns) => {
+    if (world.pods.size === 0) return;
+    for (const path of gatherRoles(world).keys())
+      if (concerns('', path)) revise('dependsOn', `Role/${roleLabel(path)}`);
+  });
   world.namespaces.subscribe((event) => {
     const before = event.kind === 'modified' ? event.previous : undefined;
     if (!equalJson(settingsOf(before), settingsOf(event.object)))
@@ -279,6 +303,6 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
     const name = parentNameOf(event.object);
     const parent = name && world.pods.get({ ...keyOf(event.object), name });
     if (parent && parent.guest && (parent.guest.ownsPods === true) !== ownsPods(world, parent))
-      pods.revise(keyOf(parent), (held) => withGuest(world, held, held));
+      revisePod(parent);
   });
 }

@@ -47,6 +47,7 @@ import {
 } from './podSetReports.ts';
 import { keyOfPodSet } from './podSetWorkloads.ts';
 import { isRefusal } from './refusals.ts';
+import { isAllowanceRecord } from './rules/allowances.ts';
 import { type GuestPod, isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
 import { needsPodGroup } from './rules/podGroups.ts';
@@ -107,7 +108,7 @@ export class PodSetController implements Controller {
         const key = keyOfPodSet(object);
         const isEcho =
           kind === 'modified' && equalJson(object.status ?? {}, this.#writing.get(key));
-        return isEcho || isRefusal(object) ? [] : [key];
+        return isEcho || isRefusal(object) || isAllowanceRecord(object) ? [] : [key];
       }),
       watch(world.nodes, (event) => this.#gangsMovedBy(event)),
       watch(world.pools, (event) =>

@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import { createAllowanceController } from '../guests/allowanceController.ts';
 import { DeadlineController } from '../guests/deadlines/deadlineController.ts';
 import { MissedAgents } from '../guests/missedAgents.ts';
 import { PodSetController } from '../guests/podSetController.ts';
@@ -85,6 +86,7 @@ export function guestControllers(
     deadlines,
     createRetryReader({ ...options, workloads: podSets }),
     new RunLimits(options),
+    createAllowanceController(options),
     createSchedulerVictimRecorder({ ...options, workloads }),
     new TakeBackController({
       ...options,

@@ -87,6 +87,7 @@ export class Watches {
   >();
   #reflectors: { readonly kind: string; readonly reflector: Reflector<KubeObject> }[] = [];
   readonly ownerReads: OwnerReads;
+  #hasEverSynced = false;
   readonly #pauses: PauseBook;
   readonly world: World;
   /** Changes a derived field of a cached Pod. */
@@ -103,6 +104,7 @@ export class Watches {
       ...nodesAndPods,
       failuresOf: failures.of,
       retriedOf: failures.retriedOf,
+      hasSynced: () => this.#hasEverSynced,
       canGrow: options.canGrow,
       gangsOf: options.gangsOf,
       topologyLevels: options.topologyLevels,
@@ -128,6 +130,7 @@ export class Watches {
     for (const { reflector } of this.#reflectors) reflector.start();
     const synced = await Promise.all(this.#reflectors.map((entry) => entry.reflector.whenSynced()));
     if (!synced.every(Boolean)) return false;
+    this.#hasEverSynced = true;
     this.#pauses.start(this.world.agents.list());
     return await this.ownerReads.start();
   }

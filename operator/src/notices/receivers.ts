@@ -4,8 +4,8 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { type KubeObject, WRITTEN_BY } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import { namespaceFault } from '../capacity/rolePermissions.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { decideAccess } from '../../../common/schema/roleAccess.ts';
+import { gatherTenancy } from '../capacity/namespaceRoles.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -53,12 +53,10 @@ export function receiversOf(world: World, subject: Subject, nowMs: number): read
 
 const withReceivers = filterOnce(({ spec }: RoleObject) => spec.notify !== undefined);
 
-function rolesOf({ roles, quotas }: World, subject: Subject): readonly RoleObject[] {
-  if (withReceivers(roles.list()).length === 0) return [];
-  const { roleOf } = roleTableOf(roles.list(), quotas.list());
-  const chain = pathAndAncestors(reportedRoleOf(subject)).flatMap(
-    (path) => roleOf.get(rolePath(path)) ?? [],
-  );
+function rolesOf(world: World, subject: Subject): readonly RoleObject[] {
+  if (withReceivers(world.roles.list()).length === 0) return [];
+  const [tenancy, role] = [gatherTenancy(world), reportedRoleOf(subject)];
   // A namespace that may not use the role must not be able to send text to its receivers.
-  return namespaceFault(chain[0], subject.metadata.namespace ?? '') === undefined ? chain : [];
+  if (decideAccess(tenancy, subject.metadata.namespace ?? '', role) !== 'open') return [];
+  return pathAndAncestors(role).flatMap((path) => tenancy.roles.get(rolePath(path)) ?? []);
 }

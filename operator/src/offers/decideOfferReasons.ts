@@ -36,7 +36,7 @@ export interface OfferReasonsInput {
 }
 
 const CLOSED =
-  'the role is not open to the namespace of the framework (spec.namespaces of the Role), or not to its tier (spec.tiers of the Role, and spec.tier of the Framework)';
+  'the role is not open to the namespace of the framework (have it listed in spec.namespaces of the Role, or use the role of the namespace), or not to its tier (spec.tiers of the Role, and spec.tier of the Framework)';
 const NO_OBSTACLE = 'nothing prevents offers: they come as soon as there is an agent';
 const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold offers for %';
 

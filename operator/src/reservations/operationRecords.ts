@@ -91,3 +91,7 @@ export const OPERATION = 'mezzo.dev/operation';
 /** True for a Reservation that a framework created from an offer. */
 export const isMadeByOperation = ({ metadata }: ReservationObject): boolean =>
   metadata.annotations?.[OPERATION] !== undefined;
+
+/** True for a Reservation that this framework created. The name of an operation starts with its id. */
+export const isMadeBy = ({ metadata }: ReservationObject, framework: string): boolean =>
+  metadata.annotations?.[OPERATION]?.startsWith(`${framework} `) === true;

@@ -29,6 +29,8 @@ import type { CacheReader } from './cache.ts';
  * Caches of everything that the operator watches. Reads never block; writes go to the API server.
  */
 export interface World {
+  /** False until each cache has had its first list. A conclusion from before then may be wrong. */
+  readonly hasSynced?: () => boolean;
   readonly nodes: CacheReader<Node>;
   /** Empty if the operator lacks permission to read namespaces. */
   readonly namespaces: CacheReader<KubeObject>;

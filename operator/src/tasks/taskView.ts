@@ -163,7 +163,7 @@ function readTask(pod: Pod): TaskView {
  * Returns a task's resources from its Pod's requests. A revocable task has no ordinary requests, so
  * its other resources come from an annotation.
  */
-function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
+export function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
   const requested = sharedAmounts(countedPart(pod, podRequests(pod)));
   const annotated = pod.metadata.annotations?.[ANNOTATION.resources];
   if (annotated === undefined) return requested;

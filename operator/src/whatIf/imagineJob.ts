@@ -11,6 +11,7 @@ import { decideJobFault } from '../jobs/shared/decideJobFault.ts';
 import { tasksOf } from '../jobs/shared/gatherJob.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import { groupOf } from '../jobs/shared/groupOf.ts';
+import { gatherRoleReport, keptRoleOf } from '../jobs/shared/jobRole.ts';
 import { withBudget } from '../placement/protectingBudget.ts';
 import type { World } from '../runtime/world.ts';
 import { hasClaims } from '../tasks/hasClaims.ts';
@@ -56,10 +57,11 @@ export async function imagineJob(
     asked === 0
       ? undefined
       : (refusalText(trial, imagined) ?? claims?.busy ?? whyNotTogether(claims, together));
+  const report = gatherRoleReport(world, kind, job);
+  const grows = report.excess === 'instances' && wanted > 0;
+  const policy = gatherJobPolicy(world, grows ? undefined : keptRoleOf(report));
   const why =
-    faultText(decideJobFault(job, group, gatherJobPolicy(world)), imagined, group.role) ??
-    claims?.fault ??
-    blocked;
+    faultText(decideJobFault(job, group, policy), imagined, group.role) ?? claims?.fault ?? blocked;
   const unjudged = omissionOf(imagined);
   const waitsForParents = tasks.length === 0 && (job.spec.after?.length ?? 0) > 0;
   const subject: Subject = {

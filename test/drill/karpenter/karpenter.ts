@@ -194,6 +194,8 @@ async function guarantee(scaled: ScaledCluster, before: number): Promise<readonl
 async function consolidation(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
   for (const line of [
     'create namespace guests',
+    'annotate namespace default mezzo.dev/role=*',
+    `patch mrole web --type=merge -p {"spec":{"namespaces":["default","guests"]}}`,
     'annotate namespace guests mezzo.dev/role=web',
     'label namespace guests mezzo.dev/admit=true',
     '-n guests create deployment cart --image=busybox --replicas=0',

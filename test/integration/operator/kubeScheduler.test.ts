@@ -44,7 +44,8 @@ let scheduler: ManagedProcess;
 beforeAll(async () => {
   all = await OperatorCluster.start({ chart: true });
   scheduler = await startScheduler(all.cluster);
-  for (const path of ['web', 'batch', 'shop']) await all.make(ROLES, path, { path });
+  for (const path of ['web', 'batch', 'shop'])
+    await all.make(ROLES, path, { path, namespaces: [NAMESPACE] });
   await all.make(QUOTAS, 'shop', { role: 'shop', limits: { cpus: '600m' } });
   await all.cluster.kubectl(['annotate', 'namespace', NAMESPACE, 'mezzo.dev/role=web']);
   await all.startOperator();

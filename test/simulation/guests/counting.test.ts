@@ -82,7 +82,7 @@ describe('who may name which role and tier', () => {
       name: 'an unknown role waits until the Role exists',
       plan: { role: 'ops' },
       event: /Warning RoleNotFound: .*ops/,
-      correct: (world) => world.role('ops'),
+      correct: (world) => world.role('ops', { namespaces: ['web'] }),
     },
     {
       name: "another namespace's role waits until the Role allows it",
@@ -142,7 +142,8 @@ describe('who may name which role and tier', () => {
   test('a label or an annotation names a sub-role, also behind a gate written by hand', async () => {
     const world = await GuestWorld.start({ nodes: [4], roles });
     const podSpec = { schedulingGates: [{ name: GATE }] };
-    await world.deploy('web/labelled', 1, { role: 'eng/ml' });
+    world.namespace('lab', 'eng/ml', 'admitted');
+    await world.deploy('lab/labelled', 1, { role: 'eng/ml' });
     await world.deploy('plain/annotated', 1, {
       podSpec,
       annotations: { 'mezzo.dev/role': 'eng/ml' },

@@ -411,16 +411,17 @@ describe('the role that pays for a Pod', () => {
 test('running tasks get a higher tier from their job only once their role allows it', async () => {
   const { world, close, make, tasks } = await start([2]);
   const urgent = specOf(1, { role: 'other', tier: 'production' });
+  const inOther = (name: string) => make(SERVICE_JOBS, name, urgent, { namespace: 'other' });
   world.role('team', { tiers: ['preemptible'] });
   await close();
   make(SERVICE_JOBS, 'web', specOf(2));
   await world.until(() => tasks('web').length === 2);
   world.editService('web', { tier: 'production' });
-  make(SERVICE_JOBS, 'first', urgent);
+  inOther('first');
   await world.until(() => tasks('first').length === 1, 60);
   world.role('team', { tiers: ['preemptible', 'production'] });
   await world.pass(1);
-  make(SERVICE_JOBS, 'second', urgent);
+  inOther('second');
   await world.pass(60);
   expect([tasks('web').length, tasks('second').length]).toEqual([1, 0]);
 });
@@ -460,7 +461,7 @@ describe('running tasks whose job is raised to production', () => {
   test('do not get that rank in an allowance', async () => {
     const { world, make, tasks } = await runBefore(await start([2]), 0);
     world.editService('web', { tier: 'production' });
-    make(SERVICE_JOBS, 'urgent', urgent);
+    make(SERVICE_JOBS, 'urgent', urgent, { namespace: 'other' });
     await world.until(() => tasks('urgent').length === 2, 60);
   });
 });

@@ -41,6 +41,11 @@ interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metric
   readonly limits?: { readonly [path: string]: number };
   /** The spec of each Role. Each gets an admitted namespace of its name: `eng-web` for eng/web. */
   readonly roles?: { readonly [path: string]: object };
+  /**
+   * True if a namespace closes its role to the others. By default each has the label of a Stage, which
+   * closes none, so that the jobs in `apps` and the frameworks can compete with its Pods in one role.
+   */
+  readonly closesRoles?: boolean;
 }
 
 /**
@@ -86,7 +91,14 @@ export class GuestWorld extends ExampleWorld {
 
   /** Starts one more operator. If it exits, another one starts. */
   startOperator(): void {
-    const { nodes: _nodes, roles: _roles, limits: _limits, config, ...ports } = this.#plan;
+    const {
+      nodes: _nodes,
+      roles: _roles,
+      limits: _limits,
+      closesRoles: _closes,
+      config,
+      ...ports
+    } = this.#plan;
     const identity = `operator-${this.#processes.length + 1}`;
     const clock = this.clock.forProcess();
     const operator = createTestOperator({
@@ -128,7 +140,10 @@ export class GuestWorld extends ExampleWorld {
   namespace(name: string, role: string | undefined, mode: 'counted' | 'admitted'): void {
     if (this.api.peek(NAMESPACES, { name }) === undefined)
       this.api.create(NAMESPACES, { metadata: { name } });
-    const labels = { 'mezzo.dev/admit': mode === 'admitted' ? 'true' : null };
+    const labels = {
+      'mezzo.dev/admit': mode === 'admitted' ? 'true' : null,
+      'mezzo.dev/stage': this.#plan.closesRoles ? null : name,
+    };
     const annotations = { 'mezzo.dev/role': role ?? null };
     this.api.patch(NAMESPACES, { name }, 'merge', { metadata: { labels, annotations } });
   }

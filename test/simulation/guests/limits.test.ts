@@ -93,6 +93,7 @@ describe('a Pod that avoids the gate', () => {
 
   test('is evicted if a new label moves it to a role that is at its limit', async () => {
     const world = await limited();
+    world.role('eng', { namespaces: ['eng', 'apps'] });
     await world.deploy('apps/full', 2);
     const x = await world.launch(Buildbot, 'apps/x', 1, { ...ON_NODE, role: 'eng' });
     for (const pod of x.pods)

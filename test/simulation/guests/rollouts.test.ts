@@ -119,6 +119,7 @@ describe('the rollout of a Deployment on a full cluster', () => {
   describe.each([{ cpus: 0.9 }, { memGi: 1 }, { role: 'batch' }])('to %j', (plan) => {
     test.each([3, 4])('keeps the room of %i replicas', async (count) => {
       const { world, web, rival } = await onFullNode(count);
+      world.role('batch', { namespaces: ['batch', 'web'] });
       expect(await rollOut(world, web, { tier: 'production', ...plan })).toBe(count - 1);
       expect(rival.gated).toHaveLength(2);
     });
@@ -241,6 +242,7 @@ describe("the rollout of a Deployment at its role's limit", () => {
 
   test('takes no quota into another role', async () => {
     const { world, web } = await atLimit(4);
+    world.role('batch', { namespaces: ['batch', 'web'] });
     world.quota('batch', { limits: { cpus: 2 } });
     await world.pass(2);
     web.rollOut(guestTemplate('web', { role: 'batch' }));

@@ -35,7 +35,9 @@ export function startLimitedJob(run: Run, { seconds, ...plan }: LimitedJob): voi
   const { api, facts, clock } = run.stage;
   const { name, role, instances: replicas } = plan;
   const annotations = { 'mezzo.dev/role': role, 'mezzo.dev/queues': `main=${role}` };
-  const namespace = { name: NAMESPACE, labels: { 'mezzo.dev/admit': 'true' }, annotations };
+  // The label of a Stage leaves the role open to the jobs of the other namespaces.
+  const marks = { 'mezzo.dev/admit': 'true', 'mezzo.dev/stage': NAMESPACE };
+  const namespace = { name: NAMESPACE, labels: marks, annotations };
   if (!api.peek(NAMESPACES, namespace)) api.create(NAMESPACES, { metadata: namespace });
   const labels = { [QUEUE_LABEL]: 'main', [KUEUE_LABEL.maxRunSeconds]: String(seconds) };
   const key = { name, namespace: NAMESPACE };

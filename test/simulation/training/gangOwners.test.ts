@@ -239,6 +239,7 @@ test('the replacement of a Pod that started outside a gang does not wait for one
 
 test("the owner's queue label chooses the role", async () => {
   const world = await start([4]);
+  world.role('web', { namespaces: ['web', 'batch'] });
   const annotations = { 'mezzo.dev/queues': 'fast=web' };
   world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { annotations } });
   const [manifest, labels] = [jobSet([]), { 'kueue.x-k8s.io/queue-name': 'fast' }];
@@ -254,6 +255,7 @@ test.each([
   "a TrainJob's Pods run in role %s if the error of its read is %s",
   async (role, fault) => {
     const world = await start([4]);
+    world.role('web', { namespaces: ['web', 'batch'] });
     const annotations = { 'mezzo.dev/queues': 'fast=web' };
     world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { annotations } });
     const ref = customKind('trainer.kubeflow.org', 'v1alpha1', 'TrainJob');

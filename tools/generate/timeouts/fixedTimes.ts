@@ -10,6 +10,7 @@ import * as agents from '../../../operator/src/capacity/agents.ts';
 import * as daemonBook from '../../../operator/src/capacity/daemonBook.ts';
 import * as pauseBook from '../../../operator/src/capacity/devices/pauseBook.ts';
 import * as failureBook from '../../../operator/src/capacity/failureBook.ts';
+import * as allowanceController from '../../../operator/src/guests/allowanceController.ts';
 import * as decideDeadline from '../../../operator/src/guests/deadlines/decideDeadline.ts';
 import * as decideGuestGang from '../../../operator/src/guests/decideGuestGang.ts';
 import * as decideUnbound from '../../../operator/src/guests/decideUnbound.ts';
@@ -172,6 +173,10 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [decideDeadline.NEAR_MS, "Mezzo extends a Job's deadline when the deadline is this near."],
       [
+        allowanceController.ALLOWANCES_KEPT_MS,
+        'The allowances of managed and counted Pods in a role end once their namespace has had no Pod that names the role for this long.',
+      ],
+      [
         podSetObjects.RECORDS_KEPT_MS,
         'How long Mezzo keeps a PodSet for its records of finished preemptions.',
       ],
@@ -331,7 +336,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         openRoles.OUTGROWN_MS,
-        "After a task did not fit in a framework's allowance, its offers are charged to the namespace's role for this long.",
+        "After a task did not fit in a framework's allowance, the framework gets no offers for that allowance for this long.",
       ],
       [frameworkDemand.REQUEST_MS, 'A `REQUEST` expires after this time.'],
       [

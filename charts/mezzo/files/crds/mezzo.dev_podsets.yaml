@@ -134,6 +134,58 @@ spec:
                   type: integer
                   minimum: 0
                   maximum: 2147483647
+                allowances:
+                  description: >-
+                    Capacity that the workloads of the namespace may keep in the role, which has closed to the
+                    namespace. A PodSet with this field has no Pods.
+                  type: array
+                  maxItems: 2000
+                  items:
+                    type: object
+                    required:
+                      - tasks
+                      - owner
+                    properties:
+                      tasks:
+                        description: >-
+                          Maximum number of tasks. It is 0 for a workload that did not run in the role before
+                          it closed.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      resources:
+                        description: Maximum resources of one task.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      tier:
+                        description: Highest tier that these tasks may have.
+                        type: string
+                        enum:
+                          - production
+                          - preemptible
+                          - revocable
+                      owner:
+                        description: Workload that has the allowance.
+                        type: object
+                        required:
+                          - kind
+                          - name
+                        properties:
+                          kind:
+                            description: Kind of the owner.
+                            type: string
+                            maxLength: 253
+                          name:
+                            description: Name of the owner.
+                            type: string
+                            maxLength: 253
+                        x-kubernetes-preserve-unknown-fields: true
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: atomic
               x-kubernetes-preserve-unknown-fields: true
             status:
               description: Observed state. Only the operator writes it.

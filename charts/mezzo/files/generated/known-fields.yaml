@@ -321,8 +321,11 @@ variables:
   - name: podsets
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['owner', 'role',
-      'tier', 'priority']), 'spec.' + k + '\n').join(), 'owner' in o.spec ? o.spec['owner'].map(k, !(k in
-      ['kind', 'name']), 'spec.owner.' + k + '\n').join() : ''].join() : '').split('\n'))
+      'tier', 'priority', 'allowances']), 'spec.' + k + '\n').join(), 'owner' in o.spec ?
+      o.spec['owner'].map(k, !(k in ['kind', 'name']), 'spec.owner.' + k + '\n').join() : '', 'allowances' in
+      o.spec ? o.spec['allowances'].map(e0, [e0.map(k, !(k in ['tasks', 'resources', 'tier', 'owner']),
+      'spec.allowances[].' + k + '\n').join(), 'owner' in e0 ? e0['owner'].map(k, !(k in ['kind', 'name']),
+      'spec.allowances[].owner.' + k + '\n').join() : ''].join()).join() : ''].join() : '').split('\n'))
   - name: stages
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? o.spec.map(k, !(k in ['base', 'owner',

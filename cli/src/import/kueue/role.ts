@@ -3,7 +3,7 @@ import { type Input, KUEUE_GROUP, ofKind, type Source } from './input.ts';
 import { hasRivals } from './quota.ts';
 import type { Member } from './tree.ts';
 
-/** A Role without a list is open to every namespace, so a role without users lists Mezzo's own. */
+/** A Role without a list may be open to namespaces without a role, so a role without users lists Mezzo's own. */
 const NO_TENANT = 'mezzo-system';
 const MAX_NAMESPACES = 256;
 
@@ -42,7 +42,7 @@ function namespaceListOf(source: Source, namespaces: readonly string[]): readonl
   }
   if (namespaces.length <= MAX_NAMESPACES) return namespaces;
   source.note(
-    `every namespace may use the Role, because it can list only ${MAX_NAMESPACES}; split the queue to restrict it`,
+    `the Role lists no namespaces, because it can list only ${MAX_NAMESPACES}, so only those that name it in mezzo.dev/role may use it; split the queue`,
   );
   return [];
 }

@@ -7,7 +7,7 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { whyTooManyResources } from '../../../../common/schema/podRequests.ts';
-import { closesDefaultRole } from '../../capacity/namespaceRoles.ts';
+import { decideAccess, roleOfNamespace } from '../../../../common/schema/roleAccess.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
@@ -16,23 +16,35 @@ import {
   describeObstacle,
   requestsLentCpu,
 } from '../../tasks/borrowerShape.ts';
-import type { PayerFacts } from './payer.ts';
+import { isClosed, type PayerFacts } from './payer.ts';
 import type { Settings } from './settings.ts';
 
 type Fault = NonNullable<Guest['fault']>;
 
+/** A refusal names the role as `closed` if an allowance may still cover the Pod there. */
+export type RoleVerdict = Result<RolePath, Fault & { readonly closed?: RolePath }>;
+
 /** Finds the role that a Pod or its namespace names, by its path or by its form in a label. */
 export function decideRole(
   named: { readonly name: string; readonly by: 'Pod' | 'namespace'; readonly key?: string },
-  { roles, namespace, namespaceRole }: PayerFacts,
-): Result<RolePath, Fault> {
+  payers: PayerFacts,
+): RoleVerdict {
+  const { tenancy, namespace } = payers;
+  const { roles } = tenancy;
   const name = rolePath(named.name);
   // A Pod cannot name the default role, or it could leave the limit of its namespace's role.
   if (named.by === 'namespace' && name === DEFAULT_ROLE) return ok(name);
   const path = findRole(roles, name);
-  const given = givenRoles(roles, namespace, namespaceRole);
-  if ((path ?? name) === DEFAULT_ROLE && closesDefaultRole(given)) {
-    const message = `role \`*\` may not be used from namespace ${namespace}, which has its own roles: ${shortList(given)}; name one of them in ${GUEST_SETTING.role}`;
+  if (
+    (path ?? name) === DEFAULT_ROLE &&
+    decideAccess(tenancy, namespace, DEFAULT_ROLE) === 'closed'
+  ) {
+    const own = tenancy.named.get(namespace);
+    const given = new Set([
+      roleOfNamespace(roles, namespace, own),
+      ...givenRoles(roles, namespace, own),
+    ]);
+    const message = `role \`*\` may not be used from namespace ${namespace}, which has its own roles: ${shortList([...given])}; name one of them in ${GUEST_SETTING.role}`;
     return refuse({ reason: 'NamespaceNotAllowed', message });
   }
   if (path === undefined) {
@@ -40,8 +52,9 @@ export function decideRole(
     const message = `role \`${quoted}\` in ${named.key ?? NAMESPACE_ROLE} of the ${named.by} does not exist; correct the name, or create the Role`;
     return refuse({ reason: 'RoleNotFound', message, unknownRole: quoted });
   }
-  const fault = namespaceFault(roles.get(path), namespace);
-  return fault === undefined ? ok(path) : refuse(fault);
+  const fault = namespaceFault(tenancy, namespace, path);
+  if (fault === undefined) return ok(path);
+  return refuse(isClosed(path, payers) ? { ...fault, closed: path } : fault);
 }
 
 interface CheckInput {

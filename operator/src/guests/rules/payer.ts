@@ -1,25 +1,29 @@
 import { type RolePath } from '../../../../common/model/ids.ts';
 import { givenRoles } from '../../../../common/schema/givenRoles.ts';
-import { namespaceFault } from '../../capacity/rolePermissions.ts';
-import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { decideAccess, type Tenancy } from '../../../../common/schema/roleAccess.ts';
+import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 
 /** The objects that decide which roles may pay for the Pods of a namespace. */
 export interface PayerFacts {
-  readonly roles: RoleTable['roleOf'];
+  readonly tenancy: Tenancy;
   readonly namespace: string;
-  /** The role that the Namespace names. */
-  readonly namespaceRole: string | undefined;
 }
 
 /** Returns the role that pays for a Pod which has no valid role of its own. */
-export const defaultPayer = ({ roles, namespace, namespaceRole }: PayerFacts): RolePath =>
-  givenRoles(roles, namespace, namespaceRole)[0] ?? DEFAULT_ROLE;
+export const defaultPayer = ({ tenancy: { roles, named }, namespace }: PayerFacts): RolePath =>
+  givenRoles(roles, namespace, named.get(namespace))[0] ?? DEFAULT_ROLE;
 
 /**
  * Returns the role that pays for a Pod on which `recorded` is written.
  * Guarantees: a role never pays for a namespace that it excludes, even if the record is forged.
  */
 export const decidePayer = (recorded: RolePath, facts: PayerFacts): RolePath =>
-  namespaceFault(facts.roles.get(recorded), facts.namespace) === undefined
-    ? recorded
-    : defaultPayer(facts);
+  decideAccess(facts.tenancy, facts.namespace, recorded) === 'excluded'
+    ? defaultPayer(facts)
+    : recorded;
+
+/** True if an allowance can cover the namespace's guests in the role. They get none in `*`. */
+export const isClosed = (role: RolePath, { tenancy, namespace }: PayerFacts): boolean =>
+  role !== DEFAULT_ROLE &&
+  tenancy.roles.has(role) &&
+  decideAccess(tenancy, namespace, role) === 'closed';

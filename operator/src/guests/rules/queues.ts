@@ -1,5 +1,4 @@
-import { GUEST_SETTING, type Guest, type OwnerReading } from '../../../../common/model/guest.ts';
-import type { RolePath } from '../../../../common/model/ids.ts';
+import { GUEST_SETTING, type OwnerReading } from '../../../../common/model/guest.ts';
 import { MAX_PRIORITY } from '../../../../common/model/job.ts';
 import {
   KUEUE_LABEL,
@@ -8,13 +7,13 @@ import {
   parseQueues,
   QUEUE_LABEL,
 } from '../../../../common/model/queues.ts';
-import { type Result, refuse } from '../../../../common/model/result.ts';
+import { refuse } from '../../../../common/model/result.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { shortList } from '../../capacity/rolePermissions.ts';
 import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
-import { decideRole } from './guestChecks.ts';
+import { decideRole, type RoleVerdict } from './guestChecks.ts';
 import type { PayerFacts } from './payer.ts';
 import type { Settings } from './settings.ts';
 
@@ -67,12 +66,12 @@ export function decideQueueRole(
   pod: Pod,
   facts: QueueFacts,
   payers: PayerFacts,
-): Result<RolePath, NonNullable<Guest['fault']>> | undefined {
+): RoleVerdict | undefined {
   if (facts.queues === undefined) return undefined;
   const reading = needsOwnerQueue(pod, facts) ? facts.reading : undefined;
   // A late member joins its gang in the role in which that started.
   const joined = reading?.started && decideRole({ name: reading.started.role, by: 'Pod' }, payers);
-  if (joined?.ok) return joined;
+  if (joined && (joined.ok || joined.refusal.closed)) return joined;
   const label = `the label ${QUEUE_LABEL} of ${reading ? `${reading.of.kind} ${reading.of.name}` : 'the Pod'}`;
   const queue = queueLabelOf(pod) ?? reading?.queue;
   if (queue === undefined) return undefined;

@@ -38,7 +38,7 @@ import { mayDropFields, withDropped } from '../shared/decideDropped.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
 import { gatherJobPolicy } from '../shared/gatherJobPolicy.ts';
 import { groupOf } from '../shared/groupOf.ts';
-import { gatherRoleReport, withAllowance } from '../shared/jobRole.ts';
+import { gatherRoleReport, keptRoleOf, withAllowance } from '../shared/jobRole.ts';
 import { watchJobKeys, watchRoles } from '../shared/jobWatches.ts';
 import type { PodTrials } from '../shared/podTrials.ts';
 import { recordDropped } from '../shared/recordDropped.ts';
@@ -123,7 +123,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
       const roleReport = gatherRoleReport(world, 'AdhocJob', runObject(cron, nowMs));
       if (schedule.ok) {
         const runs = gatherCronRuns(world, cron, nowMs);
-        const fault = templateFault(world, { cron, nowMs });
+        const fault = templateFault(world, { cron, roleReport, nowMs });
         const follower = planFollower(cron, runs, gatherNeighbours(world, { namespace, nowMs }));
         const facts = { ...runs, cron, memory, roleReport, fault, follower, nowMs };
         return await runCron(options, facts, schedule.value).catch((error: unknown) =>
@@ -178,7 +178,7 @@ async function reportRefusal(
 /** Returns the reason why no run of this template can start, such as an unknown role. */
 function templateFault(
   world: World,
-  { cron, nowMs }: Pick<CronFacts, 'cron' | 'nowMs'>,
+  { cron, roleReport = {}, nowMs }: Pick<CronFacts, 'cron' | 'roleReport' | 'nowMs'>,
 ): JobFault | undefined {
   const run = runObject(cron, nowMs);
   const { namespace = '' } = cron.metadata;
@@ -186,7 +186,8 @@ function templateFault(
     ({ job }) => world.cronJobs.get({ namespace, name: job })?.spec,
   );
   const group = withGangPools(world, groupOf('AdhocJob', run, { world }));
-  return decideJobFault(run, group, gatherJobPolicy(world)) ?? parameterFault(cron.spec, parents);
+  const policy = gatherJobPolicy(world, keptRoleOf(roleReport));
+  return decideJobFault(run, group, policy) ?? parameterFault(cron.spec, parents);
 }
 
 async function runCron(

@@ -12,7 +12,7 @@ import { isUpdating, type Prepared, tasksOf, withTemplate } from './gatherJob.ts
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isStarting } from './isStarting.ts';
-import { gatherRoleReport, withoutGrowth } from './jobRole.ts';
+import { gatherRoleReport, keptRoleOf, withoutGrowth } from './jobRole.ts';
 import { type PodTrials, refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import { tryTemplate } from './tryTemplate.ts';
@@ -120,8 +120,9 @@ async function checkUpdate(
   const updated = withTemplate(job, template.spec);
   const checks = await check(options, job, template);
   const group = groupOf(kind, updated, { world, hash: template.hash, trial: checks.trial });
-  const core = withoutGrowth(group, gatherRoleReport(world, kind, updated));
-  const fault = decideJobFault(updated, inOnePool(world, job, core), gatherJobPolicy(world));
+  const report = gatherRoleReport(world, kind, updated);
+  const core = inOnePool(world, job, withoutGrowth(group, report));
+  const fault = decideJobFault(updated, core, gatherJobPolicy(world, keptRoleOf(report)));
   if (fault !== undefined) return fault;
   const { trial } = checks;
   return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;

@@ -2,7 +2,6 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
-import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isStoppedByDeadline } from '../../tasks/containerFacts.ts';
@@ -162,16 +161,16 @@ function startableOf<Spec, Status>(
   return blocked === undefined ? { startable } : { startable: [], blocked };
 }
 
-/** The lowest instances fill the allowance. Once it is full, the others get the namespace's role. */
+/** The lowest instances fill the allowance. Once it is full, the others get the namespace's role, or wait. */
 function withinAllowance(
   demand: readonly DemandSlot[],
-  { allowedStarts: starts, growthFault }: JobFacts<unknown, unknown>,
+  { allowedStarts: starts, growthFault, roleReport }: JobFacts<unknown, unknown>,
 ): readonly DemandSlot[] {
   if (growthFault !== undefined) return [];
   if (starts === undefined) return demand;
   const surplus = new Set(
     demand
-      .filter(({ task }) => task.group.role === DEFAULT_ROLE)
+      .filter(({ task }) => task.group.role === roleReport?.closed)
       .toSorted((left, right) => left.task.instance - right.task.instance)
       .slice(starts),
   );

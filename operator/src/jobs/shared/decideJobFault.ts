@@ -1,11 +1,12 @@
 import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
-import { rolePath } from '../../../../common/model/ids.ts';
+import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
+import { decideAccess, type Tenancy } from '../../../../common/schema/roleAccess.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
@@ -17,6 +18,9 @@ import { templateFault } from './templateFault.ts';
 
 /** What roles allow their jobs. */
 export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom' | 'hasPool'> {
+  readonly tenancy: Tenancy;
+  /** The closed role in which an allowance covers the tasks that are judged. */
+  readonly keptRole?: RolePath | undefined;
   /** Returns the reservations by agent. It is called only for a job above a limit. */
   readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
 }
@@ -70,7 +74,7 @@ function restoredWithoutResult(
   };
 }
 
-function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable): JobFault | undefined {
+function roleNotFound(job: JobObject, group: TaskGroup, table: JobPolicy): JobFault | undefined {
   const { role } = group;
   if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
   if (job.spec.role === DEFAULT_ROLE)
@@ -92,8 +96,14 @@ function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable): JobFa
   };
 }
 
-function namespaceNotAllowed(job: JobObject, { role }: TaskGroup, { roleOf }: RoleTable) {
-  return namespaceFault(roleOf.get(role), job.metadata.namespace ?? '');
+function namespaceNotAllowed(
+  job: JobObject,
+  { role }: TaskGroup,
+  { tenancy, keptRole }: JobPolicy,
+) {
+  const { namespace = '' } = job.metadata;
+  const isKept = role === keptRole && decideAccess(tenancy, namespace, role) === 'closed';
+  return isKept ? undefined : namespaceFault(tenancy, namespace, role);
 }
 
 function tierNotAllowed(_job: JobObject, { role, tier }: TaskGroup, { roleOf }: RoleTable) {

@@ -10,9 +10,9 @@ import {
   allowanceFor,
   allowsTask,
   highestTierOf,
+  isIn,
   type TaskSize,
 } from '../../capacity/allowance.ts';
-import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { chargedTaskOf, recordedRoleOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
@@ -25,13 +25,13 @@ type Sized = Omit<Job, 'metadata'>;
 /** How an allowance applies to the next tasks of a job. */
 export interface AllowanceUse {
   readonly allowance: AllowedSize;
-  /** Why the next task may not start in `*`. */
+  /** Why the next task may not start in the closed role. */
   readonly excess?: 'size' | 'instances' | 'runs';
-  /** How many more tasks may start in `*`, if the job asks for more than that. */
+  /** How many more tasks may start there, if the job asks for more than that. */
   readonly starts?: number;
 }
 
-/** Assumes: the job names `*`, and its namespace has a role. Returns undefined for new work. */
+/** Assumes: the role in the job's spec is closed to its namespace. Returns undefined for new work. */
 export const gatherAllowance = (world: World, kind: JobKind, job: Job): AllowanceUse | undefined =>
   kind === 'ServiceJob' ? gatherForService(world, job) : gatherForRun(world, job);
 
@@ -41,18 +41,18 @@ function gatherForService(world: World, job: Job): AllowanceUse | undefined {
   if (allowance === undefined) return undefined;
   if (!allowsTask(allowance, sizeOf(job))) return { allowance, excess: 'size' };
   if (allowsInstances(allowance, job)) return { allowance };
-  const live = tasksInDefaultRole(world, job).filter(({ terminal }) => !terminal).length;
+  const live = tasksInNamedRole(world, job).filter(({ terminal }) => !terminal).length;
   const starts = allowance.tasks - live;
   // The members of a gang that start together need one role.
   const together = live === 0 ? (gangOf(job)?.minCount ?? 1) : 1;
   return starts < together ? { allowance, excess: 'instances' } : { allowance, starts };
 }
 
-/** Adopted tasks count only for a job that is older than the role of its namespace. */
+/** Adopted tasks count only for a job that was there before its role closed. */
 function grantToService(world: World, job: Job): AllowedSize | undefined {
   // The counts spare a job that runs in the role from a scan of its Pods.
   if (job.status?.role !== undefined && job.status.counts?.running) return undefined;
-  const launched = isOlderThanRole(job) ? tasksInDefaultRole(world, job) : launchedBy(world, job);
+  const launched = isOlderThanClosing(job) ? tasksInNamedRole(world, job) : launchedBy(world, job);
   return launched.length === 0 ? undefined : presentSizeOf(job, launched);
 }
 
@@ -60,7 +60,7 @@ function grantToService(world: World, job: Job): AllowedSize | undefined {
 function gatherForRun(world: World, run: Job): AllowanceUse | undefined {
   if (hasBegunInRole(run)) return undefined;
   const cron = cronJobOf(world, run);
-  const shared = cron && allowanceOfCron(cron);
+  const shared = cron && allowanceOfCron(cron, run.spec.role);
   const launched = launchedBy(world, run);
   if (launched.length > 0 || hasBegun(run)) {
     const tier = highestTierOf(launched) ?? shared?.tier ?? sizeOf(run).tier;
@@ -77,17 +77,18 @@ function gatherForRun(world: World, run: Job): AllowanceUse | undefined {
 }
 
 /** The allowance of a CronJob covers one run at a time. */
-function allowanceOfCron(cron: CronJobObject): AllowedSize | undefined {
+function allowanceOfCron(cron: CronJobObject, role: string): AllowedSize | undefined {
   const { spec } = cron.spec.jobTemplate;
-  if (spec.role !== DEFAULT_ROLE) return undefined;
-  return isOlderThanRole(cron) ? presentSizeOf({ spec }, []) : cron.status?.allowance;
+  if (spec.role !== role) return undefined;
+  if (isOlderThanClosing(cron)) return presentSizeOf({ spec }, []);
+  return isIn(cron.status?.allowance, role) ? cron.status?.allowance : undefined;
 }
 
 const storedAllowanceOf = ({ status }: Job | CronJobObject) =>
   status && 'allowance' in status ? status.allowance : undefined;
 
-/** True if the status is of the present spec, and was written before the namespace had a role. */
-const isOlderThanRole = (job: Job | CronJobObject): boolean =>
+/** True if the status is of the present spec, and was written before the role closed. */
+const isOlderThanClosing = (job: Job | CronJobObject): boolean =>
   job.status !== undefined &&
   job.status.observedGeneration === job.metadata.generation &&
   (job.status.role ?? storedAllowanceOf(job)) === undefined;
@@ -112,18 +113,17 @@ const allowsInstances = ({ perAgent, tasks }: AllowedSize, job: Job): boolean =>
 const allowsRun = (allowance: AllowedSize, run: Job): boolean =>
   allowsInstances(allowance, run) && allowsTask(allowance, sizeOf(run));
 
-const tasksInDefaultRole = ({ pods }: World, { metadata }: Job): readonly TaskView[] =>
+const tasksInNamedRole = ({ pods }: World, { metadata, spec }: Job): readonly TaskView[] =>
   pods
     .byIndex('jobUid', metadata.uid ?? '')
     .filter(
-      (pod) =>
-        pod.metadata.namespace === metadata.namespace && recordedRoleOf(pod) === DEFAULT_ROLE,
+      (pod) => pod.metadata.namespace === metadata.namespace && recordedRoleOf(pod) === spec.role,
     )
     .map(taskViewOf);
 
 function launchedBy(world: World, job: Job): readonly TaskView[] {
   const prefix = `${job.metadata.name}-${uidHashOf(job)}-`;
-  return tasksInDefaultRole(world, job).filter(({ pod }) => pod.metadata.name.startsWith(prefix));
+  return tasksInNamedRole(world, job).filter(({ pod }) => pod.metadata.name.startsWith(prefix));
 }
 
 const isRunOf = ({ metadata }: Job, cron: CronJobObject): boolean =>
@@ -148,7 +148,7 @@ function hasEarlierRun(
     .some(
       (other) =>
         isRunOf(other, cron) &&
-        other.spec.role === DEFAULT_ROLE &&
+        other.spec.role === run.spec.role &&
         other.status?.result === undefined &&
         !hasBegunInRole(other) &&
         allowsRun(shared, other) &&
@@ -156,18 +156,20 @@ function hasEarlierRun(
     );
 }
 
-const liveInDefaultRole = memoize((pods: readonly Pod[]) =>
-  pods
-    .flatMap((pod) => chargedTaskOf(pod) ?? [])
-    .filter(({ role, terminal }) => role === DEFAULT_ROLE && !terminal),
+const liveByRole = memoize((pods: readonly Pod[]) =>
+  Map.groupBy(
+    pods.flatMap((pod) => chargedTaskOf(pod) ?? []).filter(({ terminal }) => !terminal),
+    ({ role }): string => role,
+  ),
 );
 
 /**
- * True if a namespace has as many runs in `*` as it has CronJobs with an allowance. Runs are counted
+ * True if a namespace has as many runs in a role as it has CronJobs with an allowance there. Runs are counted
  * from Pods, because a user can detach a run from its CronJob, and a Pod from its run.
  */
 function areAllRunning(world: World, cron: CronJobObject): boolean {
   const { namespace } = cron.metadata;
+  const { role } = cron.spec.jobTemplate.spec;
   const since = cron.status?.allowance?.since;
   if (since === undefined) return false;
   const isNewRun = ({ jobKey, jobUid, pod }: TaskView): boolean => {
@@ -176,9 +178,14 @@ function areAllRunning(world: World, cron: CronJobObject): boolean {
     const { uid, creationTimestamp = '' } = world.adhocJobs.get(key)?.metadata ?? {};
     return uid !== jobUid || parseTime(creationTimestamp) >= parseTime(since);
   };
-  const runs = liveInDefaultRole(world.pods.list()).filter(isNewRun);
+  const runs = (liveByRole(world.pods.list()).get(role) ?? []).filter(isNewRun);
   const crons = world.cronJobs
     .list()
-    .filter(({ metadata, status }) => metadata.namespace === namespace && status?.allowance?.tasks);
+    .filter(
+      ({ metadata, status }) =>
+        metadata.namespace === namespace &&
+        isIn(status?.allowance, role) &&
+        status?.allowance?.tasks,
+    );
   return new Set(runs.map(({ jobUid }) => jobUid)).size >= crons.length;
 }

@@ -8,6 +8,7 @@ import {
   type RoleObject,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { tenancyOf } from '../../../../common/schema/roleAccess.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
@@ -57,6 +58,7 @@ const faultOf = (
 ) =>
   decideJobFault(object, groupOf('ServiceJob', object, bare), {
     ...roleTableOf(roles, quotas),
+    tenancy: tenancyOf(roleTableOf(roles, quotas).roleOf, []),
     gangRoom: () => 0,
     hasPool: () => true,
     reserved: () => new Map(reserved.map((onAgent, at) => [`node-${at}`, onAgent])),

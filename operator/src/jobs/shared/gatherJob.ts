@@ -27,7 +27,7 @@ import { besideMembers } from '../gang/gangDomain.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
-import { gatherRoleReport, withoutGrowth } from './jobRole.ts';
+import { gatherRoleReport, keptRoleOf, withoutGrowth } from './jobRole.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import { refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
@@ -206,11 +206,14 @@ function gatherRoleFacts(
   const starts =
     roleReport.starts ??
     (former && gatherRoleReport(world, kind, withTemplate(object, former.spec)).starts);
-  const faultOf = (judged: TaskGroup) => decideJobFault(object, judged, gatherJobPolicy(world));
-  const core = withoutGrowth(group, roleReport);
-  const growthFault = core === group ? undefined : faultOf(group)?.message;
+  const policy = gatherJobPolicy(world, keptRoleOf(roleReport));
+  const fault = decideJobFault(object, withoutGrowth(group, roleReport), policy);
+  const isFull = roleReport.excess === 'instances';
+  const growthFault = isFull
+    ? decideJobFault(object, group, gatherJobPolicy(world))?.message
+    : undefined;
   const allowedStarts = starts && Math.max(0, starts - uncached);
-  return { fault: faultOf(core), facts: { roleReport, allowedStarts, growthFault } };
+  return { fault, facts: { roleReport, allowedStarts, growthFault } };
 }
 
 const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | undefined =>

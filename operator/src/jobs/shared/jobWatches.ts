@@ -5,7 +5,7 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, JobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
-import { deletedRoleEvents, isNamedRoleChange } from '../../capacity/namespaceRoles.ts';
+import { accessChanges, deletedRoleEvents } from '../../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
@@ -36,8 +36,8 @@ export const watchRecordsAndLimits = (world: World, jobs: CacheReader<JobObject>
 /**
  * When a role or a quota changes, enqueues the jobs of the same top-level role, and all jobs that may
  * be waiting for something. When a reservation changes, enqueues the jobs that have a limit and the
- * same top-level role: a refinement also takes from its parent. When a namespace gains or loses a
- * role, enqueues the jobs in `*`. When a Pool changes, enqueues gangs and the jobs that list pools.
+ * same top-level role: a refinement also takes from its parent. When a role opens or closes to a
+ * namespace, enqueues the jobs that may name it. When a Pool changes, enqueues gangs and the jobs that list pools.
  */
 export function watchRoles<Job extends JobObject | CronJobObject>(
   { roles, quotas, reservations, namespaces, pools }: World,
@@ -72,7 +72,13 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
     ),
     watch(changesOf(roles), (event) => (mayGiveRoles(event) ? inDefaultRole() : [])),
     watch(deletedRoleEvents({ roles, quotas }), inDefaultRole),
-    watch(changesOf(namespaces), (event) => (isNamedRoleChange(event) ? inDefaultRole() : [])),
+    watch(accessChanges({ roles, quotas, namespaces }), (concerns) =>
+      jobs
+        .list()
+        .flatMap((job) =>
+          concerns(job.metadata.namespace ?? '', namedRoleOf(job)) ? cacheKey(job.metadata) : [],
+        ),
+    ),
     watch(changesOf(quotas), (event) =>
       isQuotaChange(event) ? jobsNear(event.object.spec.role) : [],
     ),

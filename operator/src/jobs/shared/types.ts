@@ -68,9 +68,9 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly defersRestarts?: boolean;
   readonly gang?: GangPlan;
   readonly roleReport?: RoleReport;
-  /** How many more tasks may start in `*`, if the job asks for more than its allowance. */
+  /** How many more tasks may start in a closed role, if the job asks for more than its allowance. */
   readonly allowedStarts?: number | undefined;
-  /** Why the namespace's role refuses the instances beyond a full allowance. */
+  /** Why the instances beyond a full allowance are refused. */
   readonly growthFault?: string | undefined;
   /** An error in the job's spec, or the `fault` of its gang. No new tasks start while it is set. */
   readonly fault: JobFault | undefined;

@@ -84,7 +84,7 @@ export function wireTasks(
     scheduling,
     operations,
     isTaken: (id, task) => tasks.statusOf(id, task) !== undefined,
-    countInDefaultRole: (id): number => tasks.countInDefaultRole(id),
+    countIn: (id, role): number => tasks.countIn(id, role),
     onLaunchFailed,
     onRefused: (id, agent, refused) => {
       executors.launches.onRefused(id, taskId(refused.task));

@@ -43,6 +43,7 @@ export function roleStatus(
       : shadowedBy('Role', 'spec.path', role.spec.path, winner);
   const base = {
     observedGeneration: generation,
+    guarded: true,
     ...(role.status?.receivers && { receivers: role.status.receivers }),
     conditions: withMainCondition(role.status?.conditions, condition, {
       kind: 'Role',

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Service } from '../../../../common/schema/kubeObjects.ts';
 import type { StageObject } from '../../../../common/schema/mezzoKinds.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { gatherTenancy } from '../../capacity/namespaceRoles.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { isKeptByStage, isOwnedBy, type StageFacts } from './rules/facts.ts';
@@ -33,7 +33,7 @@ export function gatherStage(world: World, stage: StageObject, nowMs: number): St
     ...lineage,
     stage,
     namespace: world.namespaces.get({ name: stage.metadata.name }),
-    roles: roleTableOf(world.roles.list(), world.quotas.list()).roleOf,
+    tenancy: gatherTenancy(world),
     baseServices: inNamespace(world.services, base && readableNamespace(world, base)),
     services: inNamespace(world.services, own),
     serviceJobs: inNamespace(world.serviceJobs, own),

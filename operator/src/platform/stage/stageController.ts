@@ -2,6 +2,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { STAGES, type StageObject } from '../../../../common/schema/mezzoKinds.ts';
+import { accessChanges } from '../../capacity/namespaceRoles.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import {
   type Controller,
@@ -118,6 +119,11 @@ function watchStages(world: World): readonly Watch[] {
     }),
     watch(world.namespaces, ({ object }) => existing(nameOf(object))),
     watch(world.roles, (event) => (isSpecChange(event) ? stages.list().map(nameOf) : [])),
+    watch(accessChanges(world), (concerns) =>
+      stages
+        .list()
+        .flatMap((stage) => (concerns(nameOf(stage), stage.spec.role ?? '*') ? nameOf(stage) : [])),
+    ),
     watch(world.services, (event) => withDependants(stageOf(event), 1)),
     watch(world.serviceJobs, (event) =>
       stageOf(event).filter(() =>

@@ -1,7 +1,7 @@
 import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import { PARAMETERS_NAME } from '../../../../common/model/stages/names.ts';
+import { PARAMETERS_NAME, STAGE_LABEL } from '../../../../common/model/stages/names.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import {
   CONFIG_MAPS,
@@ -33,7 +33,7 @@ export class StageWrites {
     const { name, ownerReferences } = this.#metadata(this.#stage.metadata.name);
     const { role = '', owner = '' } = this.#stage.spec;
     // The chart's policy lets the operator bind only this owner, and only with this label.
-    const labels = { ...namespaceLabels, 'mezzo.dev/stage': name };
+    const labels = { ...namespaceLabels, [STAGE_LABEL]: name };
     const annotations = { [NAMESPACE_ROLE]: role, 'mezzo.dev/stage-owner': owner };
     const metadata = { name, labels, annotations, ownerReferences };
     await this.#kube.create(NAMESPACES, { apiVersion: 'v1', kind: 'Namespace', metadata });

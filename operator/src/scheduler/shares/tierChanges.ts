@@ -1,12 +1,13 @@
 import type { Tier } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { add, NO_RESOURCES, resourcesOf } from '../../../../common/model/resources.ts';
+import { decideAccess } from '../../../../common/schema/roleAccess.ts';
 import type { Charge } from '../../allocator/types.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { findOverrun, type LimitUse, totalChargeOf } from '../../capacity/limits.ts';
-import { gatherNamespaceRole } from '../../capacity/namespaceRoles.ts';
+import { gatherTenancy } from '../../capacity/namespaceRoles.ts';
 import { allowsTier } from '../../capacity/rolePermissions.ts';
-import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -74,11 +75,8 @@ class TierChanges {
     if (!allowsTier(roleOf.get(role), tier)) return false;
     if (tier !== 'production') return true;
     // An allowance covers no higher tier.
-    if (
-      role === DEFAULT_ROLE &&
-      gatherNamespaceRole(this.#world, pod.metadata.namespace ?? '') !== role
-    )
-      return false;
+    const { namespace = '' } = pod.metadata;
+    if (decideAccess(gatherTenancy(this.#world), namespace, role) === 'closed') return false;
     const resources = resourcesOf(tasks);
     // Reserved resources count only in the limits of tiers, and no other use changes.
     const charge = { role, tier, resources, reserved: resources };

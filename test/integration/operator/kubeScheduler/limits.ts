@@ -33,7 +33,7 @@ export function limitTests(cluster: () => OperatorCluster): void {
     all = cluster();
     nodeName = (await all.kube.list(NODES, {})).items[0]?.metadata.name ?? '';
     for (const path of ['capped', 'capped/app'])
-      await all.make(ROLES, path.replace('/', '.'), { path });
+      await all.make(ROLES, path.replace('/', '.'), { path, namespaces: [NAMESPACE] });
     await all.make(QUOTAS, 'capped', { role: 'capped', limits: { cpus: '500m' } });
     const subjects = [`--user=${TENANT.user}`, '--group=system:nodes'];
     await new GuestStage(all).kubectl(

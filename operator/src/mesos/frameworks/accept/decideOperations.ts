@@ -62,6 +62,10 @@ function stepsOf(
       "offers for role '*' can only launch tasks; subscribe to a role to change its reservations or volumes";
     return [{ kind: 'refusedOperation', id, message }];
   }
+  if (context.isClosed && ['RESERVE', 'CREATE', 'GROW_VOLUME'].includes(operation.type ?? '')) {
+    const message = `role '${context.offer?.role}' is closed to the framework's namespace, so its reservations and volumes there cannot grow; have the namespace listed in spec.namespaces of the Role`;
+    return [{ kind: 'refusedOperation', id, message }];
+  }
   switch (operation.type) {
     case 'LAUNCH':
       return (operation.launch?.task_infos ?? []).map((info) => taskStep(info, context, named));

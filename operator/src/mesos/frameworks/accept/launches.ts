@@ -68,7 +68,7 @@ export interface LaunchingFramework {
   readonly privileges?: Privileges;
   readonly inheritedRole?: RolePath | undefined;
   /** Limits the launches in `*`, if the framework's namespace has a role. */
-  readonly allowance?: Allowance | undefined;
+  readonly allowances?: ReadonlyMap<RolePath, Allowance>;
 }
 
 export interface LaunchesOptions {
@@ -83,7 +83,7 @@ export interface LaunchesOptions {
   readonly starting: StartingTasks;
   /** Whether the framework has a task with this id on any agent. */
   readonly isTaken: (framework: FrameworkId, task: TaskId) => boolean;
-  readonly countInDefaultRole: (framework: FrameworkId) => number;
+  readonly countIn: (framework: FrameworkId, role: RolePath) => number;
   readonly onLaunchFailed: (framework: FrameworkId) => void;
   readonly onRefused: (
     framework: FrameworkId,
@@ -138,7 +138,7 @@ export class Launches {
   accept(
     framework: LaunchingFramework,
     body: CallOf<'ACCEPT'>['body'],
-  ): { readonly exceedsAllowance: boolean } {
+  ): { readonly outgrownRole?: RolePath | undefined } {
     const { scheduling } = this.#options;
     const { id } = framework.place;
     const ids = body.offer_ids.map((wireId) => offerId(wireId.value));
@@ -153,6 +153,7 @@ export class Launches {
       seesShared: framework.seesShared,
       offer: offer && seen(offer),
       isInherited: offer !== undefined && offer.role === framework.inheritedRole,
+      isClosed: offer !== undefined && framework.allowances?.get(offer.role)?.role !== undefined,
     });
     const ports = this.#options.ports.open(ids);
     const offers = ids.flatMap((acceptedId) => scheduling.offered(id, acceptedId) ?? []);
@@ -161,16 +162,16 @@ export class Launches {
     const reports: (() => void)[] = [];
     const performed: PreparedOperation[] = [];
     let performedTasks = 0;
-    let exceedsAllowance = false;
+    let outgrownRole: RolePath | undefined;
     for (const [index, step] of steps.entries()) {
       // The name is unique because an offer can only be accepted once.
       const name = `${ids[0] ?? ''}#${index}`;
       const made = accepted && this.#performed(framework, step, accepted, name);
       const excess =
-        made?.ok && offer?.role === DEFAULT_ROLE
-          ? this.#refuseExcess(framework, made.value, performedTasks)
+        made?.ok && offer
+          ? this.#refuseExcess(framework, offer.role, made.value, performedTasks)
           : undefined;
-      exceedsAllowance ||= excess !== undefined;
+      if (excess !== undefined) outgrownRole = offer?.role;
       const prepared = excess ?? made;
       if (prepared?.ok === true) {
         performed.push(prepared.value);
@@ -181,7 +182,7 @@ export class Launches {
     const outcome = scheduling.perform(id, ids, operations, refuseMsOf(body.filters));
     if (outcome.kind === 'invalidOffers') {
       this.#refuseAll(id, body.operations, outcome.message);
-      return { exceedsAllowance: false };
+      return {};
     }
     ports.keep(outcome.agent);
     for (const report of reports) report();
@@ -189,18 +190,20 @@ export class Launches {
       const entry = performed[index];
       if (entry !== undefined) this.#onVerdict(id, outcome, entry, verdict);
     }
-    return { exceedsAllowance };
+    return { outgrownRole };
   }
 
-  /** Refuses a launch in `*` that does not fit in the unused part of the allowance. */
+  /** Refuses a launch in a closed role that does not fit in the unused part of the allowance. */
   #refuseExcess(
-    { place, allowance, tier = 'production' }: LaunchingFramework,
+    { place, allowances, tier = 'production' }: LaunchingFramework,
+    role: RolePath,
     prepared: PreparedOperation,
     earlierTasks: number,
   ): Result<PreparedOperation, Refusals> | undefined {
     const { operation, tasks } = prepared;
+    const allowance = allowances?.get(role);
     if (allowance === undefined || operation.kind !== 'launch') return undefined;
-    const count = this.#options.countInDefaultRole(place.id) + earlierTasks + tasks.length;
+    const count = this.#options.countIn(place.id, role) + earlierTasks + tasks.length;
     const fault = launchFault(allowance, { ...operation.launch, tier }, count);
     return fault === undefined
       ? undefined
@@ -386,22 +389,17 @@ export class Launches {
   }
 
   #podContext(
-    {
-      place,
-      podTemplate,
-      templates,
-      tier,
-      privileges,
-      inheritedRole,
-      allowance,
-    }: LaunchingFramework,
+    framework: LaunchingFramework,
     { offer, ports, volumes }: AcceptedOffers,
   ): PodContext {
+    const { place, podTemplate, templates, tier, privileges, inheritedRole, allowances } =
+      framework;
     const { defaultImage, runAsUser, fetcher } = this.#options;
     return {
       place,
       role: offer.role,
-      isInherited: allowance !== undefined && offer.role === (inheritedRole ?? DEFAULT_ROLE),
+      isInherited:
+        allowances?.has(DEFAULT_ROLE) === true && offer.role === (inheritedRole ?? DEFAULT_ROLE),
       podTemplate,
       templates,
       tier,

@@ -103,10 +103,11 @@ export class OfferCalls {
     const { frameworkOf, launches, onCounted, openRoles } = this.#options;
     const registration = frameworkOf(id);
     if (registration === undefined) return;
-    const { place, profile, podTemplate, templates, tier, inheritedRole, allowance } = registration;
+    const { place, profile, podTemplate, templates, tier, inheritedRole, allowances } =
+      registration;
     const { principal, roles } = profile;
     const seesShared = profile.capabilities.has('SHARED_RESOURCES');
-    const { exceedsAllowance } = launches.accept(
+    const { outgrownRole } = launches.accept(
       {
         place,
         principal,
@@ -117,11 +118,11 @@ export class OfferCalls {
         tier,
         privileges,
         inheritedRole,
-        allowance,
+        allowances,
       },
       body,
     );
-    if (exceedsAllowance) openRoles.outgrow(registration);
+    if (outgrownRole) openRoles.outgrow(registration, outgrownRole);
     else openRoles.recount(registration);
     onCounted(id);
   }

@@ -22,6 +22,8 @@ export interface AcceptContext {
   readonly offer: { readonly agent: string; readonly role: string } | undefined;
   /** True if the offers are for `*`, and the role of the namespace pays for them. */
   readonly isInherited?: boolean;
+  /** True if the offers are for an allowance in a role that has closed to the framework's namespace. */
+  readonly isClosed?: boolean;
 }
 
 /**

@@ -1,5 +1,4 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
-import { allowsNamespace } from '../../../../../common/model/stages/names.ts';
 import {
   capabilitiesOf,
   DEFAULT_ROLE,
@@ -9,14 +8,9 @@ import {
   rolesOf,
 } from '../../../../../common/schema/mesos/framework.ts';
 import type { OfferConstraints } from '../../../../../common/schema/mesos/offerConstraints.ts';
+import { decideAccess, type Tenancy } from '../../../../../common/schema/roleAccess.ts';
 import type { FrameworkProfile } from '../types.ts';
 import { type OfferRules, offerRulesOf } from './offerRules.ts';
-
-/** The part of a Role object that matters to a subscription. */
-export interface RoleRule {
-  /** Namespaces whose frameworks may use the role. An empty list allows all namespaces. */
-  readonly namespaces: readonly string[];
-}
 
 export interface SubscriptionInput {
   readonly info: FrameworkInfo;
@@ -26,7 +20,9 @@ export interface SubscriptionInput {
   /** Namespace for the framework's Pods. */
   readonly namespace: string;
   readonly namespaceForbidden: boolean;
-  readonly roles: ReadonlyMap<RolePath, RoleRule>;
+  readonly tenancy: Tenancy;
+  /** The roles that the framework already has. It keeps those that have closed to its namespace. */
+  readonly keptRoles: readonly RolePath[];
   /** The known framework that has the id given in the call, if any. */
   readonly known: { readonly principal: string; readonly completed: boolean } | undefined;
 }
@@ -102,23 +98,20 @@ function refusalOf(input: SubscriptionInput): string | undefined {
   return refusals.find((refusal) => refusal !== undefined);
 }
 
-/** The namespace of a framework, and the Role objects. */
-type RoleAccess = Pick<SubscriptionInput, 'namespace' | 'roles'>;
+type RoleFacts = Pick<SubscriptionInput, 'namespace' | 'tenancy' | 'keptRoles'>;
 
-/** Returns the roles in `own` that the framework is no longer allowed to subscribe to. */
-export const closedRoles = (own: readonly RolePath[], access: RoleAccess): readonly RolePath[] =>
-  own.filter((role) => roleRefusal(role, access) !== undefined);
-
-function roleRefusal(role: RolePath, input: RoleAccess): string | undefined {
-  const rule = input.roles.get(role);
-  if (rule === undefined) {
-    return role === DEFAULT_ROLE
-      ? undefined
-      : `Role '${role}' does not exist: create a Role object with spec.path '${role}'`;
-  }
-  if (!allowsNamespace(rule.namespaces, input.namespace))
-    return `Role '${role}' is not open to namespace '${input.namespace}': ask the platform team to add it to spec.namespaces of the Role`;
-  return undefined;
+/** Returns why a framework may not have the role. A closed `*` stands for the role of the namespace. */
+export function roleRefusal(
+  role: RolePath,
+  { namespace, tenancy, keptRoles }: RoleFacts,
+): string | undefined {
+  if (role !== DEFAULT_ROLE && !tenancy.roles.has(role))
+    return `Role '${role}' does not exist: create a Role object with spec.path '${role}'`;
+  const access = decideAccess(tenancy, namespace, role);
+  if (access === 'open') return undefined;
+  if (access === 'closed' && (role === DEFAULT_ROLE || keptRoles.includes(role))) return undefined;
+  const own = access === 'closed' ? `subscribe to '*' to use the role of the namespace, or ` : '';
+  return `Role '${role}' is not open to namespace '${namespace}': ${own}ask the platform team to add it to spec.namespaces of the Role`;
 }
 
 /**

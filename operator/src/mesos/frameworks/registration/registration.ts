@@ -47,8 +47,8 @@ export interface Registration {
   podTemplate: FrameworkObject['spec']['podTemplate'];
   templates: FrameworkObject['spec']['templates'];
   tier: FrameworkTier | undefined;
-  /** Set if the framework has or had the role `*`, and its namespace has a role. */
-  allowance: Allowance | undefined;
+  /** What the framework keeps in those of its roles that have closed to its namespace. */
+  allowances: ReadonlyMap<RolePath, Allowance>;
   /** The role that pays for the present offers in `*`, if that is another role. */
   inheritedRole: RolePath | undefined;
   /** The suppressed roles as the framework names them, which outlast a change of `inheritedRole`. */
@@ -76,7 +76,11 @@ export function newRegistration(
     templates: object.spec.templates,
     tier: object.spec.tier,
     inheritedRole: object.status?.role === undefined ? undefined : rolePath(object.status.role),
-    allowance: object.status?.allowance,
+    allowances: new Map(
+      [object.status?.allowance ?? [], object.status?.allowances ?? []]
+        .flat()
+        .map((each) => [rolePath(each.role ?? '*'), each]),
+    ),
     suppressedRoles: [],
     presence,
     subscribedAtMs: Number.isNaN(subscribedAtMs) ? undefined : subscribedAtMs,
@@ -139,8 +143,10 @@ export function statusOf(
   registration: Registration,
   { tasks, outstanding, allocated, failures }: FrameworkFigures,
 ): StatusFields {
-  const { presence, place, offers, subscribedAtMs, profile, inheritedRole, allowance } =
+  const { presence, place, offers, subscribedAtMs, profile, inheritedRole, allowances } =
     registration;
+  const allowance = allowances.get(rolePath('*'));
+  const others = [...allowances.values()].filter((each) => each !== allowance);
   return {
     id: place.id,
     connected: presence.kind === 'connected',
@@ -152,6 +158,7 @@ export function statusOf(
     tasks: { ...tasks },
     allocated: formatResources(allocated),
     ...(allowance && { allowance }),
+    ...(others.length > 0 && { allowances: others }),
     ...(inheritedRole && { role: inheritedRole }),
     ...(failures.length === 0 ? {} : { failedOperations: failedIn(failures) }),
   };

@@ -60,7 +60,7 @@ export interface SubscriptionsOptions
     'authorizer' | 'clock' | 'config' | 'ids' | 'log' | 'scheduling'
   > {
   readonly registry: Pick<Registry, 'find' | 'live'>;
-  readonly openRoles: Pick<OpenRoles, 'rules' | 'inherit' | 'apply'>;
+  readonly openRoles: Pick<OpenRoles, 'tenancy' | 'inherit' | 'apply'>;
   readonly places: Pick<Places, 'placeFor' | 'resumedBy'>;
   readonly saves: Pick<FrameworkSaves, 'now'>;
   /** Sends all unacknowledged updates. */
@@ -101,7 +101,8 @@ export class Subscriptions {
       principal: principal.name,
       namespace,
       namespaceForbidden: this.#isForbidden(namespace),
-      roles: this.#options.openRoles.rules(),
+      tenancy: this.#options.openRoles.tenancy(),
+      keptRoles: known?.profile.roles ?? [],
       known: known && {
         principal: known.profile.principal,
         completed: registry.live(known.place.id) === undefined,
@@ -142,7 +143,8 @@ export class Subscriptions {
         principal: principal.name,
         namespace,
         namespaceForbidden: this.#isForbidden(namespace),
-        roles: this.#options.openRoles.rules(),
+        tenancy: this.#options.openRoles.tenancy(),
+        keptRoles: registration.profile.roles,
       },
       registration.profile,
     );

@@ -1,7 +1,6 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
-import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Reachability } from './reachability.ts';
 import type { PodFollower, TaskFollower, TaskStatus } from './taskFollower.ts';
@@ -39,10 +38,10 @@ export class Tasks {
     return this.#all.flatMap((follower) => follower.statusesOf(framework));
   }
 
-  /** Counts the tasks in `*` that have not ended, including those that are being launched. */
-  countInDefaultRole(framework: FrameworkId): number {
+  /** Counts the tasks in a role that have not ended, including those that are being launched. */
+  countIn(framework: FrameworkId, path: string): number {
     return this.statusesOf(framework).filter(
-      ({ role, state }) => role === DEFAULT_ROLE && !TERMINAL_STATES.has(state),
+      ({ role, state }) => role === path && !TERMINAL_STATES.has(state),
     ).length;
   }
 

@@ -4,19 +4,18 @@ import {
   type AdhocJobObject,
   API_VERSION,
   type CronJobObject,
-  type RoleObject,
   type ServiceJobObject,
   STAGES,
   type StageObject,
 } from '../../../../../common/schema/mezzoKinds.ts';
+import type { Tenancy } from '../../../../../common/schema/roleAccess.ts';
 import type { Lineage } from './lineage.ts';
 
 /** Everything that the decisions about one stage depend on. */
 export interface StageFacts extends Lineage {
   readonly stage: StageObject;
   readonly namespace: KubeObject | undefined;
-  /** Roles by path. */
-  readonly roles: ReadonlyMap<string, RoleObject>;
+  readonly tenancy: Tenancy;
   /** The Services in the namespace of the direct base, with its aliases. */
   readonly baseServices: readonly Service[];
   readonly services: readonly Service[];

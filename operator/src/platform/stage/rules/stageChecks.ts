@@ -1,3 +1,4 @@
+import { rolePath } from '../../../../../common/model/ids.ts';
 import { STALLED } from '../../../../../common/model/progress.ts';
 import type { Reason } from '../../../../../common/model/reason.ts';
 import { PARAMETERS_NAME } from '../../../../../common/model/stages/names.ts';
@@ -119,15 +120,15 @@ function baseExpired({ bases, nowMs }: StageFacts): StageFault | undefined {
   );
 }
 
-function roleNotUsable({ stage, roles }: StageFacts): StageFault | undefined {
+function roleNotUsable({ stage, tenancy }: StageFacts): StageFault | undefined {
   const { role } = stage.spec;
   if (role === undefined) return undefined;
-  if (role !== '*' && !roles.has(role))
+  if (role !== '*' && !tenancy.roles.has(rolePath(role)))
     return {
       reason: 'RoleNotFound',
       message: `role \`${role}\` does not exist; correct spec.role, or create the Role`,
     };
-  const fault = namespaceFault(roles.get(role), nameOf(stage));
+  const fault = namespaceFault(tenancy, nameOf(stage), role);
   // The original message lists the role's namespaces, which the readers of stages may not know.
   return (
     fault && {
@@ -138,7 +139,7 @@ function roleNotUsable({ stage, roles }: StageFacts): StageFault | undefined {
 }
 
 /** The owner could run jobs in every role that lists the namespace, but was checked only for one. */
-function nameReserved({ stage, roles }: StageFacts): StageFault | undefined {
+function nameReserved({ stage, tenancy: { roles } }: StageFacts): StageFault | undefined {
   const name = nameOf(stage);
   const isReserved = [...roles.values()].some(
     ({ spec }) => spec.path !== stage.spec.role && spec.namespaces?.includes(name),

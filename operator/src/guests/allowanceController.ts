@@ -1,0 +1,80 @@
+import { parseKey } from '../../../common/model/keys.ts';
+import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { decideAccess } from '../../../common/schema/roleAccess.ts';
+import { highestTierOf } from '../capacity/allowance.ts';
+import { accessChanges, gatherTenancy } from '../capacity/namespaceRoles.ts';
+import { versionsIn } from '../runtime/cache.ts';
+import { type Controller, watch } from '../runtime/controller.ts';
+import { nextSlice } from '../runtime/inSlices.ts';
+import { cacheKey } from '../runtime/objectIndex.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import type { ReadTools } from './guestTools.ts';
+import { deletePodSet } from './podSetObjects.ts';
+import {
+  closedRoleKeysOf,
+  decideAllowances,
+  IN_CLOSED_ROLE,
+  isAllowanceRecord,
+} from './rules/allowances.ts';
+
+/** How long the allowances of a namespace outlast its last Pod that names their role. */
+export const ALLOWANCES_KEPT_MS = 3_600_000;
+
+const DONE: WorkResult = { kind: 'awaitChange' };
+
+/** Stores what the guests of a namespace have in a role when that role closes. */
+export function createAllowanceController({ world, kube, clock }: ReadTools): Controller {
+  const unusedSinceMs = new Map<string, number>();
+  const records = () => world.podSets.list().filter(isAllowanceRecord);
+
+  async function grant(key: string): Promise<WorkResult> {
+    // The first revised Pod starts this reconcile, and the others are revised in the same step.
+    await nextSlice(clock);
+    const pods = world.pods.byIndex(IN_CLOSED_ROLE, key);
+    const [role, allowances] = [pods[0]?.guest?.closed?.role, decideAllowances(pods)];
+    if (role === undefined || allowances.length === 0) return DONE;
+    const { namespace, name } = parseKey(key);
+    const tier = highestTierOf(pods.map(taskViewOf)) ?? 'preemptible';
+    const owner = { kind: 'Namespace', name: namespace };
+    await kube.create<PodSetObject>(POD_SETS, {
+      apiVersion: API_VERSION,
+      kind: POD_SETS.kind,
+      metadata: { namespace, name },
+      spec: { owner, role, tier, priority: 0, allowances },
+    });
+    return DONE;
+  }
+
+  async function reconcile(key: string): Promise<WorkResult> {
+    const [record, nowMs] = [world.podSets.get(parseKey(key)), clock.nowMs()];
+    const sinceMs = unusedSinceMs.get(key) ?? nowMs;
+    unusedSinceMs.delete(key);
+    if (record === undefined) return await grant(key);
+    const { namespace = '' } = record.metadata;
+    const isOpen = decideAccess(gatherTenancy(world), namespace, record.spec.role) === 'open';
+    if (!isOpen && world.pods.byIndex(IN_CLOSED_ROLE, key).length > 0) return DONE;
+    const delayMs = isOpen ? 0 : sinceMs + ALLOWANCES_KEPT_MS - nowMs;
+    unusedSinceMs.set(key, sinceMs);
+    if (delayMs > 0) return { kind: 'requeueAfter', delayMs };
+    await deletePodSet(kube, record);
+    return DONE;
+  }
+
+  return {
+    name: 'allowance',
+    watches: [
+      watch(world.pods, (event) => {
+        const [before = [], after = []] = versionsIn(event).map(
+          (pod) => pod && closedRoleKeysOf(pod),
+        );
+        return before[1] === after[1] ? [] : [before[0] ?? [], after[0] ?? []].flat();
+      }),
+      watch(world.podSets, ({ object }) =>
+        isAllowanceRecord(object) ? [cacheKey(object.metadata)] : [],
+      ),
+      watch(accessChanges(world), () => records().map(({ metadata }) => cacheKey(metadata))),
+    ],
+    reconcile,
+  };
+}

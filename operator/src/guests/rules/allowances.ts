@@ -1,0 +1,111 @@
+/**
+ * What the Pods of other controllers keep in a role that has closed to their namespace. The allowances
+ * of one namespace in one role are granted together, once, and stored in a PodSet without Pods. Users
+ * can change the owner and the size of a running Pod, so every Pod is counted against that record.
+ */
+import type { Guest, GuestOwner } from '../../../../common/model/guest.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { MAX_ALLOWANCES } from '../../../../common/schema/crd/podSet.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type AllowedSize, allowanceFor, allowsTask } from '../../capacity/allowance.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { admittedAsOf } from '../../tasks/admittedAs.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { taskAmounts, taskViewOf } from '../../tasks/taskView.ts';
+import { type GuestPod, isGuestPod } from './members.ts';
+
+type Allowances = NonNullable<PodSetObject['spec']['allowances']>;
+
+export const isAllowanceRecord = ({ spec }: PodSetObject): boolean => spec.allowances !== undefined;
+
+/** Returns the name of the PodSet that stores a namespace's allowances in a role. */
+export const recordNameOf = (role: string): string => `allowances-${shortHash(role, 10)}`;
+
+const titleOf = ({ kind, name }: GuestOwner): string => `${kind}/${name}`;
+
+const byOwner = memoize(
+  (allowances: Allowances) => new Map(allowances.map((each) => [titleOf(each.owner), each])),
+);
+
+export const allowanceOf = (
+  record: PodSetObject | undefined,
+  owner: GuestOwner,
+): AllowedSize | undefined =>
+  record?.spec.allowances && byOwner(record.spec.allowances).get(titleOf(owner));
+
+/** The index of the Pods that name a closed role. It has the keys of the next two functions. */
+export const IN_CLOSED_ROLE = 'inClosedRole';
+
+export const recordKeyOf = (namespace: string, role: string): string =>
+  `${namespace}/${recordNameOf(role)}`;
+
+export const ownerKeyIn = (
+  namespace: string,
+  closed: NonNullable<Guest['closed']>,
+  owner: GuestOwner,
+): string => `${recordKeyOf(namespace, closed.role)}/${titleOf(owner)}/${closed.isCovered}`;
+
+/** A terminating Pod counts too. Otherwise a long grace period would multiply an allowance. */
+export function closedRoleKeysOf(pod: Pod): readonly string[] {
+  const { guest, metadata } = pod;
+  if (guest?.closed === undefined || guest.isLost || hasEnded(pod)) return [];
+  const { namespace = '' } = metadata;
+  return [
+    recordKeyOf(namespace, guest.closed.role),
+    ownerKeyIn(namespace, guest.closed, guest.owner),
+  ];
+}
+
+export const hasStarted = (pod: Pod): boolean => hasNode(pod) || admittedAsOf(pod) !== undefined;
+
+/** A rollout may need one new Pod before it stops an old one. */
+export const surgeOf = ({ kind }: GuestOwner): number =>
+  kind === 'Deployment' || kind === 'Rollout' ? 1 : 0;
+
+/** What is known about a namespace's work in closed roles. */
+export interface AllowanceFacts {
+  readonly recordOf: (role: RolePath) => PodSetObject | undefined;
+  /** Returns the owner's Pods that are covered at present. */
+  readonly coveredIn: (role: RolePath, owner: GuestOwner) => readonly Pod[];
+  /** True if the role paid for this Pod on its node before the role closed. */
+  readonly hasPaid: (role: RolePath) => boolean;
+}
+
+export interface Claim {
+  readonly role: RolePath;
+  readonly owner: GuestOwner;
+  readonly tier: Tier;
+}
+
+/** True if the closed role pays for the Pod. A Pod that has started comes before one that waits. */
+export function isCovered(pod: Pod, { role, owner, tier }: Claim, facts: AllowanceFacts): boolean {
+  const record = facts.recordOf(role);
+  if (record === undefined) return admittedAsOf(pod) !== undefined || facts.hasPaid(role);
+  const allowance = allowanceOf(record, owner);
+  if (!allowance || !allowsTask(allowance, { ...taskAmounts(pod), tier })) return false;
+  const covered = facts.coveredIn(role, owner);
+  if (covered.length < allowance.tasks) return true;
+  const isStarted = hasStarted(pod);
+  const others = covered.filter(
+    (other) => other.metadata.name !== pod.metadata.name && (!isStarted || hasStarted(other)),
+  );
+  const isRollout = others.some((other) => controllerOf(other)?.uid !== controllerOf(pod)?.uid);
+  return others.length < allowance.tasks + (isRollout ? surgeOf(owner) : 0);
+}
+
+/** Returns the allowances for the Pods of one namespace that name one closed role. */
+export function decideAllowances(pods: readonly Pod[]): Allowances {
+  const paid = pods.filter(isGuestPod).filter(({ guest }) => guest.closed?.isCovered);
+  return Array.from(Map.groupBy(paid, ({ guest }) => titleOf(guest.owner)).values(), (owned) => ({
+    owner: (owned[0] as GuestPod).guest.owner,
+    ...allowanceFor(
+      owned.length,
+      owned.map((pod) => ({ ...taskAmounts(pod), tier: taskViewOf(pod).tier })),
+    ),
+  })).slice(0, MAX_ALLOWANCES);
+}
