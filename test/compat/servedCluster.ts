@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { DEFAULT_SHARING } from '../../common/model/sharing.ts';
 import type { Journal } from '../../common/ports/journal.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
 import type { ConfigChanges } from '../support/testOperator.ts';
 import { serveOperator } from '../support/wholeOperator.ts';
 import { isSince, type Release, storedObjects, writeStoredJournal } from './release.ts';
 import { openStoredCluster, type StoredCluster } from './storedCluster.ts';
+import { afterUpgradeSteps } from './upgradeSteps.ts';
 
 export interface ServedCluster extends StoredCluster {
   /** Address of the operator's HTTP API. */
@@ -29,12 +31,19 @@ const SETTINGS: Partial<Record<Release, ConfigChanges>> = {
 };
 
 /** Today's operator over the objects and the journal of a release, with its HTTP API on loopback. */
-export async function serveStoredCluster(release: Release): Promise<ServedCluster> {
+export async function serveStoredCluster(
+  release: Release,
+  objects?: readonly KubeObject[],
+): Promise<ServedCluster> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-compat-'));
   const path = join(folder, 'journal.db');
   if (isSince(release, 'd61e1363')) await writeStoredJournal(release, path);
   const journal = createSqlJournal({ kind: 'file', path });
-  const cluster = await openStoredCluster(await storedObjects(release), journal, SETTINGS[release]);
+  const cluster = await openStoredCluster(
+    objects ?? afterUpgradeSteps(await storedObjects(release)),
+    journal,
+    SETTINGS[release],
+  );
   const { clock, operator } = cluster;
   // `mezzo` sends no token to an operator on its own machine.
   const server = await serveOperator(operator, clock, { journal, anonymousPrincipal: 'local' });

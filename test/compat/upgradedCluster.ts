@@ -6,6 +6,7 @@ import { type Release, storedObjects } from './release.ts';
 import { type Asked, send } from './requests.ts';
 import { type ServedCluster, serveStoredCluster } from './servedCluster.ts';
 import { storedChanges } from './storedChanges.ts';
+import { afterUpgradeSteps } from './upgradeSteps.ts';
 
 /** A served cluster, with what the tests of a release's promises ask about it. */
 export interface UpgradedCluster extends ServedCluster {
@@ -23,9 +24,13 @@ export interface UpgradedCluster extends ServedCluster {
   subscribe(request: Asked, principal?: string): Promise<Response>;
 }
 
-export async function upgradeFrom(release: Release): Promise<UpgradedCluster> {
-  const objects = await storedObjects(release);
-  const cluster = await serveStoredCluster(release);
+export async function upgradeFrom(
+  release: Release,
+  { skipsSteps = false } = {},
+): Promise<UpgradedCluster> {
+  const stored = await storedObjects(release);
+  const objects = skipsSteps ? stored : afterUpgradeSteps(stored);
+  const cluster = await serveStoredCluster(release, objects);
   const { api } = cluster;
   const known = new Set(objects.map(({ metadata }) => metadata.uid));
   const added = (ref: ResourceRef) =>

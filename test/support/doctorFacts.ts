@@ -104,14 +104,7 @@ export const HEALTHY: Basics & Facts = {
     grant(OPERATOR, 'create pods', 'default'),
   ],
   namespaces: [SHOP, { name: 'default' }, { name: 'other' }, { name: 'home' }],
-  resourceQuotas: [
-    { hard: { 'count/daemonsets.apps': '0' } },
-    { hard: { 'requests.cpu': '20' } },
-    {
-      hard: { pods: '0' },
-      scopeSelector: { matchExpressions: [{ scopeName: 'PriorityClass', operator: 'Exists' }] },
-    },
-  ].map((spec) => ({ metadata: { name: 'quota', namespace: 'shop' }, spec })),
+  templates: [],
   pods: [pod()],
   taskUse: [],
   cpuScalers: [],

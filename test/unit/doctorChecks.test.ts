@@ -35,9 +35,6 @@ const condition = (text: string, message = '') => {
 const waiting = (minutes: number, summary = 'no room') => ({
   pending: { since: new Date(NOW_MS - minutes * 60_000).toISOString(), summary },
 });
-const withoutQuota = (index: number) => ({
-  resourceQuotas: HEALTHY.resourceQuotas.toSpliced(index, 1),
-});
 const agents = (reason: string) => ({
   agents: condition(`Ready False ${reason}`).map((ready) => ({ name: 'node-1', ready })),
 });
@@ -242,6 +239,13 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['ServiceWithoutPods', empty(2)],
   ['ServiceWithoutPods', empty(0, 'exceeded quota')],
   ['DefaultRoleClosed', serviceJob({ allowedTasks: 2 })],
+  [
+    'RoleClosed OpenRole',
+    {
+      roles: [role(), role({ path: 'misc', namespaces: undefined })],
+      work: [work({ kind: 'AdhocJob', roles: ['misc'] })],
+    },
+  ],
   ['PolicyMissing', { policies: HEALTHY.policies.slice(1) }],
   ['PoliciesLapsed', { grants: HEALTHY.grants.slice(1) }],
   [
@@ -253,9 +257,6 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['OpenMetrics', { parts: [part('operator', { flags: [] })] }],
   ['AllNamespaces', granting(grant(OPERATOR, 'create pods'))],
   ['NotAdmitted', { namespaces: [{ name: 'shop' }] }],
-  ['DaemonSetsAllowed', withoutQuota(0)],
-  ['NoCeiling', withoutQuota(1)],
-  ['SystemPriority', withoutQuota(2)],
   ['GateFailsOpen', { parts: [part('watchdog')] }],
   [
     'StageNamespaces',
@@ -341,10 +342,7 @@ test.each<[string, Partial<Facts>]>([
     'metrics behind a NetworkPolicy',
     { parts: [part('operator', { flags: [] })], areCallersNamed: true },
   ],
-  [
-    'ways around limits where there are none',
-    { quotas: [], parts: [part('watchdog')], ...withoutQuota(0) },
-  ],
+  ['ways around limits where there are none', { quotas: [], parts: [part('watchdog')] }],
   [
     'a limited tier',
     {

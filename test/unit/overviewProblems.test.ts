@@ -214,7 +214,7 @@ const DOCTOR_ONLY = {
     'GateUntested',
   ],
   security: ['Security'],
-  namespaces: ['Namespaces'],
+  namespaces: ['Namespaces', 'Changes since 0.6.0'],
   'the use of roles': ['UnusedRole', 'QuotaWithoutNode'],
   'revocable Pods': [
     'BorrowerAboveMemory',

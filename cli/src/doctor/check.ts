@@ -42,3 +42,7 @@ export const inRelease = (
 
 export const countPods = ({ length }: { readonly length: number }): string =>
   `${length} ${length === 1 ? 'Pod' : 'Pods'}`;
+
+/** Returns the command that changes fields in the spec of a cluster-wide object. */
+export const patchCommand = (kind: string, name: string, spec: object): string =>
+  `kubectl patch ${kind} ${shellWord(name)} --type=merge -p ${shellWord(JSON.stringify({ spec }))}`;

@@ -8,12 +8,14 @@ import { QUEUE_CHECKS } from './checks/queues.ts';
 import { SECURITY_CHECKS } from './checks/security.ts';
 import { SERVICE_CHECKS } from './checks/services.ts';
 import { SHARING_CHECKS } from './checks/sharing.ts';
+import { UPGRADE_CHECKS } from './checks/upgrade.ts';
 import type { Basics, Facts, Snapshot } from './facts.ts';
 
 /** All checks, by the heading under which the reference lists them. */
 export const CHECKS = {
   Installation: INSTALLATION_CHECKS,
   Namespaces: NAMESPACE_CHECKS,
+  'Changes since 0.6.0': UPGRADE_CHECKS,
   Services: SERVICE_CHECKS,
   'Roles, quotas and waiting work': SHARING_CHECKS,
   'Revocable work': BORROWER_CHECKS,

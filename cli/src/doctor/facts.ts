@@ -46,6 +46,7 @@ export interface Work {
   readonly pending?:
     | { readonly since?: string; readonly summary: string; readonly heldBack?: readonly unknown[] }
     | undefined;
+  readonly hasEnded?: boolean;
   /** When the last update of a ServiceJob began. */
   readonly updateStartedAt?: string | undefined;
   /** The number of tasks that it may keep in `*`, if that role has closed for its namespace. */
@@ -75,8 +76,10 @@ export interface PodFact
   readonly isGated: boolean;
   /** True if Mezzo released it without a node, and it has none yet. */
   readonly isUnplaced?: boolean;
-  /** True if it names a role other than `*`. */
-  readonly namesRole?: boolean;
+  /** The role that it names, as that is written. */
+  readonly role?: string | undefined;
+  /** The role in which Mezzo has created or released it. */
+  readonly recordedRole?: string | undefined;
   /** The name of its scheduler, unless that is kube-scheduler. */
   readonly otherScheduler?: string | undefined;
   /** True if its author has chosen a tier below production. */
@@ -97,20 +100,8 @@ export interface EmptyOwner extends Pick<Work, 'title' | 'namespace'> {
   readonly refusal: string | undefined;
 }
 
-export interface ResourceQuota {
-  readonly metadata: Metadata;
-  readonly spec?: {
-    readonly hard?: { readonly [resource: string]: string };
-    readonly scopes?: readonly string[];
-    readonly scopeSelector?: {
-      readonly matchExpressions?: readonly {
-        readonly scopeName: string;
-        readonly operator: string;
-        readonly values?: readonly string[];
-      }[];
-    };
-  };
-}
+/** The Pod template of a Deployment, StatefulSet, DaemonSet or Kubernetes CronJob. */
+export type Template = Pick<PodFact, 'title' | 'namespace' | 'role'>;
 
 /** An admission policy of the release. It has no effect without its binding. */
 export interface Policy {
@@ -149,7 +140,7 @@ export interface Facts {
   readonly areCallersNamed: boolean;
   readonly grants: readonly Grant[];
   readonly namespaces: readonly Metadata[];
-  readonly resourceQuotas: readonly ResourceQuota[];
+  readonly templates: readonly Template[];
   readonly pods: readonly PodFact[];
   readonly emptyOwners: readonly EmptyOwner[];
   /** The Pods that have the event DeletedWhileGated. */

@@ -6,6 +6,7 @@ import {
   UNOWNED,
 } from '../../../common/model/guest.ts';
 import { TIERS } from '../../../common/model/job.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
@@ -53,7 +54,8 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     hasController: controllerOf(pod) !== undefined,
     isGated: pod.spec.schedulingGates?.some((gate) => gate.name === ADMISSION_GATE) === true,
     isUnplaced: node === undefined && recordedTermsOf(pod)?.unplaced === true,
-    namesRole: !['*', 'default', undefined].includes(settingOf(pod, GUEST_SETTING.role)),
+    role: settingOf(pod, GUEST_SETTING.role),
+    recordedRole: recordedTermsOf(pod)?.role ?? pod.metadata.annotations?.[ANNOTATION.rolePath],
     otherScheduler: hasOtherScheduler(pod) ? pod.spec.schedulerName : undefined,
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
     isPreemptible: !isTask && node !== undefined && home !== undefined && isPreemptible(pod, home),

@@ -220,22 +220,12 @@ const untilRunning = (namespace: string, count: number) =>
     test(
       'has only advice on the defaults, and nothing once that is followed',
       async () => {
-        const advice = [
-          'AllNamespaces',
-          'DaemonSetsAllowed',
-          'GateFailsOpen',
-          'NoCeiling',
-          'OpenMetrics',
-          'SystemPriority',
-        ];
+        const advice = ['AllNamespaces', 'GateFailsOpen', 'OpenMetrics'];
         const advised = await stage.until((report) =>
           expect([report.code, checksOf(report)]).toEqual([0, advice]),
         );
         await stage.shell(
           ...commandsOf(advised),
-          ...['shop', 'team'].map(
-            (name) => `kubectl create quota ceiling -n ${name} --hard=requests.cpu=20`,
-          ),
           "helm upgrade blue charts/mezzo -n platform --reset-then-reuse-values --set 'operator.watchNamespaces={shop,team,default},guests.releaseAfterSeconds=never,operator.extraArgs={--protect-metrics}'",
         );
         await stage.until((report) => expect(report).toEqual(SILENT));

@@ -138,8 +138,8 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
       const may = operatorMay(facts);
       const podsIn = groupBy(
         facts.pods.filter(
-          ({ node, namesRole, isSystem, namespace }) =>
-            node && !namesRole && !isSystem && !hasSystemName(namespace),
+          ({ node, role = '*', isSystem, namespace }) =>
+            node && ['*', 'default'].includes(role) && !isSystem && !hasSystemName(namespace),
         ),
         ({ namespace }) => namespace,
       );

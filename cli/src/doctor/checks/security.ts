@@ -1,9 +1,9 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { decideAccess, tenancyOf } from '../../../../common/schema/roleAccess.ts';
 import { type Case, type Check, check, inRelease, upgradeCommand } from '../check.ts';
 import type { Basics, Facts } from '../facts.ts';
 import { allows, type Grant, grantsOfUsers, type Request, subjectTitle } from '../rbac.ts';
-import { createPodsIn, limitedTenants, operatorMay, tenantsOf } from '../tenants.ts';
-import { RESOURCE_QUOTA_CHECKS } from './resourceQuotas.ts';
+import { createPodsIn, limitedTenants, operatorMay, rolesByPath, tenantsOf } from '../tenants.ts';
 
 const WRITE = ['create', 'update', 'patch'];
 
@@ -168,11 +168,11 @@ export const SECURITY_CHECKS: readonly Check[] = [
         .map(({ name }) => ({ where: name, command: `mezzo doctor --admit ${name}` }));
     },
   }),
-  ...RESOURCE_QUOTA_CHECKS,
   check({
     name: 'GateFailsOpen',
     severity: 'advice',
-    problem: 'While the operator is down, Pods start regardless of limits.',
+    problem:
+      'While the operator is down, Pods start regardless of limits. It checks them when it is back, and evicts those above a limit.',
     remedy: 'Set `guests.releaseAfterSeconds: never` if limits matter more than availability.',
     needs: ['parts', 'namespaces', 'roles', 'quotas'],
     find: (facts) =>
@@ -197,14 +197,20 @@ export const SECURITY_CHECKS: readonly Check[] = [
   check({
     name: 'OpenRole',
     severity: 'advice',
-    problem: 'Roles can be used from every namespace.',
-    remedy:
-      "Set `spec.namespaces` and `spec.tiers`. In a role that only groups other roles, list just Mezzo's namespace.",
-    needs: ['roles'],
-    find: ({ roles }) =>
-      roles.flatMap(({ spec }) =>
-        spec.namespaces === undefined && spec.path !== '*' ? { where: spec.path } : [],
-      ),
+    problem:
+      'Roles were given to no namespace, so every Stage and every namespace without a role can use them.',
+    remedy: 'Set `spec.namespaces` of the Role, or give the role to a namespace.',
+    needs: ['namespaces', 'roles'],
+    find({ namespaces, roles }) {
+      const tenancy = tenancyOf(
+        rolesByPath(roles),
+        namespaces.map((metadata) => ({ metadata })),
+      );
+      // No namespace has the empty name, so it has no role.
+      return roles.flatMap(({ spec: { path } }) =>
+        path !== '*' && decideAccess(tenancy, '', path) === 'open' ? { where: path } : [],
+      );
+    },
   }),
   check({
     name: 'ProductionUnbounded',

@@ -40,6 +40,7 @@ import {
   listedBy,
   releasesOf,
 } from './gatherRelease.ts';
+import { gatherTemplates } from './gatherTemplates.ts';
 import { kindOf, type List, listerOf } from './lister.ts';
 
 type Reads = { readonly [name in keyof Facts]: Promise<Facts[name]> };
@@ -165,7 +166,7 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
       }),
     ),
     budgets: list<Facts['budgets'][number]>(DISRUPTION_BUDGETS),
-    resourceQuotas: list<Facts['resourceQuotas'][number]>(kindOf('', 'resourcequotas')),
+    templates: gatherTemplates(list),
     roles,
     quotas: list<Facts['quotas'][number]>(QUOTAS),
     pools: list<Facts['pools'][number]>(POOLS),
@@ -187,7 +188,7 @@ interface PodEvent extends KubeObject {
   readonly involvedObject: { readonly name: string };
 }
 
-const WORK_KINDS = [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, POD_SETS, FRAMEWORKS];
+export const WORK_KINDS = [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, POD_SETS, FRAMEWORKS];
 
 interface WorkObject extends KubeObject {
   readonly spec?: {
@@ -199,12 +200,14 @@ interface WorkObject extends KubeObject {
   };
   readonly status?: Partial<Pick<Work, 'conditions' | 'pending'>> & {
     readonly role?: string;
-    readonly allowance?: { readonly tasks: number };
+    readonly allowance?: { readonly tasks: number; readonly role?: string };
+    readonly result?: string;
+    readonly completed?: unknown;
     readonly update?: { readonly startedAt?: string };
   };
 }
 
-const workOf = ({
+export const workOf = ({
   kind,
   metadata: { name, namespace = '' },
   spec = {},
@@ -219,6 +222,7 @@ const workOf = ({
   tier: spec.tier,
   conditions: status?.conditions ?? [],
   pending: status?.pending,
-  allowedTasks: status?.allowance?.tasks,
+  hasEnded: status?.result !== undefined || status?.completed === true,
+  allowedTasks: status?.allowance?.role === undefined ? status?.allowance?.tasks : undefined,
   updateStartedAt: status?.update?.startedAt,
 });
