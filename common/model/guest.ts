@@ -219,18 +219,41 @@ interface PodOutline {
     readonly annotations?: { readonly [key: string]: string } | undefined;
     readonly ownerReferences?: readonly { readonly kind: string }[] | undefined;
   };
-  readonly spec: { readonly priorityClassName?: string | undefined };
+  readonly spec: {
+    readonly priorityClassName?: string | undefined;
+    readonly hostNetwork?: boolean | undefined;
+    readonly volumes?: readonly { readonly hostPath?: unknown }[] | undefined;
+  };
 }
 
-/** True for a Pod of a DaemonSet, a static Pod, or a Pod in a `kube-*` namespace. */
-export const isInfrastructure = ({ metadata }: PodOutline): boolean =>
-  metadata.namespace?.startsWith('kube-') === true ||
-  metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined ||
+const isOfDaemonSet = ({ metadata }: PodOutline): boolean =>
   metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet') === true;
 
-/** True for a Pod that its node or the cluster needs. Mezzo neither gates nor preempts it. */
-export const isSystemPod = (pod: PodOutline): boolean =>
-  isInfrastructure(pod) || pod.spec.priorityClassName?.startsWith('system-') === true;
+const isOfCluster = ({ metadata }: PodOutline): boolean =>
+  metadata.namespace?.startsWith('kube-') === true ||
+  metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
+
+const usesHost = ({ spec }: PodOutline): boolean =>
+  spec.hostNetwork === true || spec.volumes?.some(({ hostPath }) => hostPath) === true;
+
+/**
+ * True for a Pod that no limit delays or stops, although it counts in its role: a static Pod, a Pod in
+ * a `kube-*` namespace, or a DaemonSet's Pod with `hostNetwork` or a `hostPath`, such as a network or
+ * storage plugin. The chart has the same rule in `mezzo.guests.isHostDaemon`.
+ */
+export const isNeverGated = (pod: PodOutline): boolean =>
+  isOfCluster(pod) || (isOfDaemonSet(pod) && usesHost(pod));
+
+/** True for a Pod of a DaemonSet, a static Pod, or a Pod in a `kube-*` namespace. */
+export const isInfrastructure = (pod: PodOutline): boolean =>
+  isOfCluster(pod) || isOfDaemonSet(pod);
+
+/** True for a Pod of a `system-*` PriorityClass. */
+export const isCritical = ({ spec }: PodOutline): boolean =>
+  spec.priorityClassName?.startsWith('system-') === true;
+
+/** True for a Pod that its node or the cluster needs. Mezzo never preempts it. */
+export const isSystemPod = (pod: PodOutline): boolean => isInfrastructure(pod) || isCritical(pod);
 
 /** The value of `protectedBy` for a step that an eviction would fail. No budget can have this name. */
 export const NOT_REPEATED = 'the lack of a retry';
