@@ -1,3 +1,4 @@
+import type { Resources } from '../../../common/model/resources.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
@@ -101,7 +102,10 @@ export interface EmptyOwner extends Pick<Work, 'title' | 'namespace'> {
 }
 
 /** The Pod template of a Deployment, StatefulSet, DaemonSet or Kubernetes CronJob. */
-export type Template = Pick<PodFact, 'title' | 'namespace' | 'role'>;
+export interface Template extends Pick<PodFact, 'title' | 'namespace' | 'role'> {
+  /** Set if its Pods got no gate in 0.6.0, and get one in a managed namespace now. */
+  readonly newlyGated?: { readonly requests: Resources; readonly missingPods: number } | undefined;
+}
 
 /** An admission policy of the release. It has no effect without its binding. */
 export interface Policy {

@@ -1,6 +1,7 @@
-import { GUEST_SETTING } from '../../../../common/model/guest.ts';
+import { GUEST_SETTING, isNeverGated, isSystemPod } from '../../../../common/model/guest.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import type { KubeObject } from '../../objects.ts';
 import type { Template } from '../facts.ts';
 import { titleOf } from '../podFact.ts';
@@ -12,19 +13,33 @@ interface WithTemplate {
 
 export interface TemplateOwner extends KubeObject {
   readonly spec: WithTemplate & { readonly jobTemplate?: { readonly spec: WithTemplate } };
+  readonly status?: {
+    readonly desiredNumberScheduled?: number;
+    readonly currentNumberScheduled?: number;
+  };
 }
 
 const GROUPS = { Deployment: 'apps', StatefulSet: 'apps', DaemonSet: 'apps', CronJob: 'batch' };
 
-export function templateOf(kind: string, { metadata, spec }: TemplateOwner): Template | undefined {
+export function templateOf(
+  kind: string,
+  { metadata, spec, status = {} }: TemplateOwner,
+): Template | undefined {
   const { name, namespace = '', deletionTimestamp } = metadata;
   const { template } = spec.jobTemplate?.spec ?? spec;
   if (template === undefined || deletionTimestamp !== undefined) return undefined;
-  const pod = { ...template, metadata: { ...template.metadata, namespace } };
+  const ownerReferences = [{ apiVersion: '', kind, name, uid: '' }];
+  const pod = { ...template, metadata: { ...template.metadata, namespace, ownerReferences } };
+  const { desiredNumberScheduled: wanted = 0, currentNumberScheduled: present = 0 } = status;
+  const missingPods = Math.max(0, wanted - present);
   return {
     title: titleOf(namespace, { kind, name }),
     namespace,
     role: settingOf(pod, GUEST_SETTING.role),
+    newlyGated:
+      isSystemPod(pod) && !isNeverGated(pod)
+        ? { requests: requestsAsked(pod.spec), missingPods }
+        : undefined,
   };
 }
 
