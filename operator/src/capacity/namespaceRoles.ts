@@ -1,5 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -25,8 +26,15 @@ export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 export const gatherRoles = ({ roles, quotas }: Pick<World, 'roles' | 'quotas'>): Roles =>
   roleTableOf(roles.list(), quotas.list()).roleOf;
 
-export const gatherTenancy = (world: RoleSources): Tenancy =>
-  tenancyOf(gatherRoles(world), world.namespaces.list());
+/** The first Role objects of each policy. `specs` stays the same while only statuses are written. */
+const rolesOfPolicy = new WeakMap<RoleTable['specs'], Roles>();
+
+/** Does not: show the present statuses of the Roles, so that their writes cost nothing here. */
+export function gatherTenancy({ roles, quotas, namespaces }: RoleSources): Tenancy {
+  const { specs, roleOf } = roleTableOf(roles.list(), quotas.list());
+  const known = entryOf(rolesOfPolicy, specs, () => roleOf);
+  return tenancyOf(known, namespaces.list());
+}
 
 /** Returns the role that `*` stands for in a namespace. */
 export const gatherNamespaceRole = (world: RoleSources, name: string): RolePath =>

@@ -5,7 +5,7 @@ import { isoTime } from '../../../common/model/timestamps.ts';
 import { type KubeObject, WRITTEN_BY } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { decideAccess } from '../../../common/schema/roleAccess.ts';
-import { gatherTenancy } from '../capacity/namespaceRoles.ts';
+import { gatherRoles, gatherTenancy } from '../capacity/namespaceRoles.ts';
 import { filterOnce } from '../runtime/filterOnce.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -58,5 +58,5 @@ function rolesOf(world: World, subject: Subject): readonly RoleObject[] {
   const [tenancy, role] = [gatherTenancy(world), reportedRoleOf(subject)];
   // A namespace that may not use the role must not be able to send text to its receivers.
   if (decideAccess(tenancy, subject.metadata.namespace ?? '', role) !== 'open') return [];
-  return pathAndAncestors(role).flatMap((path) => tenancy.roles.get(rolePath(path)) ?? []);
+  return pathAndAncestors(role).flatMap((path) => gatherRoles(world).get(rolePath(path)) ?? []);
 }
