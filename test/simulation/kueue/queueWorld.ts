@@ -49,6 +49,7 @@ export class QueueWorld extends GuestWorld {
     installOwnerCrds(world.api);
     for (const name of ['a1', 'a2', 'b1', 'b2', 'b3'])
       world.apply({ kind: 'node', name, cpus: 1, labels: { rack: name.charAt(0) } });
+    world.role('web', { namespaces: ['web', 'batch'] });
     world.annotate({ queues: 'main=batch,fast=web', 'priority-classes': 'low=10,high=1000' });
     world.startOperator();
     await world.pass(2);
