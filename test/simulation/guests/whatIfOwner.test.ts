@@ -35,7 +35,7 @@ const workers = (replicas: number) => ({ replicas, template });
 async function start(gangsOf: readonly string[] = GANG_OWNER_KINDS) {
   const world = await GuestWorld.start({
     nodes: [4, 4],
-    roles: { web: {}, batch: {}, small: {} },
+    roles: { web: {}, batch: {}, small: { namespaces: ['small', 'web'] } },
     limits: { small: 3 },
     config: { gangsOf },
   });

@@ -141,8 +141,11 @@ test('the queues that a Namespace of the manifest adds make a Job a gang in thei
   const minimum = { 'kueue.x-k8s.io/job-min-parallelism': '3' };
   const metadata = { name: 'a', namespace: 'web', labels, annotations: minimum };
   const queued = object('batch/v1', 'Job', metadata, spec);
+  const world = await start();
+  world.role('batch', { namespaces: ['batch', 'web'] });
+  await world.pass(1);
   const { texts } = await ask(
-    await start(),
+    world,
     [{ mayReadClaims: true, object: queued }],
     [object('v1', 'Namespace', { name: 'web', annotations })],
   );
