@@ -41,6 +41,6 @@ LABEL org.opencontainers.image.title="Mezzo" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"
 USER 65532:65532
-EXPOSE 8080 8081 8090 9102
+EXPOSE 8080 8081 8090 8443 8444 9102 9103
 ENTRYPOINT ["node"]
 CMD ["/app/operator.mjs"]

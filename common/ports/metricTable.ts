@@ -40,7 +40,7 @@ export const OPERATOR_METRICS = {
     ['result'],
   ),
   mezzo_certificate_expiry_timestamp_seconds: gauge(
-    'When the certificate of a server (api or webhook) expires, as Unix time.',
+    'When the certificate of a server expires, as Unix time. The server is own, api (your certificate) or webhook.',
     ['server'],
   ),
   mezzo_notices_total: counter(

@@ -51,7 +51,11 @@ export function configOf(flags: Flags, identity: string): OperatorConfig {
       agentPort: flags.agentMesosPort,
       runAsUser: flags.clusterPicksUser ? undefined : DEFAULT_USER,
       impersonate: flags.impersonate,
-      advertised: { hostname: flags.advertiseIp, ip: flags.advertiseIp, port: flags.httpPort },
+      advertised: {
+        hostname: flags.advertiseIp,
+        ip: flags.advertiseIp,
+        port: flags.httpPort || flags.httpsPort,
+      },
       heartbeatMs: 5_000,
       recoveryGraceMs: 60_000,
       reconcileQuietMs: 10_000,

@@ -55,6 +55,15 @@ describe('flags', () => {
       logLevel: 'warn',
     });
   });
+  test.each([
+    [[], true],
+    [['--protect-metrics'], true],
+    [['--insecure-loopback'], false],
+    [['--insecure-loopback', '--protect-metrics'], true],
+  ])('with %j, it is %s that metrics need a token', (args, expected) => {
+    expect(valueOf(args).protectMetrics).toBe(expected);
+  });
+
   test('--insecure-loopback listens on loopback and treats anonymous callers as the principal `local`', () => {
     expect(valueOf(['--insecure-loopback'])).toMatchObject({
       httpHost: '127.0.0.1',
@@ -174,13 +183,13 @@ test.each([
 
 describe('an invalid flag is rejected with its name and the allowed values', () => {
   test.each<[readonly string[], string]>([
-    [['--http-port', 'http'], '--http-port must be a whole number from 1 to 65535, not "http"'],
+    [['--http-port', 'http'], '--http-port must be a whole number from 0 to 65535, not "http"'],
     [['--max-streams', '0'], '--max-streams must be a whole number from 1 to 9000, not "0"'],
     [['--body-max-kb', '4x'], '--body-max-kb must be a whole number from 16 to 65536, not "4x"'],
-    [['--http-port', ''], '--http-port must be a whole number from 1 to 65535, not ""'],
+    [['--http-port', ''], '--http-port must be a whole number from 0 to 65535, not ""'],
     [['--lease-seconds', '9'], '--lease-seconds must be a whole number from 10 to 3600, not "9"'],
-    [['--http-port', '0'], '--http-port must be a whole number from 1 to 65535, not "0"'],
-    [['--http-port=-1'], '--http-port must be a whole number from 1 to 65535, not "-1"'],
+    [['--http-port', '0'], '--http-port 0 needs --service-name: otherwise no port serves the API'],
+    [['--http-port=-1'], '--http-port must be a whole number from 0 to 65535, not "-1"'],
     [
       ['--metrics-port', '65536'],
       '--metrics-port must be a whole number from 0 to 65535, not "65536"',

@@ -28,6 +28,7 @@ import {
   placeOf,
   shownPlace,
 } from './journal/store/journalPlace.ts';
+import { API_PORT_FLAGS } from './manager/apiPortFlags.ts';
 import { GATE_FLAGS } from './manager/gateFlags.ts';
 import { PLACEHOLDER_FLAGS } from './manager/placeholderFlags.ts';
 import { LABEL_KEYS, RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
@@ -90,8 +91,7 @@ const FLAGS = {
     fallback: 'all addresses; 127.0.0.1 with --insecure-loopback',
     help: 'Address to listen on.',
   },
-  'http-port': { type: PORT, default: 8080, help: 'Port of the HTTP API.' },
-  'tls-dir': SERVER_FLAGS['tls-dir'],
+  ...API_PORT_FLAGS,
   'advertise-ip': {
     type: text('IP'),
     variable: 'POD_IP',
@@ -105,7 +105,7 @@ const FLAGS = {
   },
   'protect-metrics': {
     type: SWITCH,
-    help: 'Require authorization for /metrics, because it shows job names from all namespaces.',
+    help: 'Require a token for /metrics even with --insecure-loopback. Otherwise it always needs one.',
   },
   ...GATE_FLAGS,
 
@@ -344,7 +344,9 @@ export const parseFlags = parserOf(OPERATOR_COMMAND, (values): Result<Flags, str
 /** Explains the first combination of flags that is not allowed. */
 function conflictIn(flags: Values): string | undefined {
   const { httpHost, httpPort, journal } = flags;
-  if (httpPort === flags.metricsPort)
+  if (httpPort === 0 && flags.serviceName === undefined)
+    return '--http-port 0 needs --service-name: otherwise no port serves the API';
+  if (httpPort !== 0 && httpPort === flags.metricsPort)
     return `--http-port and --metrics-port are both ${httpPort}; use different ports, or set --metrics-port to 0 to serve metrics on the HTTP port`;
   if (
     flags.webhookTlsDir !== undefined &&
@@ -392,6 +394,7 @@ function settingsOf({
   return {
     ...flags,
     httpHost: flags.httpHost ?? (flags.insecureLoopback ? '127.0.0.1' : '0.0.0.0'),
+    protectMetrics: flags.protectMetrics || !flags.insecureLoopback,
     anonymousPrincipal: flags.anonymousPrincipal ?? (flags.insecureLoopback ? 'local' : undefined),
     fetchMaxBytes: fetchMaxMb * KIB * KIB,
     fetcherPullSecrets: flags.fetcherPullSecrets ?? [],

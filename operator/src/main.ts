@@ -2,7 +2,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type AccessReviewer, createAccessReview } from '../../common/access/accessReview.ts';
-import { ListenError, type ServerOptions, startServer } from '../../common/http/server.ts';
+import {
+  ListenError,
+  type RunningServer,
+  type ServerOptions,
+  startServer,
+} from '../../common/http/server.ts';
 import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, repeat } from '../../common/ports/clock.ts';
@@ -26,6 +31,10 @@ import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
 import type { Authenticator } from './api/auth/types.ts';
 import { watchExpiry } from './api/certificateExpiry.ts';
+import type {
+  CredentialsOptions,
+  ReleaseCredentials,
+} from './api/credentials/releaseCredentials.ts';
 import { createGateWebhook } from './api/gateWebhook.ts';
 import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
@@ -41,6 +50,9 @@ import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
+
+/** The chart names `ca.crt` in this folder as the CA of the journal's store. */
+const OWN_TLS_DIR = '/tmp/mezzo-tls';
 
 /**
  * The only place that constructs adapters. Exit codes: 0 stopped on request, 1 error, 2 invalid
@@ -115,20 +127,26 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   const { journal } = kept ?? {};
   const checked = { certificates: {}, hasPlaceholders: config.placeholders !== undefined };
   const parts = { operator, metrics, kube, clock, log, selfChecks: checked };
-  const servers = await listen(flags, { ...parts, access: authorizer, journal });
+  const own = await ownCredentialsOf(flags, { kube, clock, ids, log });
+  const listeners = listenersOf(flags, { ...parts, access: authorizer, journal, own });
+  const servers = await listen(listeners.first, parts);
+  const stopped = stopRequested();
+  // The probes answer meanwhile, so that the kubelet restarts no replica while the API server is away.
+  const stopRenewing = await Promise.race([own?.start(), stopped]);
+  if (stopRenewing === 0) return 0;
+  servers.push(...(await listen(listeners.withOwnTls, parts)));
   const selfChecks = await startSelfChecks(flags, parts);
   log.info('operator started', {
     server: kube.server,
     httpPort: servers[0]?.port,
     namespace: flags.namespace,
   });
-  const stopped = stopRequested();
   operator.start().catch((error: unknown) => log.error('start failed', { error }));
   const lost = await Promise.race([stopped, operator.exited]);
   const code = lost === 0 ? 0 : 3;
   if (lost === 0) log.info('stopping on request');
   else log.error('this process must end', { reason: lost });
-  for (const stop of selfChecks) stop();
+  for (const stop of [...selfChecks, stopRenewing]) stop?.();
   await operator.stop();
   // After a lost lease the Pod is not ending, and a long wait would delay the restart.
   const flushed = kept?.stop(lost === 0 ? undefined : FLUSH_TIMEOUT_MS);
@@ -187,13 +205,15 @@ interface ServerDependencies {
   readonly log: Logger;
   readonly journal: Journal | undefined;
   readonly selfChecks: SelfChecks;
+  readonly own: ReleaseCredentials | undefined;
 }
 
-async function listen(
+/** Returns a function that builds the options of one listener's application. */
+function optionsOf(
   flags: Flags,
-  { operator, metrics, kube, access, clock, log, journal, selfChecks }: ServerDependencies,
-): Promise<Awaited<ReturnType<typeof startServer>>[]> {
-  const optionsFor = (anonymousPrincipal: string | undefined) =>
+  { operator, metrics, kube, access, clock, log, journal, selfChecks, own }: ServerDependencies,
+) {
+  return (anonymousPrincipal: string | undefined) =>
     appOptions(operator, {
       clock,
       log,
@@ -204,8 +224,10 @@ async function listen(
       logUrl: flags.logUrl,
       authenticator: authenticatorOf(flags, { kube, clock, log }, anonymousPrincipal),
       metricsAccess: flags.protectMetrics ? access : undefined,
+      metricsToken: own && (() => own.metricsToken),
       version: programVersion(),
-      advertised: { ip: flags.advertiseIp, port: flags.httpPort },
+      advertised: { ip: flags.advertiseIp, port: flags.httpPort || flags.httpsPort },
+      httpsPort: own && flags.httpsPort,
       limits: flags.limits,
       impersonate: flags.impersonate && !flags.insecureLoopback,
       flags: shownFlags(flags),
@@ -216,33 +238,66 @@ async function listen(
         allowAnonymous: flags.insecureLoopback,
       },
     });
-  const appFor = (principal: string | undefined) => createApp(optionsFor(principal));
-  const { httpHost: host, httpPort: port, tlsDir, anonymousListen, anonymousPrincipal } = flags;
-  const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
-  // The node agents and actuators of 5,000 nodes alone keep 10,000 connections open.
-  const limits = { maxConnections: 20_000, acceptors: 32 };
-  const serve = (flag: string, options: Omit<ServerOptions, 'clock' | 'log'>) =>
-    startServer({ ...options, flag, clock, log });
-  const servers = [await serve('--http-port', { app, host, port, tlsDir, ...limits })];
+}
+
+/** The node agents and actuators of 5,000 nodes alone keep 10,000 connections open. */
+const API_LIMITS = { maxConnections: 20_000, acceptors: 32 };
+
+/** A server, by the flag of its port. */
+type Listeners = { [flag: string]: Omit<ServerOptions, 'clock' | 'log'> };
+
+/** Returns the servers that can start at once, and those that need the operator's own certificate. */
+function listenersOf(
+  flags: Flags,
+  parts: ServerDependencies,
+): { readonly first: Listeners; readonly withOwnTls: Listeners } {
+  const optionsFor = optionsOf(flags, parts);
+  const { httpHost: host, httpPort, tlsDir, anonymousListen, anonymousPrincipal } = flags;
+  // Both ports of the API share one application, and so its limits.
+  const app = createApp(optionsFor(anonymousListen === undefined ? anonymousPrincipal : undefined));
+  const api = { app, host, ...API_LIMITS };
+  const probes = { app: createProbeApp(optionsFor(undefined)), host };
+  const first: Listeners = {};
+  if (httpPort !== 0) first['--http-port'] = { ...api, port: httpPort, tlsDir };
   if (anonymousListen !== undefined) {
     // A firewall may guard this port for one address family only.
     const address = { ...anonymousListen, isHostLiteral: true };
-    servers.push(
-      await serve('--anonymous-listen', { app: appFor(anonymousPrincipal), ...address }),
-    );
+    first['--anonymous-listen'] = { app: createApp(optionsFor(anonymousPrincipal)), ...address };
   }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
     // The API server keeps its connections to a Pod that has left the Service. If one ends during a
     // call, the new Pod gets no gate.
-    const webhook = { app: createGateWebhook(log, kube), drainMs: 2_000 };
-    servers.push(await serve('--webhook-port', { ...webhook, ...address }));
+    const webhook = { app: createGateWebhook(parts.log, parts.kube), drainMs: 2_000 };
+    first['--webhook-port'] = { ...webhook, ...address };
   }
-  if (flags.metricsPort !== 0) {
-    const probeApp = createProbeApp(optionsFor(undefined));
-    servers.push(await serve('--metrics-port', { app: probeApp, host, port: flags.metricsPort }));
-  }
+  if (flags.metricsPort !== 0) first['--metrics-port'] = { ...probes, port: flags.metricsPort };
+  const withOwnTls = parts.own && {
+    '--https-port': { ...api, port: flags.httpsPort, tlsDir: OWN_TLS_DIR },
+    '--https-metrics-port': { ...probes, port: flags.httpsMetricsPort, tlsDir: OWN_TLS_DIR },
+  };
+  return { first, withOwnTls: withOwnTls ?? {} };
+}
+
+async function listen(
+  listeners: Listeners,
+  { clock, log }: Pick<ServerDependencies, 'clock' | 'log'>,
+): Promise<RunningServer[]> {
+  const servers = [];
+  for (const [flag, options] of Object.entries(listeners))
+    servers.push(await startServer({ ...options, flag, clock, log }));
   return servers;
+}
+
+async function ownCredentialsOf(
+  { serviceName: service, serviceHosts = [], advertiseIp, namespace }: Flags,
+  tools: Pick<CredentialsOptions, 'kube' | 'clock' | 'ids' | 'log'>,
+): Promise<ReleaseCredentials | undefined> {
+  if (service === undefined) return undefined;
+  // The journal's store and the other commands need not load the library for certificates.
+  const loaded = await import('./api/credentials/releaseCredentials.ts');
+  const place = { service, namespace, hosts: [...serviceHosts, advertiseIp], dir: OWN_TLS_DIR };
+  return new loaded.ReleaseCredentials({ ...tools, ...place });
 }
 
 /** Watches the expiry of the certificates and, on the leader, tests the gate. */
@@ -255,10 +310,12 @@ async function startSelfChecks(
     clock,
     log,
     selfChecks,
-  }: Omit<ServerDependencies, 'access' | 'journal'>,
+  }: Omit<ServerDependencies, 'access' | 'journal' | 'own'>,
 ): Promise<readonly CancelTimer[]> {
   const stops: CancelTimer[] = [];
-  for (const [server, dir] of Object.entries({ api: flags.tlsDir, webhook: flags.webhookTlsDir })) {
+  const own = flags.serviceName === undefined ? undefined : OWN_TLS_DIR;
+  const dirs = { api: flags.tlsDir, own, webhook: flags.webhookTlsDir };
+  for (const [server, dir] of Object.entries(dirs)) {
     const onExpiry = (expiryMs: number) => {
       selfChecks.certificates[server] = expiryMs;
       metrics.certificateExpiry(server, expiryMs);

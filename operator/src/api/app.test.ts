@@ -37,6 +37,16 @@ describe('POST /api/v1/scheduler, request validation', () => {
     expect(response.headers.get('location')).toBe('//10.0.0.2:5050/api/v1/scheduler');
   });
 
+  test('keeps a caller of the HTTPS port on that port, and no other caller', async () => {
+    const redirectWith = async (httpsPort: number) => {
+      api.leadership = { kind: 'other', address: '[fd00::2]:5050', httpsPort };
+      return (await api.post('garbage')).headers.get('location');
+    };
+    const { port } = api.server;
+    expect(await redirectWith(port)).toBe(`//[fd00::2]:${port}/api/v1/scheduler`);
+    expect(await redirectWith(1)).toBe('//[fd00::2]:5050/api/v1/scheduler');
+  });
+
   test.each([
     ['no leader known', { kind: 'unknown' } as const],
     ['leader still recovering', { kind: 'self', hub: undefined } as const],

@@ -25,11 +25,19 @@ import type {
 import type { Authenticator } from './auth/types.ts';
 import type { OperatorApiOptions } from './mesos/operatorApi/options.ts';
 
+/** Where clients reach an operator. */
+export interface Replica {
+  /** Its `host:port`. */
+  readonly address: string;
+  /** Its port with the operator's own certificate, which is the same on all replicas. */
+  readonly httpsPort?: number | undefined;
+}
+
 /** The current leader, as far as this process knows. */
 export type Leadership =
   /** This process is the leader. `hub` is undefined until its caches are synced. */
   | { readonly kind: 'self'; readonly hub: FrameworkHub | undefined }
-  | { readonly kind: 'other'; readonly address: string }
+  | ({ readonly kind: 'other' } & Replica)
   | { readonly kind: 'unknown' };
 
 export interface ProbeResult {
@@ -93,10 +101,13 @@ export interface AppOptions {
    * leader.
    */
   readonly advertisedAddress: string;
+  readonly httpsPort?: Replica['httpsPort'];
   readonly probes: { readonly live: () => ProbeResult; readonly ready: () => ProbeResult };
   readonly metrics: () => Promise<{ readonly contentType: string; readonly body: string }>;
-  /** Checks the `get /metrics` permission. If absent, metrics need no credentials. */
+  /** Checks the `get /metrics` permission. Absent only on loopback, where metrics are open. */
   readonly metricsAccess?: AccessReviewer | undefined;
+  /** Returns the token of the release's scrapers. It opens `/metrics`, and nothing else. */
+  readonly metricsToken?: (() => string) | undefined;
   /** Called when a stream opens or closes. If absent, streams are not counted. */
   readonly onStream?: (reader: StreamedTo, change: 1 | -1) => void;
   readonly views: Views;

@@ -13,6 +13,8 @@ export interface HttpOptions
       | 'log'
       | 'authenticator'
       | 'metricsAccess'
+      | 'metricsToken'
+      | 'httpsPort'
       | 'journal'
       | 'limits'
       | 'selfChecks'
@@ -40,6 +42,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     log,
     authenticator,
     metricsAccess,
+    metricsToken: http.metricsToken,
     journal,
     limits,
     version,
@@ -53,7 +56,8 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     selfChecks: http.selfChecks,
     logUrl: http.logUrl,
     advertisedAddress: joinHostPort(advertised.ip, advertised.port),
-    leadership: () => leadershipOf(operator),
+    httpsPort: http.httpsPort,
+    leadership: () => leadershipOf(operator, http.httpsPort),
     probes: { live: () => probe(operator.liveness()), ready: () => probe(operator.readiness()) },
     metrics: async () => ({ contentType: metrics.contentType, body: await metrics.render(views) }),
     onStream: (reader, change) => metrics.stream(reader, change),
@@ -107,8 +111,8 @@ function probe(faults: readonly string[]): ProbeResult {
       };
 }
 
-function leadershipOf(operator: Operator): Leadership {
+function leadershipOf(operator: Operator, httpsPort: number | undefined): Leadership {
   if (operator.isLeader()) return { kind: 'self', hub: operator.hub() };
   const address = operator.leaderAddress();
-  return address === undefined ? { kind: 'unknown' } : { kind: 'other', address };
+  return address === undefined ? { kind: 'unknown' } : { kind: 'other', address, httpsPort };
 }

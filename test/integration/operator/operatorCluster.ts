@@ -130,10 +130,26 @@ export class OperatorCluster {
       throw new Error(await describeEnd(child), { cause });
     });
     const isLeading = async () => {
-      const response = await fetch(`${metricsUrl}/metrics`, { signal: AbortSignal.timeout(3_000) });
+      const headers = node.checksCallers === true ? await this.#scraperHeaders() : {};
+      const signal = AbortSignal.timeout(3_000);
+      const response = await fetch(`${metricsUrl}/metrics`, { headers, signal });
       return /^mezzo_leader 1$/m.test(await response.text());
     };
     return { url: `http://127.0.0.1:${httpPort}`, metricsUrl, process: child, isLeading };
+  }
+
+  /** The credentials of a service account that may read metrics. */
+  async #scraperHeaders(): Promise<Record<string, string>> {
+    await this.cluster.apply(`
+{apiVersion: v1, kind: ServiceAccount, metadata: {name: scraper, namespace: kube-system}}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: scraper}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: 'system:monitoring'}
+subjects: [{kind: ServiceAccount, name: scraper, namespace: kube-system}]`);
+    const create = ['create', 'token', 'scraper', '-n', 'kube-system', '--audience=mezzo'];
+    return { authorization: `Bearer ${(await this.cluster.kubectl(create)).trim()}` };
   }
 
   /**

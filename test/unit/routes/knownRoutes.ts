@@ -112,7 +112,6 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
   return {
     'GET /livez': PLAIN,
     'GET /readyz': PLAIN,
-    // The operator under test runs with `--protect-metrics`.
     'GET /metrics': [{ reveals: true, status: 403 }],
     'GET /api/health': PLAIN,
     'GET /api/past-use': [{ path: '/api/past-use?role=finance' }],

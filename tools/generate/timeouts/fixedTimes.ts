@@ -6,6 +6,7 @@ import * as gangSchema from '../../../common/schema/crd/gang.ts';
 import * as operatorHealth from '../../../common/schema/http/operatorHealth.ts';
 import * as mesosCall from '../../../common/schema/mesos/call.ts';
 import * as tokenReview from '../../../operator/src/api/auth/tokenReview.ts';
+import * as releaseCredentials from '../../../operator/src/api/credentials/releaseCredentials.ts';
 import * as agents from '../../../operator/src/capacity/agents.ts';
 import * as daemonBook from '../../../operator/src/capacity/daemonBook.ts';
 import * as pauseBook from '../../../operator/src/capacity/devices/pauseBook.ts';
@@ -382,6 +383,10 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       [
         operatorHealth.EXPIRY_WARNING_MS,
         'Mezzo warns this long before one of its certificates expires.',
+      ],
+      [
+        releaseCredentials.CHECK_MS,
+        "Each operator checks the release's certificates and metrics token this often, and renews them if needed.",
       ],
     ],
   },

@@ -5,7 +5,13 @@ import { limitOf } from '../../../../common/http/rateLimit.ts';
 import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../routes/guard.ts';
+import {
+  answeredElsewhere,
+  createGuard,
+  type Guard,
+  tooManyRequests,
+  urlOf,
+} from '../routes/guard.ts';
 import {
   legacyAgents,
   legacyFrameworks,
@@ -108,14 +114,14 @@ export function masterRoutes(context: RouteContext, subscribers: Subscribers): R
 }
 
 function redirect(context: RouteContext): RequestHandler {
-  return (_request, response) => {
+  return (request, response) => {
     const leadership = context.leadership();
     if (leadership.kind === 'unknown') {
       sendError(response, 503, 'There is no leader now; retry later');
       return;
     }
-    const leader = leadership.kind === 'self' ? context.advertisedAddress : leadership.address;
-    response.redirect(307, `//${leader}`);
+    const self = { address: context.advertisedAddress, httpsPort: context.httpsPort };
+    response.redirect(307, urlOf(leadership.kind === 'self' ? self : leadership, request));
   };
 }
 

@@ -2,13 +2,22 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
 import type { Principal } from '../../../../common/ports/access.ts';
 import type { AuthOutcome } from '../auth/types.ts';
-import type { Leadership, RouteContext } from '../context.ts';
+import type { Leadership, Replica, RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
 
 export function tooManyRequests(response: ServerResponse): void {
   response.setHeader('Retry-After', '1');
   sendError(response, 429, 'Too many requests; retry later');
 }
+
+/**
+ * The URL of a replica for this caller. It names no scheme, so the caller keeps its own, and a
+ * caller of the HTTPS port stays on that port.
+ */
+export const urlOf = ({ address, httpsPort }: Replica, { socket }: IncomingMessage): string =>
+  httpsPort !== undefined && socket.localPort === httpsPort
+    ? `//${address.replace(/\d+$/, `${httpsPort}`)}`
+    : `//${address}`;
 
 /** Redirects the caller if another process is the leader. Returns true if a reply was sent. */
 export function answeredElsewhere(
@@ -20,7 +29,7 @@ export function answeredElsewhere(
   if (leadership.kind === 'unknown')
     sendError(response, 503, 'There is no leader now; retry later');
   else {
-    const location = `//${leadership.address}${request.url ?? ''}`;
+    const location = `${urlOf(leadership, request)}${request.url ?? ''}`;
     response.writeHead(307, { Location: location, 'Content-Length': 0 });
     response.end();
   }

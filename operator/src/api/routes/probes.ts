@@ -1,19 +1,19 @@
 import { type Request, type Response, Router } from 'express';
+import { carriesToken } from '../../../../common/http/carriesToken.ts';
+import { METRICS_TOKEN_ADVICE } from '../../../../common/http/metricsTokenAdvice.ts';
+import type { Authenticator } from '../auth/types.ts';
 import { type AppOptions, DEFAULT_LIMITS, type ProbeResult } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { createGuard } from './guard.ts';
 
 export type ProbeOptions = Pick<
   AppOptions,
-  'probes' | 'metrics' | 'metricsAccess' | 'authenticator' | 'clock'
+  'probes' | 'metrics' | 'metricsAccess' | 'metricsToken' | 'authenticator' | 'clock'
 >;
 
 const METRICS_QUESTION = { path: '/metrics', verb: 'get' } as const;
 
-/**
- * Routes for probes and metrics, used by kubelets and scrapers. Credentials are needed only for
- * metrics, and only if metrics are protected.
- */
+/** Routes for probes and metrics, used by kubelets and scrapers. Only metrics need credentials. */
 export function probeRoutes(options: ProbeOptions): Router {
   const router = Router({ strict: true, caseSensitive: true });
   const mayScrape = scrapeGuard(options);
@@ -35,12 +35,18 @@ export function probeRoutes(options: ProbeOptions): Router {
  */
 function scrapeGuard({
   metricsAccess,
+  metricsToken = () => '',
   authenticator,
   clock,
 }: ProbeOptions): (request: Request, response: Response) => Promise<boolean> {
   if (metricsAccess === undefined) return () => Promise.resolve(true);
-  const guard = createGuard({ authenticator, clock, limits: DEFAULT_LIMITS });
+  const guard = createGuard({
+    authenticator: withAdvice(authenticator),
+    clock,
+    limits: DEFAULT_LIMITS,
+  });
   return async (request, response) => {
+    if (carriesToken(request.headers.authorization, metricsToken())) return true;
     const principal = await guard(request, response);
     if (principal === undefined) return false;
     const verdict = await metricsAccess.may(principal, METRICS_QUESTION);
@@ -49,6 +55,14 @@ function scrapeGuard({
     return verdict.kind === 'allowed';
   };
 }
+
+const withAdvice = (authenticator: Authenticator): Authenticator => ({
+  async authenticate(authorization) {
+    const outcome = await authenticator.authenticate(authorization);
+    if (outcome.kind !== 'rejected') return outcome;
+    return { ...outcome, message: `${outcome.message}. ${METRICS_TOKEN_ADVICE}` };
+  },
+});
 
 function sendProbe(response: Response, result: ProbeResult): void {
   response.status(result.ok ? 200 : 503).json(result);

@@ -49,6 +49,12 @@ const FLAGS = {
   },
   port: { type: PORT, default: 8080, help: 'Port to listen on.' },
   'tls-dir': SERVER_FLAGS['tls-dir'],
+  'https-dir': {
+    type: PATH,
+    variable: 'MEZZO_HTTPS_DIR',
+    help: 'Serve --https-port too, with tls.crt and tls.key from this folder. Changed files are reloaded.',
+  },
+  'https-port': { type: PORT, default: 8443, help: 'The second port, for --https-dir.' },
 } as const;
 
 export const SERVE_COMMAND: Command<typeof FLAGS> = {
@@ -81,7 +87,7 @@ export const serveJournal = (args: readonly string[], tools: ServeTools): Promis
   runCommand(SERVE_COMMAND, args, { parse: parseServeFlags, run: (flags) => serve(flags, tools) });
 
 async function serve(flags: ServeFlags, tools: ServeTools): Promise<number> {
-  const { file, maxBytes, client, audience, port, tlsDir } = flags;
+  const { file, maxBytes, client, audience, port, tlsDir, httpsDir, httpsPort } = flags;
   const { api, clock, log, open, stopped } = tools;
   const journal = open({ kind: 'file', path: file, maxBytes });
   const bearer = createTokenReview({ kube: api, clock, log, audience });
@@ -92,9 +98,12 @@ async function serve(flags: ServeFlags, tools: ServeTools): Promise<number> {
     clock,
     log,
   });
-  const server = await startServer({ app, host: '0.0.0.0', port, tlsDir, clock, log });
+  const shared = { app, host: '0.0.0.0', clock, log };
+  const servers = [await startServer({ ...shared, port, tlsDir })];
+  if (httpsDir !== undefined)
+    servers.push(await startServer({ ...shared, port: httpsPort, tlsDir: httpsDir }));
   await stopped;
-  await server.close(CLOSE_MS);
+  await Promise.all(servers.map((server) => server.close(CLOSE_MS)));
   await journal.close();
   return 0;
 }
