@@ -26,6 +26,8 @@ export interface AgentConfig {
   readonly nodeUsage: NodeUsageSource;
   readonly paths: HostPaths;
   readonly httpPort: number;
+  /** If undefined, only callers on this machine get metrics and usage. */
+  readonly scrapers: ScrapersConfig | undefined;
   /** If undefined, the Mesos agent API is not served. */
   readonly mesos: MesosConfig | undefined;
   /** If undefined, custom executors are not supported on this node. */
@@ -40,6 +42,13 @@ export interface AgentConfig {
   readonly estimator: EstimatorConfig;
   /** If undefined, no memory is lent, even if the Agent object allows it. */
   readonly memory: MemoryConfig | undefined;
+}
+
+export interface ScrapersConfig {
+  /** Port to listen on; 0 picks a free port. */
+  readonly port: number;
+  /** Folder with `tls.crt`, `tls.key` and `token`. */
+  readonly dir: string;
 }
 
 export interface MesosConfig {
@@ -79,7 +88,16 @@ const FLAGS = {
   'http-port': {
     type: PORT_OR_ZERO,
     default: 9102,
-    help: 'Port of /healthz, /usage and /metrics. 0 picks a free port.',
+    help: 'Port of /healthz. Without --metrics-dir, it also serves /usage and /metrics to callers on this machine. 0 picks a free port.',
+  },
+  'metrics-dir': {
+    type: PATH,
+    help: 'Serve /usage and /metrics over HTTPS. The folder has tls.crt, tls.key, and the file token with the bearer token that callers must send. Changed files are reloaded.',
+  },
+  'https-metrics-port': {
+    type: PORT_OR_ZERO,
+    default: 9103,
+    help: 'Port for --metrics-dir. 0 picks a free port.',
   },
   'report-url': { type: HTTP_URL, help: 'Post usage reports to this URL of the operator.' },
   'token-file': {
@@ -237,6 +255,10 @@ function configOf(flags: Values): AgentConfig {
     nodeUsage: flags.nodeUsage,
     paths: { proc: flags.proc, sys: flags.sys },
     httpPort: flags.httpPort,
+    scrapers:
+      flags.metricsDir === undefined
+        ? undefined
+        : { port: flags.httpsMetricsPort, dir: flags.metricsDir },
     mesos:
       mesosPort === undefined
         ? undefined

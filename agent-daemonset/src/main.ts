@@ -14,7 +14,7 @@ import { AGENT_COMMAND, type AgentConfig, parseConfig } from './config.ts';
 import { LeftLimits } from './estimator/leftLimits.ts';
 import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
 import { MemoryLender } from './estimator/memoryLender.ts';
-import { startAgentServer } from './http/agentServer.ts';
+import { startAgentServer, startScrapersServer } from './http/agentServer.ts';
 import { NodeAgent } from './nodeAgent.ts';
 import { Backoff, LONGEST_OPERATOR_DELAY_MS } from './report/backoff.ts';
 import { StatusPublisher } from './report/statusPublisher.ts';
@@ -42,7 +42,9 @@ async function runAgent(config: AgentConfig): Promise<number> {
   const kube = new HttpKubePatch({ kubeconfig: config.kubeconfig, clock });
   const sender = senderOf(config);
   const agent = createAgent(config, { clock, log, kube, sender });
-  const server = await startAgentServer(agent, config.httpPort);
+  const { httpPort, scrapers } = config;
+  const server = await startAgentServer(agent, httpPort, scrapers ? 'nobody' : 'thisMachine');
+  const secure = scrapers && (await startScrapersServer(agent, { ...scrapers, clock, log }));
   const optionalServers = await startOptionalServers(config, agent, { clock, log }, stop.signal);
   log.info('agent started', {
     node: config.node,
@@ -58,6 +60,7 @@ async function runAgent(config: AgentConfig): Promise<number> {
     await agent.run(stop.signal);
   } finally {
     await server.close();
+    await secure?.close();
     await optionalServers?.close();
     sender?.close();
     kube.close();

@@ -409,7 +409,7 @@ describe('HTTP', () => {
 
   test('/metrics reflects only the newest sample', async () => {
     const scene = new Scene();
-    server = await startAgentServer(scene.agent, 0);
+    server = await startAgentServer(scene.agent, 0, 'thisMachine');
     void scene.agent.run(scene.stop.signal);
     await scene.live(4, 100);
     const first = await get('/metrics');
@@ -432,7 +432,7 @@ describe('HTTP', () => {
 
   test('/usage returns the newest sample with its estimate', async () => {
     const scene = new Scene();
-    server = await startAgentServer(scene.agent, 0);
+    server = await startAgentServer(scene.agent, 0, 'thisMachine');
     expect(await get('/usage')).toMatchObject({ status: 503 });
     void scene.agent.run(scene.stop.signal);
     await scene.live(2, 100);
@@ -449,7 +449,7 @@ describe('HTTP', () => {
 
   test('/healthz fails when samples stop arriving', async () => {
     const scene = new Scene();
-    server = await startAgentServer(scene.agent, 0);
+    server = await startAgentServer(scene.agent, 0, 'thisMachine');
     expect(await get('/healthz')).toEqual({ status: 200, text: 'ok\n' });
     await scene.clock.advance(4 * INTERVAL_MS + 1);
     const { status, text } = await get('/healthz');
@@ -462,13 +462,13 @@ describe('HTTP', () => {
     { path: '/usage/../etc', method: 'GET', status: 404 },
     { path: '/metrics', method: 'POST', status: 405 },
   ])('$method $path returns $status', async ({ path, method, status }) => {
-    server = await startAgentServer(new Scene().agent, 0);
+    server = await startAgentServer(new Scene().agent, 0, 'thisMachine');
     expect((await get(path, { method })).status).toBe(status);
   });
 
   test('fails with an error that names the flag when the port is in use', async () => {
-    server = await startAgentServer(new Scene().agent, 0);
-    await expect(startAgentServer(new Scene().agent, server.port)).rejects.toThrow(
+    server = await startAgentServer(new Scene().agent, 0, 'thisMachine');
+    await expect(startAgentServer(new Scene().agent, server.port, 'thisMachine')).rejects.toThrow(
       `cannot listen on port ${server.port} (--http-port)`,
     );
   });

@@ -278,6 +278,10 @@ describe('the executor API server', () => {
     expect((await fetch(url('/state'), { headers })).status).toBe(401);
   });
 
+  test.each(['/metrics/snapshot', '/monitor/statistics'])('%s needs credentials', async (path) => {
+    expect((await fetch(url(path))).status).toBe(401);
+  });
+
   test('serves /state to a client that half-closes the connection after the request', async () => {
     const socket = connect({ port: server.port, host: '127.0.0.1' });
     socket.end('GET /state HTTP/1.0\r\n\r\n');
@@ -285,7 +289,7 @@ describe('the executor API server', () => {
   });
 
   test('rejects other paths and methods', async () => {
-    expect((await fetch(url('/files/read?path=/etc/passwd'))).status).toBe(404);
+    expect((await fetch(url('/files/read?path=/etc/passwd'))).status).toBe(401);
     expect((await fetch(url('/api/v1'))).status).toBe(404);
     expect((await fetch(url())).status).toBe(405);
   });

@@ -14,7 +14,7 @@ const ANONYMOUS_VIEW: AgentView = {
 };
 
 /**
- * Wraps `views` so that callers without credentials see the agent but not its tasks. Before they
+ * Wraps `views` so that callers without credentials get `/state`, without any task. Before they
  * subscribe, some executors read `/state` at `MESOS_AGENT_ENDPOINT` without credentials. They exit
  * if that request is rejected.
  *
@@ -23,6 +23,8 @@ const ANONYMOUS_VIEW: AgentView = {
  * response only if it is sent immediately.
  */
 export const agentAtLeast = (views: NodeViews): NodeViews => ({
-  viewFor: (authorization) =>
-    authorization === undefined ? Promise.resolve(ANONYMOUS_VIEW) : views.viewFor(authorization),
+  viewFor: (authorization, path) =>
+    authorization === undefined && path === '/state'
+      ? Promise.resolve(ANONYMOUS_VIEW)
+      : views.viewFor(authorization),
 });

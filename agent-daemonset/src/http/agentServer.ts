@@ -1,4 +1,21 @@
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { readFile } from 'node:fs/promises';
+import {
+  createServer,
+  type IncomingMessage,
+  type RequestListener,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import { join } from 'node:path';
+import { carriesToken } from '../../../common/http/carriesToken.ts';
+import {
+  type CertificateOptions,
+  readCertificate,
+  watchCertificate,
+} from '../../../common/http/certificate.ts';
+import { METRICS_TOKEN_ADVICE } from '../../../common/http/metricsTokenAdvice.ts';
+import { isLoopback } from '../../../common/system/flagTypes.ts';
 import { type Listener, listen } from './listen.ts';
 
 /** The data that the server exposes. It is read on every request. */
@@ -12,26 +29,70 @@ export interface AgentViews {
 
 const MAX_CONNECTIONS = 64;
 const TIMEOUT_MS = 10_000;
+const LIMITS = { headersTimeout: TIMEOUT_MS, requestTimeout: TIMEOUT_MS, maxHeaderSize: 8192 };
+
+type MayRead = (request: IncomingMessage) => boolean | Promise<boolean>;
 
 /**
- * Serves `GET /healthz`, `/usage` and `/metrics`; resolves when it listens. Reads no request body.
+ * Who may read more than the health without a token. In a Pod that is nobody, because the proxy of
+ * a service mesh calls from a loopback address.
  */
-export async function startAgentServer(views: AgentViews, port: number): Promise<Listener> {
-  const server = createServer(
-    { headersTimeout: TIMEOUT_MS, requestTimeout: TIMEOUT_MS, maxHeaderSize: 8192 },
-    (request, response) => {
-      answer(views, request, response).catch((error: unknown) => {
-        reply(response, 500, 'text/plain', `${error instanceof Error ? error.message : 'error'}\n`);
-      });
-    },
-  );
-  server.maxConnections = MAX_CONNECTIONS;
-  server.setTimeout(TIMEOUT_MS, (socket) => socket.destroy());
-  return await listen(server, { port }, '--http-port');
+const READERS = {
+  nobody: () => false,
+  thisMachine: ({ socket }) => isLoopback(socket.remoteAddress?.replace('::ffff:', '') ?? ''),
+} as const satisfies Record<string, MayRead>;
+
+/** Serves plain HTTP, for the kubelet's probe; resolves when it listens. */
+export async function startAgentServer(
+  views: AgentViews,
+  port: number,
+  readers: keyof typeof READERS,
+): Promise<Listener> {
+  const server = createServer(LIMITS, routes(views, READERS[readers]));
+  return await listen(bounded(server), { port }, '--http-port');
 }
 
-async function answer(
+/**
+ * Serves HTTPS to callers that have the token in `dir`. The check needs neither the operator nor
+ * the API server, so the metrics of a node stay readable while those are away.
+ */
+export async function startScrapersServer(
   views: AgentViews,
+  options: CertificateOptions & { readonly port: number },
+): Promise<Listener> {
+  const { dir, port } = options;
+  const hasToken: MayRead = async ({ headers }) =>
+    carriesToken(headers.authorization, (await readFile(join(dir, 'token'), 'utf8')).trim());
+  const pair = await readCertificate(dir);
+  const settings = { ...LIMITS, ...pair, handshakeTimeout: TIMEOUT_MS };
+  const server = createTlsServer(settings, routes(views, hasToken));
+  const listener = await listen(bounded(server), { port }, '--https-metrics-port');
+  const stop = watchCertificate(pair, (next) => server.setSecureContext(next), options);
+  return {
+    port: listener.port,
+    close: async () => {
+      stop();
+      await listener.close();
+    },
+  };
+}
+
+function bounded(server: Server): Server {
+  server.maxConnections = MAX_CONNECTIONS;
+  return server.setTimeout(TIMEOUT_MS, (socket) => socket.destroy());
+}
+
+/** Answers `GET /healthz`, `/usage` and `/metrics`. Reads no request body. */
+const routes =
+  (views: AgentViews, mayRead: MayRead): RequestListener =>
+  (request, response) => {
+    answer({ views, mayRead }, request, response).catch((error: unknown) => {
+      reply(response, 500, 'text/plain', `${error instanceof Error ? error.message : 'error'}\n`);
+    });
+  };
+
+async function answer(
+  { views, mayRead }: { readonly views: AgentViews; readonly mayRead: MayRead },
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -39,7 +100,12 @@ async function answer(
     response.setHeader('allow', 'GET, HEAD');
     return reply(response, 405, 'text/plain', 'only GET is served here\n');
   }
-  switch (request.url?.split('?')[0]) {
+  const path = request.url?.split('?')[0];
+  if (path !== '/healthz' && !(await mayRead(request))) {
+    response.setHeader('www-authenticate', 'Bearer realm="mezzo"');
+    return reply(response, 401, 'text/plain', `${METRICS_TOKEN_ADVICE}\n`);
+  }
+  switch (path) {
     case '/healthz': {
       const { healthy, message } = views.health();
       return reply(response, healthy ? 200 : 503, 'text/plain', `${message}\n`);

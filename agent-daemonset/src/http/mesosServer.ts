@@ -109,7 +109,7 @@ async function answer(
   if (url === null || route === undefined) return plain(404, 'No such path');
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return { ...plain(405, 'Only GET is served here'), headers: { allow: 'GET, HEAD' } };
-  const view = await options.views.viewFor(request.headers.authorization);
+  const view = await options.views.viewFor(request.headers.authorization, path);
   switch (view.kind) {
     case 'rejected':
       return {

@@ -5,5 +5,5 @@ import type { AgentViewReply } from '../../../common/schema/http/agentView.ts';
  * on a timeout.
  */
 export interface NodeViews {
-  viewFor(authorization: string | undefined): Promise<AgentViewReply>;
+  viewFor(authorization: string | undefined, path?: string): Promise<AgentViewReply>;
 }
