@@ -229,8 +229,8 @@ agent:
   # The node agent: hardware inventory, usage of tasks, revocable capacity. Its Pods mount the node's /proc and /sys
   # read-only, which the Pod Security level `baseline` refuses: the release's namespace needs `privileged`.
   enabled: true
-  # Where the agent reports usage. Empty: the release's Service, http://<fullname>.<namespace>:<service.httpPort>/agent/v1/report.
-  # May use variables of the Pod: http://$(HOST):8080/agent/v1/report with HOST from extraEnv.
+  # Where the agent reports usage. Empty: the release's Service, https://<fullname>.<namespace>:<service.httpsPort>/agent/v1/report.
+  # May use variables of the Pod: https://$(HOST):8443/agent/v1/report with HOST from extraEnv.
   reportUrl: ""
   # The kubelet's --cgroup-root, if it is set. May use $(MEZZO_NODE_NAME). The cgroup driver is detected.
   cgroupRoot: /
@@ -340,9 +340,12 @@ console:
   priorityClassName: ""
   runtimeClassName: ""
 
+# The operator always serves TLS on service.httpsPort, with a certificate that it creates and renews itself.
 tls:
-  # Serve the scheduler API, the operator API and the agents' reports over TLS. Probes and metrics stay plain HTTP, on a port of
-  # their own. A standby redirects to the address of the leader's Pod: clients that follow must still check the certificate for the
+  # Serve the API unencrypted too, on service.httpPort, for Mesos clients that know no TLS. false closes that port.
+  plainPort: true
+  # Serve service.httpPort over TLS with a certificate of yours, and let the release's Pods call that port. No plain API is left
+  # then. A standby redirects to the address of the leader's Pod: clients that follow must still check your certificate for the
   # original name, as the agents do; for clients that cannot, run one replica.
   enabled: false
   # Secret in the release's namespace with tls.crt and tls.key, for the name <fullname>.<namespace>. Changes take
@@ -364,9 +367,13 @@ service:
   type: ClusterIP
   # A fixed address, for clusters without DNS. Empty: the cluster picks one.
   clusterIP: ""
-  # Scheduler API, operator API, /livez and /readyz.
+  # Scheduler API, operator API, /livez and /readyz, over TLS with the operator's own certificate.
+  httpsPort: 8443
+  # /metrics, with that certificate.
+  httpsMetricsPort: 8444
+  # The same API without TLS, or with the certificate of tls.enabled.
   httpPort: 8080
-  # /metrics
+  # /livez, /readyz and /metrics without TLS.
   metricsPort: 8081
   annotations: {}
   labels: {}

@@ -5,6 +5,11 @@
 {{- fail (printf "the value %s is missing. Do not set it to null, and upgrade with --reset-then-reuse-values in place of --reuse-values" .) -}}
 {{- end -}}
 {{- end -}}
+{{- range $section, $key := dict "service" "httpsPort" "tls" "plainPort" -}}
+{{- if kindIs "invalid" (index $.Values $section $key) -}}
+{{- fail (printf "the value %s.%s is missing. Do not set it to null, and upgrade with --reset-then-reuse-values in place of --reuse-values" $section $key) -}}
+{{- end -}}
+{{- end -}}
 {{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
@@ -119,10 +124,23 @@ app.kubernetes.io/component: {{ .component }}
 {{- end -}}
 {{- end -}}
 
+{{/* Where the release's Pods call the operator: the port with the user's certificate, or else the one with the operator's own. */}}
 {{- define "mezzo.url" -}}
-{{- printf "%s://%s.%s:%v" (include "mezzo.scheme" .) (include "mezzo.fullname" .) .Release.Namespace .Values.service.httpPort -}}
+{{- $port := ternary .Values.service.httpPort .Values.service.httpsPort .Values.tls.enabled -}}
+{{- printf "https://%s.%s:%v" (include "mezzo.fullname" .) .Release.Namespace $port -}}
 {{- end -}}
 
+{{/* Not empty unless the port `http` is closed. With tls.enabled it is not plain, so it stays. */}}
+{{- define "mezzo.hasHttpPort" -}}
+{{- if or .Values.tls.enabled .Values.tls.plainPort -}}true{{- end -}}
+{{- end -}}
+
+{{/* The HTTPS port of the operator's Pods. The next one serves metrics. Both avoid the port that the user gave the webhook. */}}
+{{- define "mezzo.httpsPodPort" -}}
+{{- ternary 9443 8443 (has (int .Values.guests.webhook.port) (list 8443 8444)) -}}
+{{- end -}}
+
+{{/* Of the port `http`. */}}
 {{- define "mezzo.scheme" -}}
 {{- ternary "https" "http" .Values.tls.enabled -}}
 {{- end -}}
@@ -141,7 +159,7 @@ app.kubernetes.io/component: {{ .component }}
 {{- define "mezzo.journal.url" -}}
 {{- $name := printf "%s.%s" (include "mezzo.journal.name" .) .Release.Namespace -}}
 {{- $host := default $name .Values.journal.store.clusterIP -}}
-{{- printf "%s://%s:8080" (include "mezzo.scheme" .) (ternary (printf "[%s]" $host) $host (contains ":" $host)) -}}
+{{- printf "https://%s:%d" (ternary (printf "[%s]" $host) $host (contains ":" $host)) (ternary 8080 8443 .Values.tls.enabled) -}}
 {{- end -}}
 
 {{/*
@@ -200,13 +218,48 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* The CA certificate alone: a Pod that only calls the operator must not get its key. */}}
+{{/* Not empty unless the public CAs verify `mezzo.url`. */}}
+{{- define "mezzo.tls.hasCa" -}}
+{{- if or (not .Values.tls.enabled) .Values.tls.caKey -}}true{{- end -}}
+{{- end -}}
+
+{{/* The same for the node agents. An agent.reportUrl with another port is not the operator's, so its own CA does not verify it. */}}
+{{- define "mezzo.tls.agentHasCa" -}}
+{{- $url := .Values.agent.reportUrl -}}
+{{- if or .Values.tls.enabled (not $url) (contains (printf ":%v/" .Values.service.httpsPort) $url) -}}
+{{- include "mezzo.tls.hasCa" . -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+The CA certificate alone: a Pod that only calls the operator must not get its key.
+A volume that names its `items` makes the Pod wait until the operator has written them.
+*/}}
 {{- define "mezzo.tls.caVolume" -}}
 - name: ca
+  {{- if .Values.tls.enabled }}
   secret:
     secretName: {{ include "mezzo.tls.secret" . }}
     items:
       - {key: {{ .Values.tls.caKey }}, path: ca.crt}
+  {{- else }}
+  configMap:
+    name: {{ include "mezzo.fullname" . }}-ca
+    items:
+      - {key: ca.crt, path: ca.crt}
+  {{- end }}
+{{- end -}}
+
+{{/* How a monitor scrapes; takes `root`, and `server`, the name in the certificate without the namespace. */}}
+{{- define "mezzo.scrapeAccess" -}}
+{{- $name := include "mezzo.fullname" .root -}}
+scheme: https
+tlsConfig:
+  serverName: {{ .server }}.{{ .root.Release.Namespace }}
+  ca:
+    configMap: {name: {{ $name }}-ca, key: ca.crt}
+authorization:
+  credentials: {name: {{ $name }}-metrics-token, key: token}
 {{- end -}}
 
 {{/* Environment that every process of the release needs to reach the API server. */}}

@@ -33,13 +33,13 @@ tests:
           content: {name: MEZZO_NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
       - contains:
           path: 'spec.template.spec.containers[0].args'
-          content: 'http://mezzo.mezzo-system:8080/agent/v1/report'
+          content: 'https://mezzo.mezzo-system:8443/agent/v1/report'
   - it: follows the Service's port
-    set: {service.httpPort: 80}
+    set: {service.httpsPort: 443}
     asserts:
       - contains:
           path: 'spec.template.spec.containers[0].args'
-          content: 'http://mezzo.mezzo-system:80/agent/v1/report'
+          content: 'https://mezzo.mezzo-system:443/agent/v1/report'
   - it: reports to agent.reportUrl
     set: {agent.reportUrl: 'http://192.0.2.8:8080/agent/v1/report'}
     asserts:
@@ -64,7 +64,7 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: /var/run/secrets/mezzo/token}
   - it: neither reads files of tasks nor listens by default
     asserts:
-      - lengthEqual: {path: 'spec.template.spec.containers[0].ports', count: 1}
+      - lengthEqual: {path: 'spec.template.spec.containers[0].ports', count: 2}
       - notContains:
           path: spec.template.spec.volumes
           content: {name: pods}

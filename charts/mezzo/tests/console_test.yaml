@@ -26,7 +26,7 @@ tests:
     template: templates/console/deployment.yaml
     set: {console.enabled: true, operator.audience: schedulers}
     asserts:
-      - contains: {path: 'spec.template.spec.containers[0].args', content: 'http://mezzo.mezzo-system:8080'}
+      - contains: {path: 'spec.template.spec.containers[0].args', content: 'https://mezzo.mezzo-system:8443'}
       - equal:
           path: 'spec.template.spec.volumes[0].projected.sources[0].serviceAccountToken.audience'
           value: schedulers

@@ -196,7 +196,7 @@ tests:
     template: templates/operator/deployment.yaml
     set: {journal: {store: {enabled: true}, days: 90}}
     asserts:
-      - contains: {path: 'spec.template.spec.containers[0].args', content: 'http://mezzo-journal.mezzo-system:8080'}
+      - contains: {path: 'spec.template.spec.containers[0].args', content: 'https://mezzo-journal.mezzo-system:8443'}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '90'}
       - contains:
           path: spec.template.spec.volumes
@@ -207,7 +207,7 @@ tests:
     template: templates/operator/deployment.yaml
     set: {journal.store: {enabled: true, clusterIP: 10.0.0.9}}
     asserts:
-      - contains: {path: 'spec.template.spec.containers[0].args', content: 'http://10.0.0.9:8080'}
+      - contains: {path: 'spec.template.spec.containers[0].args', content: 'https://10.0.0.9:8443'}
   - it: serves TLS where the operator does
     template: templates/journal/store.yaml
     set: {journal.store.enabled: true, tls: {enabled: true, secretName: mezzo-cert}}
@@ -242,7 +242,7 @@ tests:
     set: {journal.store.enabled: true, networkPolicy.enabled: true}
     documentIndex: 0
     asserts:
-      - equal: {path: 'spec.egress[2].ports', value: [{port: 8080}]}
+      - equal: {path: 'spec.egress[2].ports', value: [{port: 8080}, {port: 8443}]}
   - it: is in one place
     template: templates/operator/deployment.yaml
     set: {journal: {store: {enabled: true}, secret: journal}}

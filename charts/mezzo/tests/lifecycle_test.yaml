@@ -89,7 +89,7 @@ tests:
     documentSelector: {path: kind, value: Pod}
     asserts:
       - equal: {path: 'metadata.annotations["helm.sh/hook"]', value: test}
-      - contains: {path: 'spec.containers[0].env', content: {name: OPERATOR_URL, value: 'http://mezzo.mezzo-system:8080'}}
+      - contains: {path: 'spec.containers[0].env', content: {name: OPERATOR_URL, value: 'https://mezzo.mezzo-system:8443'}}
       - matchRegex: {path: 'spec.containers[0].args[0]', pattern: /readyz}
       - notMatchRegex: {path: 'spec.containers[0].args[0]', pattern: '\$\('}
   - it: protects two replicas from being drained at once

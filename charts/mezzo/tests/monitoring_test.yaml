@@ -9,7 +9,7 @@ tests:
     template: templates/monitoring/servicemonitor.yaml
     set: {serviceMonitor.enabled: true, serviceMonitor.labels: {release: prometheus}}
     asserts:
-      - equal: {path: 'spec.endpoints[0].port', value: metrics}
+      - equal: {path: 'spec.endpoints[0].port', value: https-metrics}
       - equal: {path: 'spec.endpoints[0].honorLabels', value: true}
       - equal: {path: metadata.labels.release, value: prometheus}
       - equal: {path: 'spec.selector.matchLabels["app.kubernetes.io/component"]', value: operator}
@@ -17,7 +17,7 @@ tests:
     template: templates/agent/podmonitor.yaml
     set: {serviceMonitor.enabled: true, serviceMonitor.labels: {release: prometheus}}
     asserts:
-      - equal: {path: 'spec.podMetricsEndpoints[0].port', value: http}
+      - equal: {path: 'spec.podMetricsEndpoints[0].port', value: https-metrics}
       - equal: {path: 'spec.podMetricsEndpoints[0].relabelings[0].targetLabel', value: node}
       - equal: {path: metadata.labels.release, value: prometheus}
       - equal: {path: 'spec.selector.matchLabels["app.kubernetes.io/component"]', value: agent}

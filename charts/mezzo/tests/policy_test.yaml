@@ -96,5 +96,5 @@ tests:
     set: {networkPolicy.enabled: true, networkPolicy.scrapers: [{podSelector: {matchLabels: {app: prometheus}}}]}
     documentIndex: 1
     asserts:
-      - equal: {path: 'spec.ingress[0].ports', value: [{port: http}]}
+      - equal: {path: 'spec.ingress[0].ports', value: [{port: http}, {port: https-metrics}]}
       - equal: {path: 'spec.ingress[0].from[0].podSelector.matchLabels.app', value: prometheus}

@@ -1,7 +1,61 @@
 suite: TLS
 release: {name: mezzo, namespace: mezzo-system}
 tests:
-  - it: is off by default
+  - it: leaves the operator's credentials empty, so that no upgrade replaces them
+    template: templates/operator/credentials.yaml
+    asserts:
+      - notExists: {path: data}
+      - notExists: {path: stringData}
+  - it: gives node agents the CA, and no key but their own
+    template: templates/agent/daemonset.yaml
+    asserts:
+      - contains:
+          path: spec.template.spec.volumes
+          content: {name: ca, configMap: {name: mezzo-ca, items: [{key: ca.crt, path: ca.crt}]}}
+      - contains:
+          path: spec.template.spec.volumes
+          content:
+            name: metrics
+            projected:
+              sources:
+                - secret: {name: mezzo-agent-tls, items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]}
+                - secret: {name: mezzo-metrics-token, items: [{key: token, path: token}]}
+  - it: lets agents trust public authorities for a report URL that is not the operator's
+    template: templates/agent/daemonset.yaml
+    set: {agent.reportUrl: 'https://mezzo.example.com/agent/v1/report'}
+    asserts:
+      - notContains: {path: 'spec.template.spec.containers[0].args', content: --report-ca-file}
+  - it: closes the plain port
+    template: templates/operator/service.yaml
+    set: {tls.plainPort: false}
+    asserts:
+      - notContains: {path: spec.ports, content: {name: http}, any: true}
+  - it: names the remedy for clients of the closed port
+    template: templates/NOTES.txt
+    set: {tls.plainPort: false}
+    asserts:
+      - matchRegexRaw: {pattern: '(?s)https://mezzo.mezzo-system:8443/.*plain port 8080 is closed.*Give it the address above, or set tls.plainPort=true'}
+  - it: keeps the port that has the user's certificate
+    template: templates/operator/service.yaml
+    set: {tls: {enabled: true, secretName: mezzo-cert, plainPort: false}}
+    asserts:
+      - contains: {path: spec.ports, content: {name: http}, any: true}
+  - it: avoids the port of the webhook
+    template: templates/operator/deployment.yaml
+    set: {guests.webhook.port: 8443}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].ports', content: {name: https, containerPort: 9443}}
+  - it: says what to do if the Service already uses the new port
+    template: templates/operator/service.yaml
+    set: {service.httpPort: 8443}
+    asserts:
+      - failedTemplate: {errorPattern: Choose other ports for the last two}
+  - it: says what to do if the values of an earlier release are reused
+    template: templates/operator/service.yaml
+    set: {service.httpsPort: null}
+    asserts:
+      - failedTemplate: {errorPattern: service.httpsPort is missing.*--reset-then-reuse-values}
+  - it: leaves the port http plain by default
     template: templates/operator/deployment.yaml
     asserts:
       - notContains: {path: 'spec.template.spec.containers[0].args', content: --tls-dir}

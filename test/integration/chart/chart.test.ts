@@ -93,6 +93,11 @@ describe('chart', () => {
     expect(four.toSorted(byName)).toEqual(three.toSorted(byName));
   }, 60_000);
 
+  test('renders the same twice with default values, where a policy sets the gate', async () => {
+    const once = () => exec(binaries.helm, ['template', 'mezzo', CHART, '--kube-version=1.36.0']);
+    expect(await once()).toBe(await once());
+  }, 60_000);
+
   test('renders large numbers in the CRDs unchanged', async () => {
     const job = (await render('helm', [])).find(
       ({ metadata }) => metadata.name === 'adhocjobs.mezzo.dev',

@@ -86,7 +86,7 @@ spec:
             - {{ .Values.agent.logLevel }}
             - --token-file
             - /var/run/secrets/mezzo/token
-            {{- if and .Values.tls.enabled .Values.tls.caKey }}
+            {{- if include "mezzo.tls.agentHasCa" . }}
             - --report-ca-file
             - /etc/mezzo/ca/ca.crt
             {{- end }}
@@ -126,12 +126,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            - name: MEZZO_METRICS_DIR
+              value: /etc/mezzo/metrics
             {{- with include "mezzo.apiServerEnv" . }}
             {{- . | nindent 12 }}
             {{- end }}
           ports:
             - name: http
               containerPort: 9102
+            - name: https-metrics
+              containerPort: 9103
             {{- if .Values.agent.mesosApi.enabled }}
             - name: mesos
               containerPort: {{ .Values.agent.mesosApi.port }}
@@ -191,10 +195,13 @@ spec:
             {{- end }}
             - name: tmp
               mountPath: /tmp
+            - name: metrics
+              mountPath: /etc/mezzo/metrics
+              readOnly: true
             - name: token
               mountPath: /var/run/secrets/mezzo
               readOnly: true
-            {{- if and .Values.tls.enabled .Values.tls.caKey }}
+            {{- if include "mezzo.tls.agentHasCa" . }}
             - name: ca
               mountPath: /etc/mezzo/ca
               readOnly: true
@@ -215,7 +222,7 @@ spec:
             - {{ default (printf "%s/agent/v1/report" (include "mezzo.url" .)) .Values.agent.reportUrl | quote }}
             - --token-file
             - /var/run/secrets/mezzo/token
-            {{- if and .Values.tls.enabled .Values.tls.caKey }}
+            {{- if include "mezzo.tls.agentHasCa" . }}
             - --report-ca-file
             - /etc/mezzo/ca/ca.crt
             {{- end }}
@@ -273,7 +280,7 @@ spec:
             - name: token
               mountPath: /var/run/secrets/mezzo
               readOnly: true
-            {{- if and .Values.tls.enabled .Values.tls.caKey }}
+            {{- if include "mezzo.tls.agentHasCa" . }}
             - name: ca
               mountPath: /etc/mezzo/ca
               readOnly: true
@@ -291,9 +298,18 @@ spec:
                   path: token
                   audience: {{ .Values.operator.audience }}
                   expirationSeconds: 3600
-        {{- if and .Values.tls.enabled .Values.tls.caKey }}
+        {{- if include "mezzo.tls.agentHasCa" . }}
         {{- include "mezzo.tls.caVolume" . | nindent 8 }}
         {{- end }}
+        - name: metrics
+          projected:
+            sources:
+              - secret:
+                  name: {{ include "mezzo.fullname" . }}-agent-tls
+                  items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
+              - secret:
+                  name: {{ include "mezzo.fullname" . }}-metrics-token
+                  items: [{key: token, path: token}]
         - name: proc
           hostPath:
             path: {{ .Values.agent.hostProc }}

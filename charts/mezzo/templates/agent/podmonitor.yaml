@@ -17,8 +17,9 @@ spec:
   namespaceSelector:
     matchNames: [{{ .Release.Namespace }}]
   podMetricsEndpoints:
-    - port: http
+    - port: https-metrics
       path: /metrics
+      {{- include "mezzo.scrapeAccess" (dict "root" . "server" (printf "%s-agent" (include "mezzo.fullname" .))) | nindent 6 }}
       interval: {{ .Values.serviceMonitor.interval }}
       scrapeTimeout: {{ .Values.serviceMonitor.scrapeTimeout }}
       relabelings:

@@ -57,7 +57,7 @@ spec:
             - {{ include "mezzo.url" . | quote }}
             - --operator-token-file
             - /var/run/secrets/mezzo/token
-            {{- if and .Values.tls.enabled .Values.tls.caKey }}
+            {{- if include "mezzo.tls.hasCa" . }}
             - --operator-ca-file
             - /etc/mezzo/ca/ca.crt
             {{- end }}
@@ -119,7 +119,7 @@ spec:
             - name: token
               mountPath: /var/run/secrets/mezzo
               readOnly: true
-            {{- if and .Values.tls.enabled .Values.tls.caKey }}
+            {{- if include "mezzo.tls.hasCa" . }}
             - name: ca
               mountPath: /etc/mezzo/ca
               readOnly: true
@@ -141,7 +141,7 @@ spec:
                   path: token
                   audience: {{ .Values.operator.audience }}
                   expirationSeconds: 3600
-        {{- if and .Values.tls.enabled .Values.tls.caKey }}
+        {{- if include "mezzo.tls.hasCa" . }}
         {{- include "mezzo.tls.caVolume" . | nindent 8 }}
         {{- end }}
         {{- with .Values.console.tlsSecretName }}

@@ -17,8 +17,9 @@ spec:
   namespaceSelector:
     matchNames: [{{ .Release.Namespace }}]
   endpoints:
-    - port: metrics
+    - port: https-metrics
       path: /metrics
+      {{- include "mezzo.scrapeAccess" (dict "root" . "server" (include "mezzo.fullname" .)) | nindent 6 }}
       # mezzo_job_* carry the job's own name and namespace in `job` and `namespace`.
       honorLabels: true
       interval: {{ .Values.serviceMonitor.interval }}

@@ -13,7 +13,7 @@ spec:
       {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    - ports: [{port: http}]
+    - ports: [{port: http}, {port: https}]
       from:
         {{- if .Values.networkPolicy.apiClients }}
         - podSelector:
@@ -31,7 +31,7 @@ spec:
         {{- else }}
         - namespaceSelector: {}
         {{- end }}
-    - ports: [{port: metrics}]
+    - ports: [{port: metrics}, {port: https-metrics}]
       from:
         {{- if .Values.networkPolicy.scrapers }}
         {{- toYaml .Values.networkPolicy.scrapers | nindent 8 }}
@@ -66,7 +66,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "journal") | nindent 14 }}
-      ports: [{port: 8080}]
+      ports: [{port: 8080}, {port: 8443}]
     {{- end }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -83,7 +83,7 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     # Metrics, and the usage reports they are computed from.
-    - ports: [{port: http}]
+    - ports: [{port: http}, {port: https-metrics}]
       from:
         {{- if .Values.networkPolicy.scrapers }}
         {{- toYaml .Values.networkPolicy.scrapers | nindent 8 }}
@@ -115,7 +115,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 14 }}
-      ports: [{port: 8080}]
+      ports: [{port: 8080}, {port: {{ include "mezzo.httpsPodPort" . }}}]
 {{- if $isStored }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -131,7 +131,7 @@ spec:
       {{- include "mezzo.selectorLabels" (dict "root" . "component" "journal") | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    - ports: [{port: http}]
+    - ports: [{port: http}, {port: https}]
       from:
         - podSelector:
             matchLabels:
@@ -176,7 +176,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "mezzo.selectorLabels" (dict "root" . "component" "operator") | nindent 14 }}
-      ports: [{port: 8080}]
+      ports: [{port: 8080}, {port: {{ include "mezzo.httpsPodPort" . }}}]
 {{- end }}
 {{- if include "mezzo.watchdog.serviceAccount" . }}
 ---

@@ -94,7 +94,7 @@ spec:
           value: {{ default (include "mezzo.url" .) .Values.helmTest.operatorUrl | quote }}
         - name: NODE_EXTRA_CA_CERTS
           value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt
-        {{- if and .Values.tls.enabled .Values.tls.caKey }}
+        {{- if include "mezzo.tls.hasCa" . }}
         - name: OPERATOR_CA_FILE
           value: /etc/mezzo/ca/ca.crt
         {{- end }}
@@ -106,7 +106,7 @@ spec:
         limits: {memory: 256Mi}
       securityContext:
         {{- toYaml .Values.containerSecurityContext | nindent 8 }}
-      {{- if and .Values.tls.enabled .Values.tls.caKey }}
+      {{- if include "mezzo.tls.hasCa" . }}
       volumeMounts:
         - name: ca
           mountPath: /etc/mezzo/ca
