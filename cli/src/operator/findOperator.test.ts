@@ -33,6 +33,15 @@ test.each([
   });
 });
 
+test('prefers the port with TLS', () => {
+  const ports = [
+    { name: 'http', containerPort: 8080 },
+    { name: 'https', containerPort: 8443 },
+  ];
+  const spec = { containers: [{ name: 'operator', ports }] };
+  expect(placeIn({ ...pod([]), spec })).toMatchObject({ scheme: 'https', port: 8443 });
+});
+
 test.each([
   { leases: [], advice: 'use --operator-namespace' },
   { leases: [{ metadata: {}, spec: { holderIdentity: '' } }], advice: 'try again' },

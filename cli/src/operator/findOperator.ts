@@ -61,11 +61,13 @@ const podOf = (identity: string): string => identity.slice(0, identity.lastIndex
 export function placeIn({ metadata, spec }: OperatorPod): OperatorPlace {
   const container = spec.containers.find(({ name }) => name === 'operator') ?? spec.containers[0];
   const { args = [], ports = [] } = container ?? {};
+  const portNamed = (wanted: string) => ports.find(({ name }) => name === wanted)?.containerPort;
+  const secure = portNamed('https');
   return {
     kind: 'pod',
     pod: metadata.name,
-    port: ports.find(({ name }) => name === 'http')?.containerPort ?? 8080,
-    scheme: valueOf(args, '--tls-dir') === undefined ? 'http' : 'https',
+    port: secure ?? portNamed('http') ?? 8080,
+    scheme: secure === undefined && valueOf(args, '--tls-dir') === undefined ? 'http' : 'https',
     audience: valueOf(args, '--audience') ?? 'mezzo',
     account: spec.serviceAccountName,
   };
