@@ -38,7 +38,8 @@ export const part = (component: string, more: Partial<Part> = {}): Part => ({
   reference: `deployment/${component}`,
   wanted: 1,
   ready: 1,
-  flags: ['--protect-metrics'],
+  flags: [],
+  ports: [],
   ...more,
 });
 
@@ -97,7 +98,6 @@ export const HEALTHY: Basics & Facts = {
   policies: 'pod-rules bindings evictions jobs'
     .split(' ')
     .map((name) => ({ name: `blue-${name}`, isComplete: true })),
-  areCallersNamed: false,
   grants: [
     grant(OPERATOR, 'update leases coordination.k8s.io', 'home'),
     grant(OPERATOR, 'create pods', 'shop'),

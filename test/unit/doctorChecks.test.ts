@@ -265,8 +265,10 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
     granting(grant({ kind: 'Group', name: 'system:authenticated' }, '* deployments apps')),
   ],
   ['NamespacesWritable', granting(grant({ ...OPERATOR, namespace: 'shop' }, '* * *', 'shop'))],
-  ['NoTls', { parts: [part('operator'), part('agent')] }],
-  ['OpenMetrics', { parts: [part('operator', { flags: [] })] }],
+  [
+    'NoTls',
+    { parts: [part('operator', { ports: ['http'] })], work: [work({ kind: 'Framework' })] },
+  ],
   ['AllNamespaces', granting(grant(OPERATOR, 'create pods'))],
   ['NotAdmitted', { namespaces: [{ name: 'shop' }] }],
   ['GateFailsOpen', { parts: [part('watchdog')] }],
@@ -355,9 +357,10 @@ test.each<[string, Partial<Facts>]>([
   ['a role for stages', { roles: [role(), role({ path: 'dev', namespaces: ['stage-*'] })] }],
   ['an administrator', granting(grant(ANN, '* * *'))],
   ['a controller', granting(grant({ ...OPERATOR, namespace: 'other' }, 'patch namespaces'))],
+  ['a plain port without frameworks', { parts: [part('operator', { ports: ['http'] })] }],
   [
-    'metrics behind a NetworkPolicy',
-    { parts: [part('operator', { flags: [] })], areCallersNamed: true },
+    'frameworks without a plain port',
+    { parts: [part('operator', { ports: ['https'] })], work: [work({ kind: 'Framework' })] },
   ],
   ['ways around limits where there are none', { quotas: [], parts: [part('watchdog')] }],
   [

@@ -33,6 +33,8 @@ export interface Part {
   readonly existing?: number | undefined;
   /** The names of the flags of its first container. */
   readonly flags: readonly string[];
+  /** The names of that container's ports. */
+  readonly ports: readonly string[];
 }
 
 /** A job, a PodSet or a framework. */
@@ -140,8 +142,6 @@ export interface Facts {
   /** The policies and webhooks that set the gate. A webhook has the expiry of its `caBundle`. */
   readonly gates: readonly (Policy & { readonly expiresMs?: number | undefined })[];
   readonly policies: readonly Policy[];
-  /** True if a NetworkPolicy names the callers of both ports that serve metrics. */
-  readonly areCallersNamed: boolean;
   readonly grants: readonly Grant[];
   readonly namespaces: readonly Metadata[];
   readonly templates: readonly Template[];

@@ -220,13 +220,13 @@ const untilRunning = (namespace: string, count: number) =>
     test(
       'has only advice on the defaults, and nothing once that is followed',
       async () => {
-        const advice = ['AllNamespaces', 'GateFailsOpen', 'OpenMetrics'];
+        const advice = ['AllNamespaces', 'GateFailsOpen'];
         const advised = await stage.until((report) =>
           expect([report.code, checksOf(report)]).toEqual([0, advice]),
         );
         await stage.shell(
           ...commandsOf(advised),
-          "helm upgrade blue charts/mezzo -n platform --reset-then-reuse-values --set 'operator.watchNamespaces={shop,team,default},guests.releaseAfterSeconds=never,operator.extraArgs={--protect-metrics}'",
+          "helm upgrade blue charts/mezzo -n platform --reset-then-reuse-values --set 'operator.watchNamespaces={shop,team,default},guests.releaseAfterSeconds=never'",
         );
         await stage.until((report) => expect(report).toEqual(SILENT));
       },

@@ -1,7 +1,7 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { decideAccess, tenancyOf } from '../../../../common/schema/roleAccess.ts';
 import { type Case, type Check, check, inRelease, upgradeCommand } from '../check.ts';
-import type { Basics, Facts } from '../facts.ts';
+import type { Basics, Facts, Part } from '../facts.ts';
 import { allows, type Grant, grantsOfUsers, type Request, subjectTitle } from '../rbac.ts';
 import { createPodsIn, limitedTenants, operatorMay, rolesByPath, tenantsOf } from '../tenants.ts';
 
@@ -28,9 +28,9 @@ function usersWhoMay(
 const UNBIND =
   "Remove them from the binding. If they are administrators, bind them to the release's ClusterRole whose name ends in `-platform-editor`.";
 
-/** False for an operator outside the cluster, which has no Deployment. */
-const lacksFlag = (parts: Facts['parts'], flag: string): boolean =>
-  parts.some(({ component, flags }) => component === 'operator' && !flags.includes(flag));
+/** An operator outside the cluster has no Deployment, and so is no part. */
+const isPlain = ({ component, flags, ports }: Part): boolean =>
+  component === 'operator' && ports.includes('http') && !flags.includes('--tls-dir');
 
 /** The table in SECURITY.md names these checks. */
 export const SECURITY_CHECKS: readonly Check[] = [
@@ -113,25 +113,12 @@ export const SECURITY_CHECKS: readonly Check[] = [
   check({
     name: 'NoTls',
     severity: 'advice',
-    problem: 'Tokens cross the cluster network unencrypted.',
-    remedy: 'Set `tls.enabled`, with `tls.secretName` or `tls.certManager`.',
-    needs: ['parts', 'work'],
-    find({ parts, work, release }) {
-      const hasCallers =
-        parts.some(({ component }) => ['agent', 'console', 'journal'].includes(component)) ||
-        work.some(({ kind }) => kind === 'Framework');
-      return inRelease(release, hasCallers && lacksFlag(parts, '--tls-dir'));
-    },
-  }),
-  check({
-    name: 'OpenMetrics',
-    severity: 'advice',
-    problem: 'Metrics show all jobs to callers without credentials.',
+    problem: "The operator's plain port is open, so frameworks can send their tokens unencrypted.",
     remedy:
-      'Set `networkPolicy.enabled` with `apiClients` and `scrapers`, or add `--protect-metrics` to `operator.extraArgs`.',
-    needs: ['parts', 'areCallersNamed'],
-    find: ({ parts, areCallersNamed, release }) =>
-      inRelease(release, !areCallersNamed && lacksFlag(parts, '--protect-metrics')),
+      "Let the frameworks call the port `service.httpsPort`, with `ca.crt` of the release's ConfigMap whose name ends in `-ca`. Then set `tls.plainPort: false`.",
+    needs: ['parts', 'work'],
+    find: ({ parts, work, release }) =>
+      inRelease(release, work.some(({ kind }) => kind === 'Framework') && parts.some(isPlain)),
   }),
   check({
     name: 'AllNamespaces',

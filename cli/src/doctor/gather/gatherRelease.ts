@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { LEASES } from '../../../../common/schema/kubeKinds.ts';
+import type { Container } from '../../../../common/schema/kubeObjects.ts';
 import {
   accountIn,
   OF_OPERATORS,
@@ -92,7 +93,7 @@ interface Controller extends KubeObject {
   readonly spec: {
     readonly replicas?: number;
     readonly template: {
-      readonly spec: { readonly containers: readonly { readonly args?: readonly string[] }[] };
+      readonly spec: { readonly containers: readonly Pick<Container, 'args' | 'ports'>[] };
     };
   };
   readonly status?: {
@@ -119,6 +120,7 @@ export async function gatherParts(list: List, release: Release): Promise<readonl
       flags: (spec.template.spec.containers[0]?.args ?? []).flatMap(
         (arg) => /^--[\w-]+/.exec(arg)?.[0] ?? [],
       ),
+      ports: (spec.template.spec.containers[0]?.ports ?? []).flatMap(({ name }) => name ?? []),
     }));
   };
   return (await Promise.all(['deployment', 'daemonset', 'statefulset'].map(read))).flat();
@@ -178,21 +180,4 @@ function expiryOf(caBundle = ''): number | undefined {
     }
   });
   return times.length === 0 ? undefined : Math.max(...times);
-}
-
-interface NetworkPolicy extends KubeObject {
-  readonly spec: { readonly ingress?: readonly { readonly from?: readonly object[] }[] };
-}
-
-/** The peer that the chart writes if `networkPolicy.apiClients` or `scrapers` is empty. */
-const EVERY_POD = JSON.stringify({ namespaceSelector: {} });
-
-export async function gatherCallersNamed(list: List, release: Release): Promise<boolean> {
-  const policies = await list<NetworkPolicy>(
-    kindOf('networking.k8s.io', 'networkpolicies'),
-    { namespace: release.namespace, labelSelector: `${COMPONENT}=operator` },
-    ownedBy(release),
-  );
-  const peers = policies.flatMap(({ spec }) => spec.ingress ?? []).flatMap(({ from = [] }) => from);
-  return policies.length > 0 && !peers.some((peer) => JSON.stringify(peer) === EVERY_POD);
 }

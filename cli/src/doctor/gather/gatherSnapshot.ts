@@ -31,7 +31,6 @@ import { gatherEmptyOwners } from './gatherEmptyOwners.ts';
 import { gatherGrants } from './gatherGrants.ts';
 import { readQueues } from './gatherQueues.ts';
 import {
-  gatherCallersNamed,
   gatherGates,
   gatherLeaders,
   gatherParts,
@@ -95,7 +94,6 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     parts: releases.then(() => gatherParts(list, release)),
     gates: listed.then(({ contents }) => gatherGates(list, release, contents)),
     policies: gatherPolicies(list, release),
-    areCallersNamed: gatherCallersNamed(list, release),
     grants: releases.then(() => gatherGrants(list)),
     autoscalers: gatherAutoscalers(inventory),
     ...setUp,
