@@ -12,6 +12,14 @@ export interface ScrapeTarget {
   readonly address: string;
   /** Labels added to all series of the target, as a PodMonitor does. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Name of the scrape job. Default: `mezzo`. */
+  readonly job?: string;
+}
+
+interface Settings {
+  readonly honorLabels?: boolean;
+  /** Settings of each scrape job, in Prometheus's own form, by the job's name. */
+  readonly jobs?: Readonly<Record<string, object>>;
 }
 
 export interface Alert {
@@ -41,7 +49,11 @@ export class Prometheus {
   }
 
   /** `rules` is the text of a rule file. */
-  static async start(dir: string, rules: string, { honorLabels = true } = {}): Promise<Prometheus> {
+  static async start(
+    dir: string,
+    rules: string,
+    { honorLabels = true, jobs = { mezzo: { honor_labels: honorLabels } } }: Settings = {},
+  ): Promise<Prometheus> {
     const { prometheus: binary } = await ensureAssets(['prometheus']);
     const [port = 0] = await freePorts(1);
     const [config, ruleFile] = [join(dir, 'prometheus.yml'), join(dir, 'rules.yml')];
@@ -52,13 +64,12 @@ export class Prometheus {
       JSON.stringify({
         global: { scrape_interval: '1s', scrape_timeout: '1s', evaluation_interval: '1s' },
         rule_files: [ruleFile],
-        scrape_configs: [
-          {
-            job_name: 'mezzo',
-            honor_labels: honorLabels,
-            file_sd_configs: [{ files: [targetsIn(dir)], refresh_interval: '1s' }],
-          },
-        ],
+        scrape_configs: Object.entries(jobs).map(([name, settings]) => ({
+          ...settings,
+          job_name: name,
+          file_sd_configs: [{ files: [targetsIn(dir)], refresh_interval: '1s' }],
+          relabel_configs: [{ source_labels: ['__job'], regex: name, action: 'keep' }],
+        })),
       }),
     );
     const child = await startProcess({
@@ -80,7 +91,10 @@ export class Prometheus {
   /** Replaces the list of scrape targets. */
   async scrape(targets: readonly ScrapeTarget[]): Promise<void> {
     const path = targetsIn(this.#dir);
-    const groups = targets.map(({ address, labels }) => ({ targets: [address], labels }));
+    const groups = targets.map(({ address, labels, job = 'mezzo' }) => ({
+      targets: [address],
+      labels: { ...labels, __job: job },
+    }));
     await writeFile(`${path}.new`, JSON.stringify(groups));
     await rename(`${path}.new`, path);
   }

@@ -4,11 +4,11 @@ import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
-import { buildMezzoImage, MEZZO_IMAGE } from '../../images/build.ts';
+import { MEZZO_IMAGE } from '../../images/build.ts';
 import { addressIn } from '../../local-cluster/nodes/addressPlan.ts';
 import { NODE_CPUS } from '../../local-cluster/nodes/kubelet.ts';
 import { admitNamespace } from '../../local-cluster/up/gate.ts';
-import { LAST_CHART, LAST_RELEASE, LAST_VERSION, writeLastPrograms } from '../compat/release.ts';
+import { LAST_CHART, LAST_RELEASE, LAST_VERSION } from '../compat/release.ts';
 import { heldCpuMillis } from '../drill/guests/podHistory.ts';
 import { clientFor } from '../integration/kube/harness.ts';
 import { isGated } from '../simulation/guests/guestFacts.ts';
@@ -16,6 +16,7 @@ import {
   CHART,
   type ChartCluster,
   eventually,
+  importLastImage,
   NAMESPACE,
   RELEASE,
   startChartCluster,
@@ -132,16 +133,16 @@ async function expectGateHolds(change: () => Promise<unknown>): Promise<void> {
   expect(new Set(await Promise.all(arrivals))).toEqual(new Set([true]));
 }
 
+/** The cluster has no DNS, so the addresses that each version's chart would choose are given by number. */
+function callingAt(scheme: string, port: number): string {
+  const url = `${scheme}://${addressIn(cluster.serviceCidr, 200)}:${port}`;
+  return `--set=agent.reportUrl=${url}/agent/v1/report,console.extraArgs={--operator-url,${url}}`;
+}
+
 /** Installs the chart and the image of the last release, with the gate that depends on the operators. */
 async function installLastRelease(): Promise<void> {
-  const reference = `${MEZZO_IMAGE.repository}:${LAST_RELEASE}`;
-  const image = await buildMezzoImage(join(cluster.scratch, 'release.tar'), reference, {
-    version: LAST_VERSION,
-    writePrograms: writeLastPrograms,
-  });
-  await cluster.realNodes?.importImage(image.path);
-  // The cluster has no DNS.
-  const [operator, journal] = [200, 201].map((host) => addressIn(cluster.serviceCidr, host));
+  await importLastImage(cluster);
+  const journal = addressIn(cluster.serviceCidr, 201);
   const install = [
     'install',
     RELEASE,
@@ -154,7 +155,8 @@ async function installLastRelease(): Promise<void> {
   await helm(
     ...install,
     ...cluster.values,
-    `${CONSOLE},console.extraArgs={--operator-url,http://${operator}:8080}`,
+    CONSOLE,
+    callingAt('http', 8080),
     `--set=journal.store.enabled=true,journal.store.size=1Gi,journal.store.clusterIP=${journal}`,
     // If the journal requested CPU, a new operator could take that CPU while the journal restarts, and
     // Mezzo would evict a task for the journal. That is a known limit: docs/reference/limits.md, section 11.
@@ -176,7 +178,8 @@ realNodesSuite('on a full cluster with a backlog', () => {
   }, 2 * STEP_MS);
   afterAll(() => cluster?.stop(), STEP_MS);
 
-  const upgrade = (...flags: readonly string[]) => helm(...UPGRADE, ...WAITING, CURRENT, ...flags);
+  const upgrade = (...flags: readonly string[]) =>
+    helm(...UPGRADE, ...WAITING, CURRENT, callingAt('https', 8443), ...flags);
   const rollBack = () => helm('rollback', RELEASE, '-n', NAMESPACE, ...WAITING);
 
   test.each([

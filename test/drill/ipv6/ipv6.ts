@@ -6,6 +6,7 @@ import {
   installChart,
   NAMESPACE,
   RELEASE,
+  scraperOf,
   startChartCluster,
 } from '../../e2e/chart/cluster.ts';
 import { type Drill, equal, type Finding, none } from '../drill.ts';
@@ -52,8 +53,13 @@ spec:
 
 const COMPONENT = 'app.kubernetes.io/component';
 
-async function metricOf(ip: string, name: string): Promise<readonly number[]> {
-  const text = await (await call(`http://[${ip}]:8081/metrics`)).text();
+async function metricOf(
+  cluster: ChartCluster,
+  ip: string,
+  name: string,
+): Promise<readonly number[]> {
+  const headers = await scraperOf(cluster);
+  const text = await (await call(`http://[${ip}]:8081/metrics`, { headers })).text();
   return [...text.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (.+)$`, 'gm'))].map(([, value]) =>
     Number(value),
   );
@@ -66,11 +72,12 @@ async function findOperators(cluster: ChartCluster): Promise<Operators | undefin
     [first, second],
     [second, first],
   ] as const)
-    if ((await metricOf(leader, 'mezzo_leader')).includes(1)) return { leader, standby };
+    if ((await metricOf(cluster, leader, 'mezzo_leader')).includes(1)) return { leader, standby };
   return undefined;
 }
 
-async function checkJob({ kubectl }: ChartCluster, leader: string): Promise<readonly Finding[]> {
+async function checkJob(cluster: ChartCluster, leader: string): Promise<readonly Finding[]> {
+  const { kubectl } = cluster;
   const ready = '--output=jsonpath={.status.conditions[?(@.type=="Ready")].status}';
   const wget = ['wget', '-qO-', 'http://shop:8080'];
   return [
@@ -83,10 +90,10 @@ async function checkJob({ kubectl }: ChartCluster, leader: string): Promise<read
     await becomes(
       'agents that report usage',
       2,
-      async () => (await metricOf(leader, 'mezzo_agent_used_memory_bytes')).length,
+      async () => (await metricOf(cluster, leader, 'mezzo_agent_used_memory_bytes')).length,
     ),
     await becomes("the job's memory is measured", 'true', async () =>
-      (await metricOf(leader, 'mezzo_job_used_memory_bytes')).some((bytes) => bytes > 0),
+      (await metricOf(cluster, leader, 'mezzo_job_used_memory_bytes')).some((bytes) => bytes > 0),
     ),
   ];
 }

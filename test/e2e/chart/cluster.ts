@@ -15,6 +15,7 @@ import {
   type TestCluster,
   type TestClusterOptions,
 } from '../../../local-cluster/testCluster.ts';
+import { LAST_RELEASE, LAST_VERSION, writeLastPrograms } from '../../compat/release.ts';
 import { Reader } from '../../support/reader.ts';
 
 export const CHART = join(REPOSITORY, 'charts', 'mezzo');
@@ -87,7 +88,7 @@ function valuesFor(cluster: TestCluster): readonly string[] {
   const [node] = cluster.realNodes?.nodes ?? [];
   if (node === undefined) throw new Error('the cluster has no real nodes');
   const address = addressIn(cluster.serviceCidr, 200);
-  const url = `http://${joinHostPort(address, 8080)}`;
+  const url = `https://${joinHostPort(address, 8443)}`;
   const values = {
     'image.repository': MEZZO_IMAGE.repository,
     'image.tag': MEZZO_IMAGE.tag,
@@ -114,6 +115,22 @@ async function describe(cluster: TestCluster): Promise<string> {
   ].join('\n');
 }
 
+/** Returns a key of a Secret in the release's namespace. */
+export async function secretOf(cluster: ChartCluster, name: string, key: string): Promise<string> {
+  const { data } = await cluster.get<{ data: Record<string, string> }>(
+    'secret',
+    name,
+    '-n',
+    NAMESPACE,
+  );
+  return Buffer.from(data[key] ?? '', 'base64').toString();
+}
+
+/** The header with which a scraper reads the release's metrics. */
+export const scraperOf = async (cluster: ChartCluster): Promise<{ authorization: string }> => ({
+  authorization: `Bearer ${await secretOf(cluster, `${RELEASE}-metrics-token`, 'token')}`,
+});
+
 /**
  * Simulates a crash by killing a program in the Pod with this uid. The Pod stays and keeps its
  * address.
@@ -138,6 +155,16 @@ export async function installChart(
   const install = ['upgrade', '--install', RELEASE, CHART, `--namespace=${NAMESPACE}`];
   const waiting = ['--create-namespace', '--wait', '--timeout=8m'];
   return await cluster.helm('helm', ...install, ...waiting, ...cluster.values, ...flags);
+}
+
+/** Gives the nodes the image of the last release, with the tag `LAST_RELEASE`. */
+export async function importLastImage(cluster: ChartCluster): Promise<void> {
+  const reference = `${MEZZO_IMAGE.repository}:${LAST_RELEASE}`;
+  const image = await buildMezzoImage(join(cluster.scratch, 'release.tar'), reference, {
+    version: LAST_VERSION,
+    writePrograms: writeLastPrograms,
+  });
+  await cluster.realNodes?.importImage(image.path);
 }
 
 /** Installs the chart. If an earlier suite left a release, does nothing. */

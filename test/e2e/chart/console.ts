@@ -32,7 +32,7 @@ export function consoleSuite(cluster: () => ChartCluster): void {
       const { serviceCidr, scratch, kubeconfigPath } = cluster();
       await needChart(cluster());
       // This cluster has no DNS.
-      const operator = `http://${serviceCidr.replace(/\.\d+\/\d+$/, '.200')}:8080`;
+      const operator = `https://${serviceCidr.replace(/\.\d+\/\d+$/, '.200')}:8443`;
       const values = `--set=console.enabled=true,console.extraArgs={--operator-url,${operator}}`;
       const upgrade = ['upgrade', RELEASE, CHART, '-n', NAMESPACE, '--reuse-values', '--wait'];
       await cluster().helm('helm', ...upgrade, '--timeout=8m', values);

@@ -12,7 +12,15 @@ import { exec } from '../../../local-cluster/support/exec.ts';
 import { testFrom } from '../../support/kubernetesVersion.ts';
 import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient.ts';
 import { OwnExecutor } from '../ownExecutor.ts';
-import { CHART, type ChartCluster, eventually, killInPod, NAMESPACE, RELEASE } from './cluster.ts';
+import {
+  CHART,
+  type ChartCluster,
+  eventually,
+  killInPod,
+  NAMESPACE,
+  RELEASE,
+  scraperOf,
+} from './cluster.ts';
 
 // Tests frameworks, Mesos UIs and Mesos operator API clients with real tokens and permissions. The
 // chart is installed with TLS and the Mesos agent endpoints enabled.
@@ -121,8 +129,9 @@ const operatorAddresses = async (): Promise<readonly string[]> =>
   (await operatorPods()).flatMap(({ status }) => status?.podIP ?? []);
 
 async function findLeader(): Promise<string | undefined> {
+  const headers = await scraperOf(cluster);
   for (const ip of await operatorAddresses()) {
-    const text = await (await fetch(`http://${ip}:8081/metrics`)).text();
+    const text = await (await fetch(`http://${ip}:8081/metrics`, { headers })).text();
     if (/^mezzo_leader 1$/m.test(text)) return ip;
   }
   return undefined;

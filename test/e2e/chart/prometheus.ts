@@ -1,11 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { dump, load } from 'js-yaml';
 import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeHostFiles.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { type Alert, Prometheus } from '../../../local-cluster/prometheus.ts';
+import type { Alert, Prometheus } from '../../../local-cluster/prometheus.ts';
 import { CHART, type ChartCluster, eventually, NAMESPACE, needChart, RELEASE } from './cluster.ts';
 import { Dashboards } from './dashboards.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './manifests.ts';
+import { rendered, startMonitoring } from './monitors.ts';
 
 // Tests a few alerts as the chart installs them. The drills `alerts` and `waste` test that the
 // remaining alerts fire and resolve.
@@ -58,58 +57,15 @@ const SHOW_NOTHING: { readonly [query: string]: string } = {
 let cluster: ChartCluster;
 let prometheus: Prometheus;
 
-/** Renders one of the chart's monitoring objects. */
-async function rendered<T>(name: string, ...sets: readonly string[]): Promise<T> {
-  const text = await cluster.helm(
-    'helm',
-    'template',
-    RELEASE,
-    CHART,
-    `--namespace=${NAMESPACE}`,
-    `--show-only=templates/monitoring/${name}.yaml`,
-    ...sets.map((set) => `--set=${set}`),
-  );
-  return load(text) as T;
-}
-
-/**
- * Renders the chart's rules. Alerts keep their thresholds, but wait for a shorter time before they
- * fire. The rules on waste look at a minute instead of a day, and need 18 seconds of history.
- */
-async function renderedRules(): Promise<string> {
-  const short = ['AllocatedCpuUnused', 'MezzoNoLeader'].map(
-    (alert) => `prometheusRule.alerts.${alert}.for=5s`,
-  );
-  const enabled = 'prometheusRule.enabled=true';
-  const { spec } = await rendered<{ spec: object }>('prometheusrule', enabled, ...short);
-  return dump(spec).replaceAll('[1d:5m]', '[1m:250ms]').replaceAll(':max[10m]', ':max[10s]');
-}
-
 async function dashboards(): Promise<Dashboards> {
   const { data } = await rendered<{ readonly data: Readonly<Record<string, string>> }>(
-    'dashboard',
+    cluster,
+    'monitoring/dashboard',
     'dashboard.enabled=true',
   );
   // This cluster has no Pools. `test/integration/chart/poolQueries.test.ts` runs their queries.
   const { 'mezzo-pool.json': _ofPools, ...others } = data;
   return new Dashboards(prometheus, Object.values(others));
-}
-
-/** Scrapes the Pods that the chart's monitors would select. */
-async function scrapeAll(): Promise<void> {
-  const { items } = await cluster.get<{ items: readonly Pod[] }>('pods', '-n', NAMESPACE);
-  const of = (component: string): readonly Pod[] =>
-    items.filter(
-      ({ metadata: { labels, deletionTimestamp } }) =>
-        labels?.['app.kubernetes.io/component'] === component && deletionTimestamp === undefined,
-    );
-  await prometheus.scrape([
-    ...of('operator').map(({ status }) => ({ address: `${status?.podIP}:8081` })),
-    ...of('agent').map(({ status, spec }) => ({
-      address: `${status?.podIP}:9102`,
-      labels: { node: spec.nodeName ?? '' },
-    })),
-  ]);
 }
 
 async function measured(): Promise<void> {
@@ -145,8 +101,7 @@ function suite(shared: () => ChartCluster): void {
     await needChart(cluster);
     await cluster.apply(listOf(...JOBS, ...VARIETY));
     await measured();
-    prometheus = await Prometheus.start(cluster.scratch, await renderedRules());
-    await scrapeAll();
+    prometheus = await startMonitoring(cluster);
   }, 10 * 60_000);
 
   afterAll(async () => {
