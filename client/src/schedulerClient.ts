@@ -27,7 +27,7 @@ import type {
 } from './wire.ts';
 
 export interface SchedulerClientOptions {
-  /** Any replica of the operator: `http://mezzo.mezzo-system:5050`. It redirects to the leader. */
+  /** Any replica of the operator: `https://mezzo.mezzo-system:8443`. It redirects to the leader. */
   readonly url: string;
   readonly framework: FrameworkInfo;
   readonly handlers: SchedulerHandlers;

@@ -13,7 +13,7 @@ export type Credentials =
   | { readonly kind: 'basic'; readonly user: string; readonly password: string };
 
 export interface TransportOptions {
-  /** Any replica: `http://mezzo.mezzo-system:5050`. */
+  /** Any replica: `https://mezzo.mezzo-system:8443`. */
   readonly url: string;
   readonly codec: Codec;
   readonly credentials?: Credentials | undefined;

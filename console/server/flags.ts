@@ -22,7 +22,7 @@ const FLAGS = {
   'operator-url': {
     type: url(/^https?:\/\/[^/?#]+\/?$/, 'http://127.0.0.1:8080'),
     required: true,
-    help: 'Any replica of the operator, such as http://mezzo.mezzo-system:8080.',
+    help: 'Any replica of the operator, such as https://mezzo.mezzo-system:8443.',
   },
   'operator-token-file': {
     type: PATH,

@@ -22,7 +22,7 @@ kind: ConfigMap
 metadata: {name: flink, namespace: data}
 data:
   flink-conf.yaml: |
-    mesos.master: mezzo.mezzo-system:8080
+    mesos.master: mezzo.mezzo-system:8443
     mesos.failover-timeout: 120
     mesos.resourcemanager.framework.name: flink
     mesos.resourcemanager.framework.role: data
@@ -69,7 +69,7 @@ spec:
           command: [/opt/flink/bin/mesos-appmaster.sh, -Djobmanager.rpc.address=$(POD_IP)]
           env:
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            - {name: MEZZO_URL, value: "https://mezzo.mezzo-system:8080"}
+            - {name: MEZZO_URL, value: "https://mezzo.mezzo-system:8443"}
             - {name: TOKEN_FILE, value: /mezzo/token}
             - {name: MEZZO_CA_FILE, value: /mezzo/ca.crt}
           resources: {requests: {cpu: 100m, memory: 1Gi}}

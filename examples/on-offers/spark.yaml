@@ -20,7 +20,7 @@ metadata: {name: spark, namespace: data}
 data:
   spark.conf: |
     spark.app.name                      spark
-    spark.master                        mesos://mezzo.mezzo-system:8080
+    spark.master                        mesos://mezzo.mezzo-system:8443
     spark.driver.extraClassPath         /mezzo/mezzo-driver.jar
     spark.mesos.role                    data
     spark.mesos.executor.home           /opt/spark
@@ -65,7 +65,7 @@ spec:
           args: [--conf, spark.driver.host=$(POD_IP), /app/squares.py]
           env:
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            - {name: MEZZO_URL, value: "https://mezzo.mezzo-system:8080"}
+            - {name: MEZZO_URL, value: "https://mezzo.mezzo-system:8443"}
             - {name: TOKEN_FILE, value: /mezzo/token}
             - {name: MEZZO_CA_FILE, value: /mezzo/ca.crt}
           resources: {requests: {cpu: 100m, memory: 896Mi}}

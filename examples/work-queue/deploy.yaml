@@ -1,4 +1,4 @@
-# The work queue as a Pod, for a Mezzo with TLS. README.md creates the two ConfigMaps.
+# The work queue as a Pod. README.md creates the two ConfigMaps.
 apiVersion: v1
 kind: Namespace
 metadata: { name: work-queue }
@@ -73,7 +73,7 @@ spec:
           image: node:24-slim
           command: [node, /app/main.mjs]
           args:
-            - --url=https://mezzo.mezzo-system:8080
+            - --url=https://mezzo.mezzo-system:8443
             - --token-file=/app/token
             - --queue=/queue
             - --role=work-queue

@@ -106,9 +106,9 @@ export const NOTES: { readonly [page: string]: Notes } = {
   },
   'docs/reference/journal.md': {
     values: {
-      // Port 8080 may be in use.
-      'service/mezzo 8080': 'service/mezzo $FREE_PORT:8080',
-      '127.0.0.1:8080': "127.0.0.1:'$FREE_PORT'",
+      // Port 8443 may be in use.
+      'service/mezzo 8443': 'service/mezzo $FREE_PORT:8443',
+      '127.0.0.1:8443': "127.0.0.1:'$FREE_PORT'",
     },
   },
   'docs/guide/troubleshooting.md': {

@@ -3,7 +3,6 @@ import { delimiter, dirname, join } from 'node:path';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 import { writeNodeRootfs } from '../../../local-cluster/images/nodeRootfs.ts';
-import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { admitNamespace } from '../../../local-cluster/up/gate.ts';
@@ -14,7 +13,6 @@ import { standInImage } from '../images/standInImage.ts';
 const HOST = `mezzo.${NAMESPACE}`;
 const VALUES = [
   'service.clusterIP=,agent.reportUrl=,helmTest.operatorUrl=',
-  'tls.enabled=true,tls.secretName=mezzo-tls',
   'operator.sharing.reclaim=FairShare,operator.sharing.minRunSeconds=20',
 ];
 export const WEB_CPU_MILLIS = 200;
@@ -31,12 +29,6 @@ async function type({ scratch, kubeconfigPath }: ChartCluster, commands: string)
 }
 
 export async function installMezzo(cluster: ChartCluster): Promise<void> {
-  const authority = await createAuthority('drill');
-  const { certificate, key } = await issue(authority, { commonName: HOST, hosts: [HOST] });
-  const stringData = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
-  const metadata = { name: 'mezzo-tls', namespace: NAMESPACE };
-  await cluster.kubectl(['create', 'namespace', NAMESPACE]);
-  await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, stringData }));
   await installChart(cluster, ...VALUES.map((values) => `--set=${values}`));
 }
 
@@ -131,7 +123,7 @@ spec:
   containers:
     - name: sweep
       image: node:24-slim
-      command: [node, /app/main.mjs, "https://${HOST}:8080", /tmp/sweep, sleep 5]
+      command: [node, /app/main.mjs, "https://${HOST}:8443", /tmp/sweep, sleep 5]
       env: [{name: TOKEN_FILE, value: /app/token}, {name: NODE_EXTRA_CA_CERTS, value: /app/ca.crt}]
       volumeMounts: [{name: app, mountPath: /app}]
   volumes:
