@@ -78,9 +78,16 @@ async function applyChart(chart: string, ...flags: readonly string[]): Promise<v
   });
 }
 
+/** The values for the journal and the console, in a cluster without DNS. */
+const optionalParts = (): readonly string[] => [
+  '--set=journal.store.enabled=true,journal.store.size=1Gi',
+  `--set=journal.store.clusterIP=${addressIn(cluster.serviceCidr, 201)}`,
+  `--set=console.enabled=true,console.extraArgs={--operator-url,https://${service}:8443}`,
+];
+
 realNodesSuite('TLS and tokens under default values', () => {
   beforeAll(async () => {
-    cluster = await startChartCluster({ volumes: false });
+    cluster = await startChartCluster();
     service = addressIn(cluster.serviceCidr, 200);
     await importLastImage(cluster);
     await cluster.kubectl(['create', 'namespace', NAMESPACE]);
@@ -227,12 +234,25 @@ realNodesSuite('TLS and tokens under default values', () => {
     'one value closes the plain port, and applying the chart again keeps the CA',
     async () => {
       const before = await team.runs();
-      await applyChart(CHART, '--set=tls.plainPort=false');
+      await applyChart(CHART, '--set=tls.plainPort=false', ...optionalParts());
       const plain = (await addressesOf('operator')).map((host) => `http://${host}:8080/version`);
       expect(await team.get('secure', plain)).toEqual(['ECONNREFUSED', 'ECONNREFUSED']);
       await team.run('secure', 'third');
       expect(await team.runs()).toMatchObject(before);
       expect(await kubectl('get', 'configmap/mezzo-ca', '-o=jsonpath={.data.ca\\.crt}')).toBe(ca);
+    },
+    STEP_MS,
+  );
+
+  test(
+    'the command reads from the journal, with TLS on both legs',
+    async () => {
+      await cluster.apply(listOf(sleepers('ServiceJob', { name: 'noted', role: 'idle' })));
+      await until("the job's history", async () => {
+        const history = ['task', 'history', 'noted', '-n', 'default'];
+        const text = await runMezzo(cluster.kubeconfigPath, history).catch(String);
+        return /running/i.test(text) || text;
+      });
     },
     STEP_MS,
   );
