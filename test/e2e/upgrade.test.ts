@@ -213,8 +213,8 @@ realNodesSuite('on a full cluster with a backlog', () => {
   test(
     'an only replica stays for a missing image, and gives up its room to one that runs',
     async () => {
-      await upgrade('--set=operator.replicas=1,console.enabled=false');
-      await expectNoRestart(MEZZO_IMAGE.tag, () => Promise.resolve());
+      const shrink = () => upgrade('--set=operator.replicas=1,console.enabled=false');
+      await expectNoRestart(MEZZO_IMAGE.tag, shrink);
       await expectNoRestart(LAST_RELEASE, async () => {
         await helm(...UPGRADE, MISSING);
         await expectEvent(/:missing has not run on/);
