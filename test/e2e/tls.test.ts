@@ -247,11 +247,13 @@ realNodesSuite('TLS and tokens under default values', () => {
   test(
     'the command reads from the journal, with TLS on both legs',
     async () => {
-      await cluster.apply(listOf(sleepers('ServiceJob', { name: 'noted', role: 'idle' })));
+      await cluster.apply(
+        listOf(sleepers('AdhocJob', { name: 'noted', role: 'idle', seconds: 1 })),
+      );
       await until("the job's history", async () => {
         const history = ['task', 'history', 'noted', '-n', 'default'];
         const text = await runMezzo(cluster.kubeconfigPath, history).catch(String);
-        return /running/i.test(text) || text;
+        return text.includes('FINISHED') || text;
       });
     },
     STEP_MS,
