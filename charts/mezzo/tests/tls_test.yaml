@@ -50,11 +50,6 @@ tests:
     set: {service.httpPort: 8443}
     asserts:
       - failedTemplate: {errorPattern: Choose other ports for the last two}
-  - it: says what to do if the values of an earlier release are reused
-    template: templates/operator/service.yaml
-    set: {service.httpsPort: null}
-    asserts:
-      - failedTemplate: {errorPattern: service.httpsPort is missing.*--reset-then-reuse-values}
   - it: leaves the port http plain by default
     template: templates/operator/deployment.yaml
     asserts:

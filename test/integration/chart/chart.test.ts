@@ -113,6 +113,7 @@ describe('chart', () => {
     ['uninstall.tasks=drop', "must be one of '', 'stop', 'keep'"],
     ['image.digest=latest', 'does not match pattern'],
     ['operator.limits.max-stream=1', 'max-stream'],
+    ['service.httpsPort=null', 'the value service.httpsPort is missing'],
     ['tls.enabled=true', 'tls.enabled needs tls.secretName'],
     ['journal.store.enabled=true,journal.secret=x', 'the journal is kept in one place'],
     ['prometheusRule.alerts.X.fro=1h', "additional properties 'fro' not allowed"],
