@@ -10,6 +10,8 @@ export const ADMISSION_GATE = 'mezzo.dev/admission';
 export const NAMESPACE_ROLE = 'mezzo.dev/role';
 /** The label that makes the new Pods of a namespace wait for Mezzo, if its value is `true`. */
 export const NAMESPACE_ADMIT = 'mezzo.dev/admit';
+/** The annotation of a namespace that Mezzo has labelled itself: when it did so. Older Pods are only counted. */
+export const NAMESPACE_ADMIT_SINCE = 'mezzo.dev/admit-since';
 /** The label that keeps Mezzo from evicting a namespace's databases, if its value is `true`. */
 export const NAMESPACE_PROTECT_STATEFUL = 'mezzo.dev/protect-stateful';
 /** The label that names the tier for a namespace's Pods. Its only value is `preemptible`. */

@@ -5,6 +5,21 @@ import type { Pod } from './kubeObjects.ts';
 export const controllerOf = ({ metadata }: Pick<Pod, 'metadata'>): OwnerReference | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true);
 
+export const daemonSetOf = ({ metadata }: Pod): string | undefined =>
+  metadata.ownerReferences?.find(({ kind }) => kind === 'DaemonSet')?.uid;
+
+/**
+ * Returns the node for which a DaemonSet has created the Pod. A Pod that it has only adopted has none.
+ * Source: Kubernetes `pkg/controller/daemon/util`, `GetTargetNodeName`.
+ */
+export function daemonNodeOf(pod: Pod): string | undefined {
+  if (daemonSetOf(pod) === undefined) return undefined;
+  const required = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  return required?.nodeSelectorTerms
+    .flatMap(({ matchFields }) => matchFields ?? [])
+    .find(({ key, operator }) => key === 'metadata.name' && operator === 'In')?.values?.[0];
+}
+
 export const owningPodOf = ({ metadata }: KubeObject): string | undefined =>
   metadata.ownerReferences?.find(({ kind }) => kind === 'Pod')?.name;
 

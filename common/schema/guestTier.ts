@@ -32,14 +32,15 @@ const KUBE_SCHEDULER: ReadonlySet<string | undefined> = new Set([
 export const hasOtherScheduler = ({ spec }: Pod): boolean =>
   !KUBE_SCHEDULER.has(spec.schedulerName);
 
-/** A protected Pod stays preemptible in name if its role would refuse it as production. */
+/** A protected or system Pod stays preemptible in name if its role would refuse it as production. */
 export function defaultTier(
   pod: Pod,
   role: RoleObject | undefined,
   facts: TierFacts,
 ): Guest['tier'] {
-  if (controllerOf(pod) === undefined) return 'production';
   const isAllowed = role?.spec.tiers?.includes('production') ?? true;
+  if (isSystemPod(pod)) return isAllowed ? 'production' : 'preemptible';
+  if (controllerOf(pod) === undefined) return 'production';
   return isAllowed && isProtectedStateful(pod, facts.protectsStateful === true)
     ? 'production'
     : 'preemptible';

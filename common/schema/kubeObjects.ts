@@ -175,6 +175,8 @@ export interface Pod extends KubeObject {
   readonly awaitedNode?: string | undefined;
   /** Derived too: its resources that a node or a Quota names. Unset if that is true of all. */
   readonly countedNames?: readonly string[] | undefined;
+  /** Derived too: set while quota is promised to this gated Pod of a DaemonSet. */
+  readonly hasQuota?: boolean | undefined;
   /** Derived too: why reclaim may not get the room of this preemptible Pod back. */
   readonly protectedBy?: string | undefined;
   /** Derived too: the user's PodDisruptionBudget over this task, if that needs any Pods. */

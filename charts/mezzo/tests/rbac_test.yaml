@@ -51,7 +51,7 @@ tests:
                 [mezzo-sizing-0, mezzo-sizing-1, mezzo-sizing-2, mezzo-sizing-3, mezzo-sizing-4, mezzo-sizing-5, mezzo-sizing-6, mezzo-sizing-7,
                  mezzo-sizing-8, mezzo-sizing-9, mezzo-sizing-10, mezzo-sizing-11, mezzo-sizing-12, mezzo-sizing-13, mezzo-sizing-14, mezzo-sizing-15]
               verbs: [get, create, patch]
-            - {apiGroups: [''], resources: [configmaps], resourceNames: [mezzo-past-use], verbs: [get, create, patch]}
+            - {apiGroups: [''], resources: [configmaps], resourceNames: [mezzo-past-use, mezzo-checked], verbs: [get, create, patch]}
             - {apiGroups: [apps], resources: [replicasets], verbs: [get]}
             - {apiGroups: [apps], resources: [replicasets/scale], verbs: [patch]}
   - it: never lets a cluster role of the operator read Secrets

@@ -96,7 +96,7 @@ export const SCHEDULING_REASONS = [
       GateRemoved:
         "The watchdog, the command `ungate` or another client removed the gate. The Pod can therefore start regardless of its role's fair share and limit.",
       OverLimit:
-        'The Pod took its role above a quota limit, by bypassing the gate or by a resize. Mezzo evicts the Pod if it can. If the Pod is a protected database, Mezzo evicts other Pods of the role instead. Lower the requests, or raise the limit in the Quota.',
+        'The Pod took its role above a quota limit, by bypassing the gate, by a resize or during an outage, so Mezzo stops it. Or the Pod gives up its quota for a protected database, an essential Pod or a DaemonSet of its role. Lower the requests, or raise the limit in the Quota.',
       Replaced:
         'Mezzo evicts this old Pod, because the rollout of its Deployment needs the capacity for a new Pod.',
       RolloutBlocked:

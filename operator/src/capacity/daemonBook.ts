@@ -3,11 +3,12 @@ import { keyOf } from '../../../common/model/keys.ts';
 import { fits, isEmpty, subtract, sumOf } from '../../../common/model/resources.ts';
 import { tolerates } from '../../../common/model/taints.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { controllerOf, daemonNodeOf, daemonSetOf } from '../../../common/schema/guestOwner.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../common/schema/quantity.ts';
 import type { Cache, CacheEvent } from '../runtime/cache.ts';
+import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod, hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
@@ -59,6 +60,7 @@ export class DaemonBook {
     sources.pods.subscribe((event) => {
       const { object: pod } = event;
       const name = agentOfPod(pod);
+      if (pod.hasQuota !== undefined) sources.pods.revise(keyOf(pod), this.withAwaitedNode);
       if (name === undefined) return;
       if (hasNode(pod)) this.#reviseDaemons(name);
       if (this.#kindOf(pod) === undefined) return;
@@ -72,6 +74,8 @@ export class DaemonBook {
     // One of the chart's Pods keeps the node that `OwnPods` has chosen.
     if (former?.awaitedNode && daemonSetOf(pod) === undefined && isUnschedulable(pod))
       return { ...pod, awaitedNode: former.awaitedNode };
+    if (former?.hasQuota && !pod.hasQuota && hasAdmissionGate(pod))
+      return this.withAwaitedNode({ ...pod, hasQuota: true });
     const target = targetOf(pod);
     const awaitedNode = target !== undefined && this.#canRun(pod, target) ? target : undefined;
     return awaitedNode === pod.awaitedNode ? pod : { ...pod, awaitedNode };
@@ -164,9 +168,6 @@ export class DaemonBook {
   }
 }
 
-export const daemonSetOf = ({ metadata }: Pod): string | undefined =>
-  metadata.ownerReferences?.find(({ kind }) => kind === 'DaemonSet')?.uid;
-
 const isMovableTask = (pod: Pod): boolean =>
   chargedTaskOf(pod) !== undefined && daemonSetOf(pod) === undefined;
 
@@ -175,18 +176,12 @@ const isEnd = (event: CacheEvent<Pod>): boolean =>
     ? !hasEnded(event.object)
     : event.kind === 'modified' && hasEnded(event.object) && !hasEnded(event.previous);
 
-/**
- * Returns the node of a DaemonSet's Pod that kube-scheduler has yet to bind.
- * Source: Kubernetes `pkg/controller/daemon/util`, `GetTargetNodeName`.
- */
+/** Returns the node of a DaemonSet's Pod that kube-scheduler has yet to bind, or that will pass Mezzo's gate. */
 function targetOf(pod: Pod): string | undefined {
   if (hasNode(pod) || daemonSetOf(pod) === undefined || hasEnded(pod)) return undefined;
-  const { affinity, schedulingGates = [], schedulerName = DEFAULT_SCHEDULER } = pod.spec;
-  if (schedulingGates.length > 0 || schedulerName !== DEFAULT_SCHEDULER) return undefined;
-  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  return required?.nodeSelectorTerms
-    .flatMap(({ matchFields }) => matchFields ?? [])
-    .find(({ key, operator }) => key === 'metadata.name' && operator === 'In')?.values?.[0];
+  const { schedulingGates = [], schedulerName = DEFAULT_SCHEDULER } = pod.spec;
+  const isGated = schedulingGates.length > 0 && !(pod.hasQuota && !pod.guest?.fault);
+  return isGated || schedulerName !== DEFAULT_SCHEDULER ? undefined : daemonNodeOf(pod);
 }
 
 const DEFAULT_SCHEDULER = 'default-scheduler';

@@ -2,7 +2,7 @@ import { largestFirst } from '../../../common/model/gang.ts';
 import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { fits, sumOf } from '../../../common/model/resources.ts';
-import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { controllerOf, daemonNodeOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
@@ -267,8 +267,16 @@ export const AWAITS_QUOTA: JobFault = {
     'its role is at a limit (see kubectl get mquota); its schedulerName names another scheduler than kube-scheduler, so it waits for nothing else, and preempts nothing',
 };
 
-const whyNotPlaced = (pod: GuestPod): JobFault | undefined =>
-  hasOtherScheduler(pod) ? AWAITS_QUOTA : undefined;
+/** A DaemonSet's Pod has its node already, so it needs no offer either. See `daemons/`. */
+const daemonAwaitsQuota = ({ guest }: GuestPod): JobFault => ({
+  reason: PENDING,
+  message: `role \`${guest.role}\` is at a limit (see kubectl get mquota); a DaemonSet's Pod goes first in its role, but gets only the quota of Pods that end, and of spare preemptible Pods; raise the Quota, lower the DaemonSet's requests, or stop other Pods of the role`,
+});
+
+function whyNotPlaced(pod: GuestPod): JobFault | undefined {
+  if (daemonNodeOf(pod) !== undefined) return daemonAwaitsQuota(pod);
+  return hasOtherScheduler(pod) ? AWAITS_QUOTA : undefined;
+}
 
 function whyBlocked(pod: GuestPod, claims: ClaimsVerdict | undefined): JobFault | undefined {
   if (pod.guest.fault !== undefined) return pod.guest.fault;

@@ -5,6 +5,7 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import {
   controllerOf,
+  daemonNodeOf,
   guestOwnerOf,
   namingOwnerOf,
   SPARK_RUN,
@@ -21,6 +22,7 @@ import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { type AllowanceFacts, allowanceOf, isCovered } from './rules/allowances.ts';
 import { decideAskedTier, decideGuestFault, decideRole } from './rules/guestChecks.ts';
+import { createdMsOf } from './rules/members.ts';
 import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, isClosed, type PayerFacts } from './rules/payer.ts';
 import { decideQueueRole, withPriorityClass } from './rules/queues.ts';
@@ -33,6 +35,8 @@ export interface GuestFacts extends ReadingFacts {
   readonly namespaceRole: string | undefined;
   /** True if new Pods of the namespace are gated. */
   readonly admits: boolean;
+  /** If set, the Pods that are older are only counted. */
+  readonly admitsSinceMs?: number | undefined;
   /** True if the namespace has the label that protects its databases. */
   readonly protectsStateful?: boolean;
   /** True if the namespace names the tier `preemptible`. */
@@ -56,7 +60,7 @@ type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
  */
 export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const [isGated, admitted] = [hasAdmissionGate(pod), admittedAsOf(pod)];
-  const isManaged = isGated || admitted !== undefined || (facts.admits && !isSystemPod(pod));
+  const isManaged = isGated || admitted !== undefined || isTakenOver(pod, facts);
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
   const reading = decideReading(pod, facts);
   const settings = withPriorityClass(pod, readSettings(pod, reading), { ...facts, reading });
@@ -93,6 +97,10 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   };
 }
 
+/** True if Mezzo manages the Pod although it has not admitted it. */
+const isTakenOver = (pod: Pod, { admits, admitsSinceMs = -1 }: GuestFacts): boolean =>
+  admits && !isSystemPod(pod) && createdMsOf(pod) > admitsSinceMs;
+
 const ownerOf = (pod: Pod, reading: Guest['reading']): Guest['owner'] =>
   reading?.member?.owner ?? guestOwnerOf(pod);
 
@@ -122,6 +130,7 @@ const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'
 const lacksRoom = (pod: Pod, admitted: AdmittedAs | undefined): boolean =>
   (isUnschedulable(pod) || (admitted?.unplaced === true && !hasNode(pod))) &&
   !pod.status?.nominatedNodeName &&
+  daemonNodeOf(pod) === undefined &&
   !(admitted && pod.metadata.annotations?.[ANNOTATION.agent]);
 
 /**

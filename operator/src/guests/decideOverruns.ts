@@ -12,6 +12,7 @@ import {
   findOverrun,
   type LimitUse,
   limitsOn,
+  type Overrun,
   totalChargeOf,
 } from '../capacity/limits.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
@@ -94,17 +95,58 @@ export function decideDebts(
 }
 
 /**
- * True if one more such task fits into all limits, beside the promises that it must leave. For a task
- * without a node, `place` names a pool to try, and the other Pods that may be bound in it.
+ * Returns the first limit that one more such task passes, beside the promises that it must leave. For a
+ * task without a node, `place` names a pool to try, and the other Pods that may be bound in it.
  */
-export const fitsLimits = (
+export const overrunOf = (
   { use, ledger }: Consumption,
   task: TaskView,
   place?: { readonly pool: string; readonly unbound: Resources },
-): boolean =>
-  !findOverrun(use, { ...use.chargeOf(task), ...place }, (limit) =>
+): Overrun | undefined =>
+  findOverrun(use, { ...use.chargeOf(task), ...place }, (limit) =>
     add(promisedIn(keptFrom(ledger, task), limit), (limit.pool && place?.unbound) || {}),
   );
+
+export const fitsLimits = (...question: Parameters<typeof overrunOf>): boolean =>
+  overrunOf(...question) === undefined;
+
+/** The consumption as it would be with some more tasks, and without some others. It follows its base. */
+export class Supposed implements Consumption {
+  readonly use: Consumption['use'];
+  readonly ledger: QuotaLedger;
+  /** By the key of a limit. */
+  readonly #added = new Map<string, Resources>();
+  readonly #removed = new Map<string, Resources>();
+
+  constructor({ use, ledger }: Consumption, without: readonly TaskView[] = []) {
+    this.ledger = ledger;
+    this.use = {
+      roles: use.roles,
+      chargeOf: (task) => use.chargeOf(task),
+      isOverCommitted: (limit) => use.isOverCommitted(limit),
+      used: (limit) =>
+        subtract(
+          add(use.used(limit), this.#added.get(limit.key) ?? NO_RESOURCES),
+          this.#removed.get(limit.key) ?? NO_RESOURCES,
+        ),
+    };
+    for (const task of without) this.remove(task);
+  }
+
+  add(task: TaskView): void {
+    this.#count(this.#added, task);
+  }
+
+  remove(task: TaskView): void {
+    this.#count(this.#removed, task);
+  }
+
+  #count(sums: Map<string, Resources>, task: TaskView): void {
+    const charge = this.use.chargeOf(task);
+    for (const limit of limitsOn(this.use.roles, charge))
+      sums.set(limit.key, add(sums.get(limit.key) ?? NO_RESOURCES, chargeOf(charge, limit)));
+  }
+}
 
 /** True if any limit applies to the resources of the task. */
 export const isLimited = ({ use }: Consumption, task: TaskView): boolean =>

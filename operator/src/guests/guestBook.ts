@@ -2,7 +2,9 @@ import {
   ADMITTED_AS,
   GUEST_SETTING,
   type Guest,
+  isSystemPod,
   NAMESPACE_ADMIT,
+  NAMESPACE_ADMIT_SINCE,
   NAMESPACE_PROTECT_STATEFUL,
   NO_AGENT,
   NOT_REPEATED,
@@ -19,7 +21,7 @@ import {
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
-import { owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
+import { daemonNodeOf, owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
 import {
   hasOtherScheduler,
   settingOf,
@@ -42,10 +44,11 @@ import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
-import { agentOfPod } from '../tasks/agentOfPod.ts';
+import { agentOfPod, foreignGateOf } from '../tasks/agentOfPod.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { isRepeated } from '../tasks/essential.ts';
 import { isReplica, leavesRoom } from '../tasks/ownerKinds.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
@@ -82,7 +85,15 @@ export const replicasOf = ({ pods }: Pick<World, 'pods'>, owner = ''): Members =
 /** The name of an index, and its only key. */
 export const UNPLACED = 'unplaced';
 
+export const UNBOUND_DAEMONS = 'unboundDaemons';
+
 export const GUEST_INDEXERS = {
+  /** The guests of DaemonSets that are admitted but not bound, or that wait for nothing but quota. */
+  [UNBOUND_DAEMONS]: (pod: Pod) => {
+    if (pod.spec.nodeName || !daemonNodeOf(pod) || !isLive(pod)) return [];
+    if (admittedAsOf(pod) !== undefined) return ['admitted'];
+    return hasAdmissionGate(pod) && !pod.guest?.fault && !foreignGateOf(pod) ? ['gated'] : [];
+  },
   podSet: podSetKeysOf,
   guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
   reading: readingKeysOf,
@@ -121,6 +132,7 @@ const settingsOf = (namespace: KubeObject | undefined) => ({
   queues: namespace?.metadata.annotations?.[NAMESPACE_QUEUES],
   priorityClasses: namespace?.metadata.annotations?.[NAMESPACE_PRIORITIES],
   admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
+  admitsSinceMs: timeOf(namespace?.metadata.annotations?.[NAMESPACE_ADMIT_SINCE]),
   protectsStateful: namespace?.metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
   namesTier: waivesProtection(namespace),
 });
@@ -198,7 +210,8 @@ function withProtection(world: Sources, pod: Pod): Pod {
 
 function protectionOf(world: Sources, pod: Pod): string | undefined {
   const { guest, metadata } = pod;
-  if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod))) return 'its template';
+  if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod) || isSystemPod(pod)))
+    return 'its template';
   if (guest && isProtectedStateful(pod, namespaceSettingsOf(world, pod).protectsStateful))
     return NAMESPACE_PROTECT_STATEFUL;
   if (guest && !guest.isTierNamed && startsAsStep(pod) && !isRepeated(pod)) return NOT_REPEATED;

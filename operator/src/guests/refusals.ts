@@ -12,37 +12,29 @@ import type { GuestTools } from './guestTools.ts';
 import { deletePodSet, newPodSet } from './podSetObjects.ts';
 import type { GuestPod } from './rules/members.ts';
 
-// A refusal is a PodSet without Pods. While it exists, the chart's policy `over-limit` refuses new
-// Pods that would avoid the gate: those of one controller, or all in the namespace.
+// A refusal is a PodSet without Pods. While it exists, the chart's policy `over-limit` refuses those
+// new Pods of one controller that get no gate.
 
-/** The label of a refusal. Its value is the scope. */
+/** The label of a refusal. */
 const REFUSES = 'mezzo.dev/refuses';
 /** The annotation that the policy gives as its answer. */
 const ANSWER = 'mezzo.dev/answer';
 
-type Scope = 'controller' | 'namespace';
-
 export const isRefusal = ({ metadata }: PodSetObject): boolean =>
   metadata.labels?.[REFUSES] !== undefined;
 
-/** Returns the Pod that a refusal for the whole namespace waits for. */
-export const blockedPodOf = ({ metadata }: PodSetObject) =>
-  metadata.labels?.[REFUSES] === 'namespace' ? metadata.ownerReferences?.[0] : undefined;
-
 /**
- * Returns the refusal for a Pod's controller or namespace; undefined if there is no controller.
- * That controller, or else the Pod, owns the refusal, so Kubernetes deletes the two together.
+ * Returns the refusal for a Pod's controller; undefined if there is none. That controller owns the
+ * refusal, so Kubernetes deletes the two together.
  */
-export function refusalFor(pod: GuestPod, scope: Scope, answer: string): PodSetObject | undefined {
-  const { namespace = '', name, uid = '' } = pod.metadata;
-  const owner =
-    scope === 'controller' ? controllerOf(pod) : { apiVersion: 'v1', kind: 'Pod', name, uid };
+export function refusalFor(pod: GuestPod, answer: string): PodSetObject | undefined {
+  const owner = controllerOf(pod);
   if (owner === undefined) return undefined;
-  const set = `refused-${scope}-${shortHash(owner.uid, 10)}`;
-  const object = newPodSet(podSetKeyOf(namespace, set), pod);
+  const set = `refused-controller-${shortHash(owner.uid, 10)}`;
+  const object = newPodSet(podSetKeyOf(pod.metadata.namespace ?? '', set), pod);
   const metadata = {
     ...object.metadata,
-    labels: { [REFUSES]: scope },
+    labels: { [REFUSES]: 'controller' },
     annotations: { [ANSWER]: answer },
     ownerReferences: [
       { apiVersion: owner.apiVersion, kind: owner.kind, name: owner.name, uid: owner.uid },

@@ -1,5 +1,3 @@
-import { isEssential } from '../../../common/model/grade.ts';
-import { isEmpty } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import { Essentials } from '../placement/preemption/essentials.ts';
@@ -7,6 +5,7 @@ import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { type Consumption, decideDebts, type Growth } from './decideOverruns.ts';
 import type { GuestTools } from './guestTools.ts';
+import { canRepay, spareFirst } from './rules/givingWay.ts';
 
 export interface RepaymentOptions extends GuestTools {
   readonly consumption: () => Consumption;
@@ -15,27 +14,6 @@ export interface RepaymentOptions extends GuestTools {
 }
 
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
-
-/** A gang would lose all its Pods, and a reservation counts in a limit even when it is empty. */
-const canRepay = ({ pod: { guest }, tier, reserved }: TaskView): boolean =>
-  guest?.isEvictable === true &&
-  guest.gang === undefined &&
-  tier === 'preemptible' &&
-  isEmpty(reserved);
-
-const lowestAndYoungestFirst = (left: TaskView, right: TaskView): number =>
-  left.priority - right.priority ||
-  right.createdAtMs - left.createdAtMs ||
-  (left.key < right.key ? -1 : 1);
-
-/** Yields the victims one by one, because each eviction can make a later task essential. */
-function* spareFirst(tasks: readonly TaskView[], essentials: Essentials): Generator<TaskView> {
-  const last: TaskView[] = [];
-  for (const task of tasks.toSorted(lowestAndYoungestFirst))
-    if (isEssential(essentials.judge(task).grade)) last.push(task);
-    else yield task;
-  yield* last;
-}
 
 /** Evicts other guests of its role for one protected Pod that has passed a limit. */
 export class Repayment {
@@ -71,7 +49,10 @@ export class Repayment {
     const leaving = [...tasks.filter(isLeaving), ...launches];
     const staying = tasks.filter((task) => task.role === after.role && !isLeaving(task));
     const essentials = Essentials.among(staying);
-    for (const task of spareFirst(staying.filter(canRepay), essentials)) {
+    for (const task of spareFirst(
+      staying.filter((each) => each.pod.guest && canRepay(each)),
+      essentials,
+    )) {
       const debt = debtsWithout(leaving).find(({ isReducedBy }) => isReducedBy(task));
       if (debt === undefined) continue;
       const why = `the protected Pod ${after.key} ${this.#cause} and ${debt.overrun}`;

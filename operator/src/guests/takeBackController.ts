@@ -1,8 +1,6 @@
 import { ABOVE_LIMIT } from '../../../common/model/guest.ts';
-import { keyOf } from '../../../common/model/keys.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
@@ -10,14 +8,18 @@ import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import { missingRight } from '../runtime/missingRight.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
+import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode, ignoredAgentOf } from '../tasks/agentOfPod.ts';
 import { untrack } from '../tasks/jobTracking.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { decideOverruns, fitsLimits } from './decideOverruns.ts';
+import { CheckedTimes } from './checkedTimes.ts';
+import { decideMissedGate } from './decideMissedGate.ts';
+import { fitsLimits } from './decideOverruns.ts';
+import { gatherRoleTasks, type RoleTaskSources } from './gatherRoleTasks.ts';
 import { namespaceSettingsOf } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
-import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
+import { isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment, type RepaymentOptions } from './repayment.ts';
 import { createdMsOf, type GuestPod, isGuestPod } from './rules/members.ts';
 import { isIrreplaceable } from './rules/nominations.ts';
@@ -25,13 +27,14 @@ import { awaitsOwner } from './rules/readings.ts';
 import {
   avoidsGate,
   hasGrown,
-  hasStarted,
   isBoundWhileWaiting,
   isHeldToLimits,
   isRelabelled,
+  isUnadmitted,
 } from './rules/unchecked.ts';
+import { evictGently, evictOrDelete } from './stopAboveLimit.ts';
 
-interface Options extends RepaymentOptions {
+interface Options extends RepaymentOptions, RoleTaskSources {
   readonly ownNamespace: string;
   readonly missed: MissedAgents;
 }
@@ -50,6 +53,8 @@ interface Suspect {
 
 /** Limits span namespaces, so one reconcile judges all suspects. */
 const KEY = 'all';
+const OWN_NODE = "did not pass Mezzo's gate";
+const MISSED_GATE = "started while Mezzo's gate was out of service";
 const BOUND_LATE = 'was bound while it waited for quota';
 const BOUND_ELSEWHERE = 'was bound to a node that Mezzo had not chosen';
 const RESIZED = 'was resized';
@@ -68,7 +73,8 @@ const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
 
 /**
  * Stops the Pods that pass a limit by avoiding the gate, by being bound to another node, or by
- * growing in place. For a protected Pod it stops others of the same role.
+ * growing in place, and those that passed it during an outage. For a protected Pod it stops others of
+ * the same role.
  */
 export class TakeBackController implements Controller {
   readonly name = 'takeBack';
@@ -76,35 +82,71 @@ export class TakeBackController implements Controller {
   readonly watches: readonly Watch[];
   readonly #options: Options;
   readonly #refusals: Refusals;
+  readonly #checked: CheckedTimes;
   /** By Pod uid, in the order of their changes. */
   readonly #suspects = new Map<string, Suspect>();
+  /** The Pods that have a node but no admission, until `#checked` has said whether they are news. */
+  readonly #unadmitted = new Map<string | undefined, Pod>();
+  /** The uids of the unbound Pods whose gate was removed under this leader, so by an administrator. */
+  readonly #letThrough = new Set<string | undefined>();
+  #leadsSinceMs: number | undefined;
 
   constructor(options: Options) {
-    const { pods, podSets } = options.world;
+    const { pods, podSets, namespaces } = options.world;
     this.#options = options;
     this.#refusals = new Refusals(options);
+    this.#checked = new CheckedTimes(options);
     this.watches = [
-      // Stored Pods that have started may be older than their limit, or their namespace's label.
-      watch(pods, (event) =>
-        event.kind === 'added' && !hasStarted(event.object) ? this.#seeStart(event.object) : [],
-      ),
+      watch(pods, ({ kind, object }) => (kind === 'added' ? this.#seeUnadmitted(object) : [])),
       watch({ subscribe: (handler) => pods.subscribeToChanges(handler) }, this.#seeChange),
-      watch(podSets, ({ kind, object }) => (kind === 'added' ? this.#seeRefusal(object) : [])),
+      watch(podSets, ({ kind, object }) => (kind === 'added' && isRefusal(object) ? [KEY] : [])),
+      watch(namespaces, () => [KEY]),
     ];
   }
 
   async reconcile(): Promise<WorkResult> {
+    this.#leadsSinceMs ??= this.#options.clock.nowMs();
+    await this.#checked.refresh();
+    for (const pod of this.#checked.isLoaded ? this.#unadmitted.values() : []) {
+      const isNews = this.#checked.note(pod);
+      const isLetThrough = this.#letThrough.delete(pod.metadata.uid);
+      if (isNews && !isLetThrough)
+        this.#suspect({ pod, cause: avoidsGate(pod) ? OWN_NODE : MISSED_GATE });
+      this.#unadmitted.delete(pod.metadata.uid);
+    }
+    await this.#judge();
+    await this.#refusals.lift();
+    const open = Array.from(this.#suspects.values(), ({ pod }) => pod);
+    await this.#checked.save([...open, ...this.#unadmitted.values()]);
+    return this.#suspects.size + this.#refusals.size === 0 && this.#checked.isSaved
+      ? { kind: 'awaitChange', restMs: REST_MS }
+      : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
+  }
+
+  async #judge(): Promise<void> {
     const growths = [...this.#suspects].flatMap(([uid, suspect]) => {
       const after = this.#taskOf(suspect.pod);
       if (after === undefined) this.#suspects.delete(uid);
       else if (awaitsOwner(after.pod)) return [];
       return after === undefined ? [] : [{ uid, suspect, before: suspect.before, after }];
     });
-    const { spared = [], liable = [] } = Object.groupBy(growths, ({ suspect, after }) =>
-      this.#isSpared(after, suspect) ? 'spared' : 'liable',
-    );
-    const overruns = decideOverruns(this.#options.consumption(), liable);
-    for (const growth of liable) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
+    if (growths.length === 0) return;
+    const {
+      spared = [],
+      missed = [],
+      others = [],
+    } = Object.groupBy(growths, ({ suspect, after }) => {
+      if (suspect.repayment || this.#isSpared(after, suspect)) return 'spared';
+      return suspect.cause === MISSED_GATE ? 'missed' : 'others';
+    });
+    const consumption = this.#options.consumption();
+    const tasksOf = gatherRoleTasks(this.#options);
+    const { overruns, repaid } = decideMissedGate(consumption, { missed, others }, tasksOf);
+    spared.push(...repaid);
+    const isRepaid = new Set(repaid);
+    const liable = [...missed, ...others];
+    for (const growth of liable)
+      if (!overruns.has(growth) && !isRepaid.has(growth)) this.#suspects.delete(growth.uid);
     await tryEach(
       [...overruns],
       ([{ suspect, after }, overrun]) => this.#takeBack(suspect, after, overrun),
@@ -116,17 +158,22 @@ export class TakeBackController implements Controller {
       suspect.repayment ??= new Repayment(this.#options, suspect.cause);
       if (await suspect.repayment.advance(growth, stopped)) this.#suspects.delete(uid);
     }
-    await this.#refusals.lift();
-    return this.#suspects.size + this.#refusals.size === 0
-      ? { kind: 'awaitChange', restMs: REST_MS }
-      : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
   }
 
   readonly #seeChange = (event: CacheEvent<Pod>): readonly string[] => {
+    const { kind, object: pod } = event;
+    if (kind === 'deleted') this.#letThrough.delete(pod.metadata.uid);
     if (event.kind !== 'modified')
-      return event.kind === 'added' ? this.#seeStart(event.object) : [];
-    const { previous, object: pod } = event;
-    if (hasNode(pod) && !hasNode(previous) && avoidsGate(pod)) return this.#seeStart(pod);
+      return kind === 'added' && avoidsGate(pod) ? this.#suspect({ pod, cause: OWN_NODE }) : [];
+    const { previous } = event;
+    if (hasAdmissionGate(previous) && pod.guest?.isUngated) this.#letThrough.add(pod.metadata.uid);
+    return [
+      ...(hasNode(previous) ? [] : this.#seeUnadmitted(pod)),
+      ...this.#seeGrowth(previous, pod),
+    ];
+  };
+
+  #seeGrowth(previous: Pod, pod: Pod): readonly string[] {
     if (isBoundWhileWaiting(previous, pod)) return this.#suspect({ pod, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
@@ -134,23 +181,15 @@ export class TakeBackController implements Controller {
     if (agent !== undefined)
       return this.#suspect({ pod, before: { ...before, agent }, cause: BOUND_ELSEWHERE });
     if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: RESIZED });
-    return isRelabelled(previous, pod)
+    return isRelabelled(previous, pod) && (avoidsGate(pod) || this.#checked.isAfterLabel(pod))
       ? this.#suspect({ pod, before, cause: 'was relabelled' })
       : [];
-  };
-
-  #seeStart(pod: Pod): readonly string[] {
-    if (!avoidsGate(pod)) return [];
-    return this.#suspect({ pod, cause: "did not pass Mezzo's gate" });
   }
 
-  /** Resumes the evictions that a former leader could not make. */
-  #seeRefusal(object: PodSetObject): readonly string[] {
-    const { name = '', uid } = blockedPodOf(object) ?? {};
-    const pod = this.#options.world.pods.get({ namespace: object.metadata.namespace ?? '', name });
-    if (pod !== undefined && pod.metadata.uid === uid)
-      this.#suspect({ pod, cause: 'was not checked against its limits' });
-    return isRefusal(object) ? [KEY] : [];
+  #seeUnadmitted(pod: Pod): readonly string[] {
+    if (!isUnadmitted(pod) || this.#taskOf(pod) === undefined) return [];
+    this.#unadmitted.set(pod.metadata.uid, pod);
+    return [KEY];
   }
 
   #suspect(suspect: Suspect): readonly string[] {
@@ -184,7 +223,7 @@ export class TakeBackController implements Controller {
     const why = `${suspect.cause} and ${overrun}`;
     if (suspect.dueMs === undefined && suspect.cause === BOUND_ELSEWHERE && suspect.before)
       this.#options.missed.add(suspect.before);
-    suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(pod, task, why) : 0;
+    suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(suspect, task, why) : 0;
     if (clock.nowMs() < suspect.dueMs) return;
     const graceSeconds = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
     // The author of this Pod has done nothing wrong, so its Job must not count a failure.
@@ -199,10 +238,13 @@ export class TakeBackController implements Controller {
   }
 
   /** Keeps the Pod's controller from replacing it until it fits. Returns when to evict the Pod. */
-  async #refuseReplacements(pod: GuestPod, task: TaskView, why: string): Promise<number> {
+  async #refuseReplacements({ cause }: Suspect, task: TaskView, why: string): Promise<number> {
     const { clock, consumption } = this.#options;
+    const pod = task.pod as GuestPod;
+    // If the gate has failed under this leader, the replacement would get none either.
+    const gateFails = cause === MISSED_GATE && createdMsOf(pod) > (this.#leadsSinceMs ?? 0);
     const answer = `Mezzo refuses this controller's Pods until they fit, because Pod ${pod.metadata.name} ${why}; stop other Pods of the role, or raise the Quota`;
-    const refusal = avoidsGate(pod) ? refusalFor(pod, 'controller', answer) : undefined;
+    const refusal = avoidsGate(pod) || gateFails ? refusalFor(pod, answer) : undefined;
     if (refusal === undefined) return 0;
     const sinceMs = this.#refusals.sinceMs(refusal);
     if (sinceMs === undefined) {
@@ -214,32 +256,34 @@ export class TakeBackController implements Controller {
     return lateMs > WITHOUT_POLICY.afterMs ? clock.nowMs() + WITHOUT_POLICY.pauseMs : 0;
   }
 
-  /** Budgets do not protect a Pod that is still Pending, so this makes no dry run first. */
   async #evict(
     suspect: Suspect,
     pod: GuestPod,
     { why, graceSeconds }: { readonly why: string; readonly graceSeconds: number },
   ): Promise<void> {
-    const { kube, clock, recorder } = this.#options;
-    const { uid = '', name } = pod.metadata;
-    const note = `the Pod is evicted, because it ${why}; raise the Quota, or have an administrator annotate such a Pod with ${ABOVE_LIMIT}=true`;
-    try {
-      await kube.evict(keyOf(pod), { uid, gracePeriodSeconds: graceSeconds });
-      suspect.dueMs = Number.POSITIVE_INFINITY;
-      recorder.event(pod, 'Warning', 'OverLimit', note);
-    } catch (error) {
+    const { clock, recorder } = this.#options;
+    const report = (message: string) => recorder.event(pod, 'Warning', 'OverLimit', message);
+    const note = (verb: string) =>
+      `the Pod is ${verb}, because it ${why}; raise the Quota, or have an administrator annotate such a Pod with ${ABOVE_LIMIT}=true`;
+    const options = { uid: pod.metadata.uid ?? '', gracePeriodSeconds: graceSeconds };
+    const stop = suspect.cause === MISSED_GATE ? evictGently : evictOrDelete;
+    const outcome = await stop(this.#options, pod, options).catch((error: unknown) => {
       // The Pod may be gone before the next try.
-      if (isKubeError(error, 'unknownOutcome')) recorder.event(pod, 'Warning', 'OverLimit', note);
-      if (isKubeError(error, 'notFound', 'conflict')) return;
+      if (isKubeError(error, 'unknownOutcome')) report(note('evicted'));
+      if (isKubeError(error, 'notFound', 'conflict')) return undefined;
       if (!isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) throw error;
-      suspect.dueMs = clock.nowMs() + CHECK_MS;
-      if (suspect.isReported) return;
-      suspect.isReported = true;
-      const message = `the Pod ${why}, but cannot be evicted: ${missingRight(error.message)}`;
-      recorder.event(pod, 'Warning', 'OverLimit', message);
-      const answer = `Mezzo refuses Pods that avoid its gate in this namespace, because Pod ${name} ${why}, but cannot be evicted; delete that Pod, or raise the Quota`;
-      const refusal = refusalFor(pod, 'namespace', answer);
-      if (refusal) await this.#refusals.hold(refusal, () => this.#suspects.has(uid));
+      return { obstacle: missingRight(error.message) };
+    });
+    if (outcome === undefined) return;
+    if ('verb' in outcome) {
+      suspect.dueMs = Number.POSITIVE_INFINITY;
+      return report(note(outcome.verb));
     }
+    suspect.dueMs = clock.nowMs() + CHECK_MS;
+    if (!suspect.isReported)
+      report(
+        `the Pod ${why}, but cannot be evicted: ${outcome.obstacle}; delete the Pod, or raise the Quota`,
+      );
+    suspect.isReported = true;
   }
 }

@@ -232,7 +232,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const onRelease = (): void => loop.trigger();
   const holds: Holds = createHolds({ ...options, ...sources, launcher, onRelease });
-  const unplaced = new UnplacedGuests(world, config.namespace);
+  const unplaced = new UnplacedGuests({ ...options, onRelease }, config.namespace);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
     ...options,

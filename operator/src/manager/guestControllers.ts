@@ -1,6 +1,7 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { createAllowanceController } from '../guests/allowanceController.ts';
+import { DaemonController } from '../guests/daemons/daemonController.ts';
 import { DeadlineController } from '../guests/deadlines/deadlineController.ts';
 import { MissedAgents } from '../guests/missedAgents.ts';
 import { PodSetController } from '../guests/podSetController.ts';
@@ -18,7 +19,7 @@ import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import type { StandIns } from '../scheduler/standIns/standIns.ts';
-import type { Workloads } from '../scheduler/workload.ts';
+import { ownerTermsIn, type Workloads } from '../scheduler/workload.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 
@@ -51,6 +52,8 @@ export function guestControllers(
   workloads: Workloads,
 ): readonly Controller[] {
   const consumption = () => ({ ledger: allocation.quotaLedger(), use: allocation.limits });
+  const coming = () => launcher.assumed();
+  const limits = { ...options, consumption, coming, termsOf: ownerTermsIn(workloads) };
   const missed = new MissedAgents(options.clock);
   const inMaintenance = () => agentsInMaintenance(options.world, options.clock.nowMs());
   const deadlines = new DeadlineController(options);
@@ -72,7 +75,7 @@ export function guestControllers(
       inMaintenance,
       protectHolds: standIns.protect,
       snapshot: () => allocation.snapshot(),
-      coming: () => launcher.assumed(),
+      coming,
     }),
     new UnplacedController({
       ...options,
@@ -83,17 +86,12 @@ export function guestControllers(
       consumption,
       inMaintenance,
     }),
+    new DaemonController({ ...limits, daemons: unplaced.daemons }),
     deadlines,
     createRetryReader({ ...options, workloads: podSets }),
     new RunLimits(options),
     createAllowanceController(options),
     createSchedulerVictimRecorder({ ...options, workloads }),
-    new TakeBackController({
-      ...options,
-      missed,
-      ownNamespace: options.config.namespace,
-      consumption,
-      coming: () => launcher.assumed(),
-    }),
+    new TakeBackController({ ...limits, missed, ownNamespace: options.config.namespace }),
   ];
 }

@@ -9,12 +9,12 @@ import { ownerOf } from './jobOfPod.ts';
  * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, a Mezzo task
  * is charged to the agent that Mezzo chose, and any other Pod to the node that kube-scheduler
  * nominated. Mezzo's tasks have a nominated node too, but Mezzo's choice takes precedence, so each
- * Pod counts once. A waiting Pod of a DaemonSet is charged to its node. A waiting guest is charged
- * nowhere, and neither is a stand-in, whose hold counts.
+ * Pod counts once. A waiting Pod of a DaemonSet is charged to its node. Any other waiting guest is
+ * charged nowhere, and neither is a stand-in, whose hold counts.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
   pod.guest?.isWaiting || isStandIn(pod)
-    ? undefined
+    ? pod.awaitedNode
     : pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || pod.awaitedNode;
 
 /**

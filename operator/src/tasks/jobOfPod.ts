@@ -2,6 +2,7 @@ import { podSetKeyOf } from '../../../common/model/guest.ts';
 import { type JobKind, jobKeyOf } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
+import { daemonNodeOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 
@@ -28,7 +29,9 @@ export function jobOfPod(pod: Pod): JobOfPod | undefined {
   if (pod.guest !== undefined) {
     const { set, instance, releasedAtMs, isWaiting } = pod.guest;
     const key = podSetKeyOf(namespace, set);
-    const isPlaced = (releasedAtMs !== undefined && !isWaiting) || Boolean(pod.spec.nodeName);
+    // Mezzo gives a DaemonSet's Pod no room, so it becomes a task only when it is bound.
+    const hasRoom = releasedAtMs !== undefined && !isWaiting && daemonNodeOf(pod) === undefined;
+    const isPlaced = hasRoom || Boolean(pod.spec.nodeName);
     return isPlaced ? { key, uid: key, instance, generation: 0 } : undefined;
   }
   const owner = ownerOf(pod);

@@ -27,10 +27,25 @@ const ownedBy = (kind: string) => ({
   ownerReferences: [{ apiVersion: 'apps/v1', kind, name: 'owner', uid: 'u', controller: true }],
 });
 
+export const OF_DAEMON_SET = { metadata: ownedBy('DaemonSet') };
+export const HOST_NETWORK = { hostNetwork: true };
+const HOST_PATH = { volumes: [{ name: 'logs', hostPath: { path: '/var/log' } }] };
+
+/** These get the gate, but keep their requests. */
+export const SYSTEM_PODS: readonly [string, PodParts][] = [
+  ['a Pod of a DaemonSet', OF_DAEMON_SET],
+  [
+    "a DaemonSet's Pod with another volume",
+    { ...OF_DAEMON_SET, spec: { volumes: [{ name: 'tmp', emptyDir: {} }] } },
+  ],
+  ['a system-critical Pod', { spec: { priorityClassName: 'system-cluster-critical' } }],
+];
+
 /** New Pods, and the gates that they must have afterwards. */
 export const GATED: readonly [string, PodParts, readonly object[]][] = [
   ['a bare Pod', {}, [OURS]],
   ['a Pod of a ReplicaSet', { metadata: ownedBy('ReplicaSet') }, [OURS]],
+  ['a Pod with hostNetwork and a hostPath', { spec: { ...HOST_NETWORK, ...HOST_PATH } }, [OURS]],
   ['a Pod with another gate', { spec: { schedulingGates: [THEIRS] } }, [THEIRS, OURS]],
   ['a Pod that has the gate already', { spec: { schedulingGates: [OURS] } }, [OURS]],
   [
@@ -45,12 +60,12 @@ export const GATED: readonly [string, PodParts, readonly object[]][] = [
 export const EXEMPT: readonly [string, PodParts][] = [
   ['a Pod with a nodeName', { spec: { nodeName: 'node-1' } }],
   ['an exported Pod with its node', { metadata: RECORD, spec: { nodeName: 'node-1' } }],
-  ['a Pod of a DaemonSet', { metadata: ownedBy('DaemonSet') }],
+  ["a DaemonSet's Pod with hostNetwork", { ...OF_DAEMON_SET, spec: HOST_NETWORK }],
+  ["a DaemonSet's Pod with a hostPath", { ...OF_DAEMON_SET, spec: HOST_PATH }],
   [
     'a mirror Pod',
     { metadata: { annotations: { 'kubernetes.io/config.mirror': 'x' } }, spec: { nodeName: 'n' } },
   ],
-  ['a system-critical Pod', { spec: { priorityClassName: 'system-cluster-critical' } }],
   [
     'a task of Mezzo',
     {

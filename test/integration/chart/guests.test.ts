@@ -26,7 +26,18 @@ import { silentLog as log } from '../../support/frameworkHarness.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { clientFor } from '../kube/harness.ts';
 import { BORROWERS, borrower, moved, QUARTER, REVOCABLE, resourcesOf } from './borrowCases.ts';
-import { EXEMPT, GATED, OURS, type PodParts, podOf, RECORD, THEIRS } from './gateCases.ts';
+import {
+  EXEMPT,
+  GATED,
+  HOST_NETWORK,
+  OF_DAEMON_SET,
+  OURS,
+  type PodParts,
+  podOf,
+  RECORD,
+  SYSTEM_PODS,
+  THEIRS,
+} from './gateCases.ts';
 import { deadlineTests } from './jobDeadlines.ts';
 import { MESHED, PINNED, startPinning } from './pinningWebhook.ts';
 import { policiesMet } from './policiesMet.ts';
@@ -117,6 +128,13 @@ const PODS_BY_STATE = {
   released: { namespace: 'plain', metadata: RECORD },
   running: { namespace: 'plain', metadata: RECORD, spec: { nodeName: 'node-1' } },
   older: { spec: { nodeName: 'node-1' } },
+  countedBound: { namespace: 'plain', spec: { nodeName: 'node-1' } },
+  systemBound: { namespace: 'kube-extra', spec: { nodeName: 'node-1' } },
+  plugin: { ...OF_DAEMON_SET, spec: { ...HOST_NETWORK, nodeName: 'node-1' } },
+  allowed: {
+    metadata: { annotations: { 'mezzo.dev/above-limit': 'true' } },
+    spec: { nodeName: 'node-1' },
+  },
   counted: { namespace: 'plain' },
   olderOfJob: { metadata: { finalizers: [TRACKING, 'other.dev/x'] }, spec: { nodeName: 'node-1' } },
   countedOfJob: { namespace: 'plain', metadata: { finalizers: [TRACKING] } },
@@ -268,8 +286,24 @@ describe('the admission policies', () => {
     await eventually(async () => expect(await verdict(change())).toContain(expected));
   });
 
-  test.each<State>(['gated', 'running'])('the operator may not delete a %s guest', (state) =>
-    check(state, 'only task Pods', (pod) => admin.delete(PODS, keyOf(pod), dryRunAs(OPERATOR))),
+  test.each<State>(['gated', 'running'])(
+    'the operator may not delete a %s guest without naming its uid',
+    (state) =>
+      check(state, 'only task Pods', (pod) => admin.delete(PODS, keyOf(pod), dryRunAs(OPERATOR))),
+  );
+
+  test.each<[State, string]>([
+    ['running', ALLOWED],
+    ['older', ALLOWED],
+    ['gated', 'only task Pods'],
+    ['countedBound', 'only task Pods'],
+    ['plugin', 'only task Pods'],
+    ['allowed', 'only task Pods'],
+    ['systemBound', 'nor in kube-* namespaces'],
+  ])('the operator deletes a Pod (%s) by its uid: %s', (state, expected) =>
+    check(state, expected, (pod) =>
+      admin.delete(PODS, keyOf(pod), { ...dryRunAs(OPERATOR), uid: pod.metadata.uid ?? '' }),
+    ),
   );
 
   test.each<[State, string]>([
@@ -460,7 +494,7 @@ function borrowSuite(): void {
     eventually(async () => expect(resourcesOf(await tryCreate(parts))).toEqual(resources)),
   );
 
-  test.each(EXEMPT)('moves no request of %s', async (_name, parts) => {
+  test.each([...EXEMPT, ...SYSTEM_PODS])('moves no request of %s', async (_name, parts) => {
     const { labels, ...metadata }: { labels?: object } = parts.metadata ?? {};
     const pod = await tryExempt({
       ...parts,
@@ -488,6 +522,10 @@ function gateSuite(): void {
 
   test.each(GATED)('gates %s', async (_name, parts, gates) => {
     expect((await tryCreate(parts)).spec.schedulingGates).toEqual(gates);
+  });
+
+  test.each(SYSTEM_PODS)('gates %s', async (_name, parts) => {
+    expect((await tryExempt(parts)).spec.schedulingGates).toEqual([OURS]);
   });
 
   test.each(EXEMPT)('does not gate %s', async (_name, parts) => {

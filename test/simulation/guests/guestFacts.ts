@@ -36,7 +36,21 @@ export const isActive = (pod: Pod): boolean =>
 
 export const isRunning = (pod: Pod): boolean => isActive(pod) && pod.status?.phase === 'Running';
 
-/** Whether the Pod belongs to its node or to the cluster, so that it is never gated or evicted. */
+export const isOfDaemonSet = ({ metadata }: Pod): boolean =>
+  metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet') === true;
+
+const isHostDaemon = (pod: Pod): boolean =>
+  isOfDaemonSet(pod) &&
+  (pod.spec.hostNetwork === true ||
+    (pod.spec.volumes ?? []).some((volume) => 'hostPath' in volume));
+
+/** Whether the Pod is static, or a plugin of its node, or has an administrator's leave. */
+export const isAboveLimits = (pod: Pod): boolean =>
+  isHostDaemon(pod) ||
+  pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Node') === true ||
+  pod.metadata.annotations?.['mezzo.dev/above-limit'] === 'true';
+
+/** Whether the Pod belongs to its node or to the cluster, so that it is never preempted. */
 export const isExempt = ({ metadata, spec }: Pod): boolean =>
   metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node') === true ||
   spec.priorityClassName?.startsWith('system-') === true;
@@ -62,7 +76,7 @@ export const gatePolicy =
     const { namespace = '' } = pod.metadata;
     const isSystem = namespace.startsWith('kube-') || namespace === WHOLE_CONFIG.namespace;
     if (isSystem || !isInAdmittedNamespace(api, pod)) return pod;
-    if (pod.spec.nodeName || isMezzo(pod) || isExempt(pod) || isGated(pod)) return pod;
+    if (pod.spec.nodeName || isMezzo(pod) || isHostDaemon(pod) || isGated(pod)) return pod;
     const schedulingGates = [...(pod.spec.schedulingGates ?? []), { name: GATE }];
     return { ...pod, spec: { ...pod.spec, schedulingGates } };
   };
@@ -72,11 +86,11 @@ export const overLimitPolicy =
   (api: FakeApiServer): Admission =>
   (object, { ref, old }) => {
     if (ref.plural !== PODS.plural || old !== undefined || isGated(object as Pod)) return object;
+    if (isAboveLimits(object as Pod)) return object;
     const { namespace = '', ownerReferences = [] } = object.metadata;
     for (const { metadata } of api.list(POD_SETS, { namespace }).items) {
-      const scope = metadata.labels?.['mezzo.dev/refuses'];
       const isOwner = ownerReferences.some(({ uid }) => uid === metadata.ownerReferences?.[0]?.uid);
-      if (scope === 'namespace' || (scope === 'controller' && isOwner))
+      if (isOwner && metadata.labels?.['mezzo.dev/refuses'] === 'controller')
         throw kubeError('forbidden', metadata.annotations?.['mezzo.dev/answer'] ?? '');
     }
     return object;

@@ -7,7 +7,7 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';
 import { isOperator } from '../safety/facts/podRecord.ts';
-import { isOverLimit } from '../safety/limits.ts';
+import { hidesBehindBudget, isOverLimit } from '../safety/limits.ts';
 import type { Finding } from '../untidy/finding.ts';
 import {
   eventsAbout,
@@ -164,7 +164,7 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
   [
     'eviction',
     'a Pod is deleted instead of evicted',
-    ({ before, stops }) => stops && !isEvicted(before),
+    ({ books, before, stops }) => stops && !isEvicted(before) && !hidesBehindBudget(books, before),
   ],
   [
     'protected',

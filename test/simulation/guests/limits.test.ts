@@ -26,14 +26,11 @@ async function replaceLeader(world: GuestWorld): Promise<void> {
   await world.pass(30);
 }
 
-describe.each<[string, GuestPlan]>([
-  ['a nodeName', ON_NODE],
-  ['a system priority class', CRITICAL],
-])('a Deployment with %s', (_name, plan) => {
+describe('a Deployment with a nodeName', () => {
   test('runs up to the limit in spite of a budget, makes no loop, and gets the rest once that fits', async () => {
     const world = await limited();
     protect(world);
-    const x = world.run(Deployment, 'apps/x', 3, plan);
+    const x = world.run(Deployment, 'apps/x', 3, ON_NODE);
     await world.untilEvent(
       () => x.pods[2],
       /Warning OverLimit: the Pod is evicted, because it did not pass Mezzo's gate and takes role `apps` to cpus 3, above its limit of 2/,
@@ -45,7 +42,12 @@ describe.each<[string, GuestPlan]>([
     await world.until(() => x.running.length === 3, 15);
     expect([x.created, world.podSets('apps')]).toEqual([4, []]);
   });
+});
 
+describe.each<[string, GuestPlan]>([
+  ['a nodeName', ON_NODE],
+  ['a system priority class', CRITICAL],
+])('a Deployment with %s', (_name, plan) => {
   test('is stopped by no lowered Quota, no new label of its namespace, and no new leader', async () => {
     const world = await limited({ limits: { cpus: 3 } });
     const within = await world.deploy('apps/within', 3, plan);
@@ -82,13 +84,20 @@ describe('a Pod that avoids the gate', () => {
     expect([x.pods.length, small.running.length]).toEqual([0, 2]);
   });
 
-  test('stays above the limit if a DaemonSet owns it, or an administrator allows it', async () => {
+  test('stays above the limit if it is a plugin of its node, or an administrator allows it', async () => {
     const world = await limited();
     const annotations = { 'mezzo.dev/above-limit': 'true' };
-    world.run(DaemonSet, 'apps/logs', 3, ON_NODE);
+    world.run(DaemonSet, 'apps/logs', 3, { podSpec: { ...ON_NODE.podSpec, hostNetwork: true } });
     world.run(Buildbot, 'apps/debug', 1, { ...ON_NODE, annotations });
     await world.pass(30);
     await world.untilAllocated('apps', 4);
+  });
+
+  test('is evicted although a DaemonSet owns it', async () => {
+    const world = await limited();
+    const logs = world.run(DaemonSet, 'apps/logs', 1, { ...ON_NODE, cpus: 3 });
+    await world.pass(60);
+    expect([logs.pods.length, logs.created]).toEqual([0, 1]);
   });
 
   test('is evicted if a new label moves it to a role that is at its limit', async () => {
@@ -99,6 +108,15 @@ describe('a Pod that avoids the gate', () => {
     for (const pod of x.pods)
       world.patchPod(pod, { metadata: { labels: { 'mezzo.dev/role': null } } });
     await world.untilEvent(() => x.pods[0], /OverLimit: .*was relabelled and takes role `apps`/);
+  });
+
+  test('is evicted if it drops its owner for a tier that is at its limit, also under a later leader', async () => {
+    const world = await limited({ tierLimits: [{ tier: 'production', limits: { cpus: 1 } }] });
+    const x = await world.deploy('apps/x', 1, { ...ON_NODE, cpus: 2 });
+    await replaceLeader(world);
+    const [pod] = x.pods;
+    if (pod) world.patchPod(pod, { metadata: { ownerReferences: null } });
+    await world.untilEvent(() => pod, /OverLimit: .*was relabelled and takes tier production/);
   });
 
   test('is evicted by the next leader if it has not started yet', async () => {
@@ -164,23 +182,21 @@ describe('a resize in place', () => {
     expect([shop.running.length, shop.created]).toEqual([3, 3]);
   });
 
-  test('that a budget protects closes the namespace, until this or the next leader can evict the Pod', async () => {
+  test('of a guest is taken back in spite of a budget', async () => {
     const world = await limited();
     protect(world);
     const x = await world.deploy('apps/x', 1);
     const [pod] = x.pods;
     resize(world.api, pod, '4');
-    await world.untilEvent(() => pod, /OverLimit: .*but cannot be evicted/);
-    await replaceLeader(world);
-    const other = world.run(Deployment, 'apps/other', 1, ON_NODE);
-    await world.pass(10);
-    expect([x.created, other.created]).toEqual([1, 0]);
-    world.apply({ kind: 'delete', of: 'budget', name: 'x' });
-    await world.until(() => x.created === 2 && x.running.length + other.running.length === 2, 60);
+    await world.untilEvent(
+      () => pod,
+      /OverLimit: the Pod is deleted in spite of its PodDisruptionBudget, because it was resized .*; raise the Quota/,
+    );
+    await world.until(() => x.created === 2 && x.running.length === 1 && x.pods.length === 1, 40);
   });
 });
 
-test('a gate that is removed by hand leaves one event, and the Pod runs above the limit', async () => {
+test('a gate that is removed by hand leaves one event, and the Pod runs above the limit under every leader', async () => {
   const world = await limited();
   const shop = world.run(Deployment, 'apps/shop', 3);
   await world.until(() => shop.running.length === 2);
@@ -189,4 +205,6 @@ test('a gate that is removed by hand leaves one event, and the Pod runs above th
   expect(
     shop.running.map((pod) => world.events(pod).match(/Warning GateRemoved/g)?.length ?? 0),
   ).toEqual([0, 0, 1]);
+  await replaceLeader(world);
+  expect([shop.running.length, shop.created]).toEqual([3, 3]);
 });

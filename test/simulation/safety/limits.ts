@@ -1,12 +1,17 @@
-import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import { type JobObject, POD_SETS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import {
   hasOtherScheduler,
+  isAboveLimits,
+  isGated,
   isInAdmittedNamespace,
+  isIrreplaceable,
+  isOfDaemonSet,
+  isOfService,
   isProtectedDatabase,
   isReleased,
 } from '../guests/guestFacts.ts';
-import { podKey } from '../podFacts.ts';
+import { isMezzo, podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, RESOURCES, type Resource, show, sum } from './facts/amounts.ts';
 import { lastingRoles } from './facts/deletedRoles.ts';
@@ -201,11 +206,8 @@ export function isOverLimit(
   arriving: readonly Arrival[] = [],
 ): boolean {
   const { pod, amounts, firstAmounts } = record;
-  const { annotations, ownerReferences = [] } = pod.metadata;
-  const isAllowed =
-    annotations?.['mezzo.dev/above-limit'] === 'true' ||
-    ownerReferences.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node');
-  if (isAllowed || !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod))) return false;
+  if (isAboveLimits(pod) || !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod)))
+    return false;
   const unchecked = namesIn(amounts).filter(
     (name) =>
       !isReleased(pod) ||
@@ -250,10 +252,40 @@ export function isOverLimit(
 }
 
 /**
- * Whether a preemptible guest may be stopped because a protected Pod of its role is over a limit.
- * Source: docs/concepts/pods.md, "Protect a database".
+ * Whether a guest may be deleted: a budget covers it, and it has passed a limit by growing, or by
+ * getting its node a moment ago. So no Pod that started during an outage is among these.
  */
-export function repaysForDatabase(books: Books, pod: PodRecord['pod']): boolean {
+export function hidesBehindBudget(books: Books, pod: PodRecord['pod']): boolean {
+  const { facts } = books;
+  const record = facts.recordOf(pod);
+  const isNew = (record?.placed?.atMs ?? 0) >= facts.nowMs - facts.lagMs - REACTION_MS;
+  const budgets = facts.api.list(DISRUPTION_BUDGETS, { namespace: pod.metadata.namespace ?? '' });
+  return (
+    record !== undefined &&
+    budgets.items.length > 0 &&
+    (isNew || record.grewMs !== undefined) &&
+    isOverLimit(books, record)
+  );
+}
+
+/** Whether a preemptible Pod may be stopped because a gated Pod of its role's DaemonSet lacks quota. */
+export function yieldsToDaemon(books: Books, { role, tier, pod }: PodRecord): boolean {
+  const gated = books.facts.pods.filter(
+    (other) => other.role === role && isOfDaemonSet(other.pod) && isGated(other.pod),
+  );
+  return (
+    tier === 'preemptible' &&
+    (isMezzo(pod) || !isIrreplaceable(books.facts.api, pod)) &&
+    gated.some((daemon) => isOverLimit(books, daemon, gated))
+  );
+}
+
+/**
+ * Whether a preemptible guest may be stopped because a Pod of its role is over a limit that is a
+ * protected database, or that started without an admission and may be needed.
+ * Source: docs/reference/above-a-limit.md.
+ */
+export function repaysForOther(books: Books, pod: PodRecord['pod']): boolean {
   const { facts } = books;
   const { kind, tier, role } = facts.recordOf(pod) ?? {};
   // The release of a nominated Pod is under way, and passes no further check of the quota.
@@ -269,7 +301,9 @@ export function repaysForDatabase(books: Books, pod: PodRecord['pod']): boolean 
       .some(
         (other) =>
           other.role === role &&
-          isProtectedDatabase(facts.api, other.pod) &&
+          (isProtectedDatabase(facts.api, other.pod) ||
+            (!isReleased(other.pod) &&
+              (isOfService(other.pod) || isIrreplaceable(facts.api, other.pod)))) &&
           isOverLimit(books, other, arriving),
       )
   );

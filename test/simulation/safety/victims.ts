@@ -37,7 +37,7 @@ import {
 } from './facts/podRecord.ts';
 import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
 import { stuckGangLeftMs } from './facts/stuckGang.ts';
-import { isOverLimit, repaysForDatabase } from './limits.ts';
+import { hidesBehindBudget, isOverLimit, repaysForOther, yieldsToDaemon } from './limits.ts';
 import { conflicts, countPlaced, keepsFreeRoom, type Moment, mayUse, surelyFits } from './room.ts';
 
 /** A preemption whose victims all still run after this time is decided again. */
@@ -59,7 +59,10 @@ export const victims = (books: Books): Check => ({
     if (!isStop(change) || stopIntent(victim) !== 'preempt' || facts.moveOf(victim)) return;
     // A task that is lost with its node is deleted for that reason, and no budget counts it as healthy.
     const mayBeDeleted =
-      hasOwnBudget(facts, victim) || isUnwanted(facts, victim) || facts.isLost(victim);
+      hasOwnBudget(facts, victim) ||
+      isUnwanted(facts, victim) ||
+      facts.isLost(victim) ||
+      hidesBehindBudget(books, victim.pod);
     if (!isEvicted(victim.pod) && !mayBeDeleted)
       yield {
         kind: 'a victim is deleted instead of evicted',
@@ -72,7 +75,8 @@ export const victims = (books: Books): Check => ({
       followsItsGang(facts, victim) ||
       (stuckGangLeftMs(facts, victim) ?? Infinity) <= REACTION_MS ||
       isOverLimit(books, victim) ||
-      repaysForDatabase(books, victim.pod) ||
+      repaysForOther(books, victim.pod) ||
+      yieldsToDaemon(books, victim) ||
       makesWayForRollout(facts, victim);
     const { kind, excuse } = needsNoTaker ? {} : judgeNeed(books, victim);
     facts.cases.note('victims', excuse);

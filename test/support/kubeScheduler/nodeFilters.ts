@@ -96,7 +96,10 @@ function hasAffinityTo({ spec }: Pod, { metadata }: Node): boolean {
 
 /** Each filter returns kube-scheduler's reason against the node, or false. */
 const FILTERS: readonly ((attempt: Attempt, avoiders: readonly Pod[]) => string | false)[] = [
-  ({ node }) => node.spec?.unschedulable === true && 'node(s) were unschedulable',
+  ({ node, pod }) =>
+    node.spec?.unschedulable === true &&
+    !pod.spec.tolerations?.some(({ key }) => key === 'node.kubernetes.io/unschedulable') &&
+    'node(s) were unschedulable',
   ({ node, pod }) =>
     (node.spec?.taints ?? []).some(
       ({ key, effect }) =>

@@ -114,7 +114,7 @@ export const BOOKKEEPING: KeySection = {
     [
       'refuses',
       'label of a PodSet',
-      'Whether Pods that bypass the gate are refused for one controller or for the whole namespace.',
+      'The Pods of one controller are refused if they bypass the gate.',
     ],
     ['answer', 'annotation of that PodSet', 'The message with which such Pods are refused.'],
     ['origin', RUN, 'The manual run that this run depends on.'],
@@ -150,6 +150,11 @@ export const BOOKKEEPING: KeySection = {
     ['unreserved', RESERVATION, 'The Reservation remains only for such operations.'],
     ['volume-folder', RESERVATION, "The volume's folder exists on its node."],
     ['volume-destroyed', RESERVATION, 'The volume is destroyed, and its data is being removed.'],
+    [
+      'admit-since',
+      "annotation of a preview environment's namespace",
+      'When Mezzo added the label `mezzo.dev/admit`. Older Pods are only counted.',
+    ],
     ['hardware-labels', 'annotation of a Node', 'The hardware labels that Mezzo wrote.'],
     ['by-claim', 'attribute of a node', 'The node provides a resource only to ResourceClaims.'],
     ['leader-address', LEASE, 'The address of the leader.'],

@@ -292,7 +292,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         daemonBook.REPLACEMENT_MS,
-        "How long Mezzo keeps the capacity of a DaemonSet's ended Pod free for its replacement.",
+        "How long Mezzo keeps the capacity and the quota of a DaemonSet's ended Pod free for its replacement.",
       ],
       [pauseBook.FIRST_PAUSE_MS, 'The first quarantine of devices on which tasks fail to start.'],
       [pauseBook.MAX_PAUSE_MS, 'The longest such quarantine.'],

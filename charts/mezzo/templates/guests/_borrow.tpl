@@ -4,14 +4,15 @@
 {{- end -}}
 
 {{/*
-Which Pods get their CPU requests moved: those that get the gate, and name the tier revocable. A Pod matches even if it has nothing
+Which Pods get their CPU requests moved: those that get the gate, and name the tier revocable, unless they are system Pods. A Pod matches even if it has nothing
 to move, because the API server repeats only the mutations that matched, and a later webhook may add a sidecar.
 */}}
 {{- define "mezzo.borrow.match" -}}
 {{- $match := include "mezzo.guests.match" . | fromYaml -}}
 {{- $tier := "string(object.metadata.?labels[?'mezzo.dev/tier'].or(object.metadata.?annotations[?'mezzo.dev/tier']).orValue('')).trim()" -}}
 {{- $borrows := printf "%s == 'revocable' && !%s && object.spec.?nodeName.orValue('') == '' && %s" $tier (include "mezzo.isTask" "object") (include "mezzo.isInstalled" .) -}}
-{{- $exemptions := include "mezzo.guests.exemptions" . | fromYamlArray -}}
+{{- $isSystem := printf "%s || object.spec.?priorityClassName.orValue('').startsWith('system-')" (include "mezzo.limits.isOfDaemonSet" "object") -}}
+{{- $exemptions := append (include "mezzo.guests.exemptions" . | fromYamlArray) (dict "name" "no-system-pod" "expression" (printf "!(%s)" $isSystem)) -}}
 {{- toYaml (set $match "conditions" (append $exemptions (dict "name" "borrows" "expression" $borrows))) -}}
 {{- end -}}
 

@@ -64,14 +64,34 @@
 (request.operation == 'UPDATE' && !{{ include "mezzo.isTask" "oldObject" }} && ([oldObject, object].exists(p, 'mezzo.dev/admitted' in p.metadata.?labels.orValue({})) || {{ include "mezzo.guests.isGated" "oldObject" }} || {{ include "mezzo.guests.changesTracking" . }}))
 {{- end -}}
 
-{{/* The match conditions that exempt a Pod from the gate for good. */}}
+{{- /* CEL about the Pod that the argument names: "object" or "oldObject". */ -}}
+{{- define "mezzo.limits.isAllowedAbove" -}}
+{{ . }}.metadata.?annotations[?'mezzo.dev/above-limit'].orValue('') == 'true'
+{{- end -}}
+{{- define "mezzo.limits.isMirror" -}}
+'kubernetes.io/config.mirror' in {{ . }}.metadata.?annotations.orValue({})
+{{- end -}}
+{{- define "mezzo.limits.isOfDaemonSet" -}}
+{{ . }}.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')
+{{- end -}}
+
+{{/* CEL: the Pod that the argument names is a plugin of its node. It counts in its role, but no limit delays or stops it. */}}
+{{- define "mezzo.guests.isHostDaemon" -}}
+({{ include "mezzo.limits.isOfDaemonSet" . }} && ({{ . }}.spec.?hostNetwork.orValue(false) || {{ . }}.spec.?volumes.orValue([]).exists(v, has(v.hostPath))))
+{{- end -}}
+
+{{/* CEL: Mezzo may stop the guest that the argument names for a limit. It reads the namespace, so no match condition can use it. */}}
+{{- define "mezzo.guests.isUnderLimits" -}}
+(('mezzo.dev/admitted' in {{ . }}.metadata.?labels.orValue({}) || namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true') &&
+{{- print " " }}!({{ include "mezzo.guests.isHostDaemon" . }} || {{ include "mezzo.limits.isMirror" . }} || {{ include "mezzo.limits.isAllowedAbove" . }}))
+{{- end -}}
+
+{{/* The match conditions that exempt a Pod from the gate for good. The operator has the same rule in `isNeverGated`. */}}
 {{- define "mezzo.guests.exemptions" -}}
 - name: not-in-kube-namespace
   expression: "!request.namespace.startsWith('kube-')"
-- name: not-of-daemon-set
-  expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
-- name: not-critical
-  expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')"
+- name: not-a-host-daemon
+  expression: {{ printf "!%s" (include "mezzo.guests.isHostDaemon" "object") | quote }}
 {{- end -}}
 
 {{/*

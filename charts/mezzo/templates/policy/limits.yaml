@@ -1,13 +1,3 @@
-{{- /* CEL about the Pod that the argument names: "object" or "oldObject". */ -}}
-{{- define "mezzo.limits.isAllowedAbove" -}}
-{{ . }}.metadata.?annotations[?'mezzo.dev/above-limit'].orValue('') == 'true'
-{{- end -}}
-{{- define "mezzo.limits.isOfDaemonSet" -}}
-{{ . }}.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')
-{{- end -}}
-{{- define "mezzo.limits.isMirror" -}}
-'kubernetes.io/config.mirror' in {{ . }}.metadata.?annotations.orValue({})
-{{- end -}}
 {{- /* CEL: what a running Pod requests of the resource `r`, without the overhead, which cannot change. */ -}}
 {{- define "mezzo.limits.request" -}}
 ({{ . }}.spec.?resources.?requests[?r].hasValue() ? [{{ . }}.spec] :
@@ -44,13 +34,12 @@ spec:
     - name: avoids-the-gate
       expression: >-
         !{{ include "mezzo.isTask" "object" }} &&
-        (object.spec.?nodeName.orValue('') != '' || object.spec.?priorityClassName.orValue('').startsWith('system-')) &&
         !({{ include "mezzo.guests.isGated" "object" }} || {{ include "mezzo.limits.isAllowedAbove" "object" }} ||
-        {{ include "mezzo.limits.isOfDaemonSet" "object" }} || {{ include "mezzo.limits.isMirror" "object" }}) &&
+        {{ include "mezzo.guests.isHostDaemon" "object" }} || {{ include "mezzo.limits.isMirror" "object" }}) &&
         {{ include "mezzo.isInstalled" . }}
   validations:
     - expression: >-
-        params == null || params.metadata.labels['mezzo.dev/refuses'] == 'controller' &&
+        params == null ||
         !object.metadata.?ownerReferences.orValue([]).exists(o, o.uid == params.metadata.ownerReferences[0].uid)
       reason: Forbidden
       messageExpression: string(params.metadata.annotations['mezzo.dev/answer'])
@@ -94,7 +83,7 @@ spec:
       expression: >-
         variables.isTask || (variables.record != '' || {{ $isAdmitted }}) &&
         !({{ include "mezzo.guests.isGated" "oldObject" }} || {{ include "mezzo.limits.isAllowedAbove" "oldObject" }} ||
-        {{ include "mezzo.limits.isOfDaemonSet" "oldObject" }})
+        {{ include "mezzo.guests.isHostDaemon" "oldObject" }})
     # Only the operator knows whether a Pod without a record may use the role that it names, so its namespace's role must fit too.
     - name: roles
       expression: >-
@@ -109,7 +98,8 @@ spec:
     - name: tier
       expression: >-
         variables.record != '' ? variables.record.find('"tier":"[^"]*').split('"')[3] :
-        !variables.isTask && oldObject.spec.?priorityClassName.orValue('').startsWith('system-') ? 'production' :
+        !variables.isTask && (oldObject.spec.?priorityClassName.orValue('').startsWith('system-') ||
+        {{ include "mezzo.limits.isOfDaemonSet" "oldObject" }}) ? 'production' :
         string(variables.labels[?'mezzo.dev/tier'].or(variables.annotations[?'mezzo.dev/tier']).orValue(
         oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) ? 'preemptible' : 'production'))
     # Only the operator knows whether such a Pod is protected, and so production. The limits of both tiers must fit.
@@ -135,7 +125,7 @@ spec:
       messageExpression: >-
         'the resize would pass a limit of role ' + params.spec.role + ': Quota ' + params.metadata.name + ' has only ' +
         variables.lacks.join(', ') + ' left that is neither used nor promised; request less, or raise the Quota'
-{{- $params := dict "resize" dict "over-limit" (dict "matchExpressions" (list (dict "key" "mezzo.dev/refuses" "operator" "Exists"))) }}
+{{- $params := dict "resize" dict "over-limit" (dict "matchLabels" (dict "mezzo.dev/refuses" "controller")) }}
 {{- range $name, $selector := $params }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -420,10 +420,10 @@ rules:
     resources: [configmaps]
     resourceNames: {{ include "mezzo.guests.sizingMaps" . }}
     verbs: [get, create, patch]
-  # The past use of roles, likewise.
+  # The past use of roles, and up to when the Pods without an admission are checked against their limits, likewise.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [mezzo-past-use]
+    resourceNames: [mezzo-past-use, mezzo-checked]
     verbs: [get, create, patch]
   # To stop the old Pods of Mezzo's own Deployments if a new one finds no room beside them.
   - apiGroups: [apps]

@@ -22,6 +22,7 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { CHECKED_MAP } from '../../guests/checkedTimes.ts';
 import { SIZING_MAPS } from '../../jobs/sizing/guestRecords.ts';
 import { PAST_USE_MAP } from '../../platform/pastUse/levelRecords.ts';
 import type { Lease } from '../../runtime/lease.ts';
@@ -112,7 +113,7 @@ export async function uninstall(
 }
 
 async function deleteMeasurements({ api }: CommandTools, namespace: string): Promise<void> {
-  for (const name of [...SIZING_MAPS, PAST_USE_MAP])
+  for (const name of [...SIZING_MAPS, PAST_USE_MAP, CHECKED_MAP])
     await ignoreMissing(api.delete(CONFIG_MAPS, { namespace, name }));
 }
 

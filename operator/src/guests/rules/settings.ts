@@ -3,6 +3,7 @@ import {
   type GroupReading,
   GUEST_SETTING,
   type GuestGang,
+  isSystemPod,
   type Membership,
   type OwnerReading,
 } from '../../../../common/model/guest.ts';
@@ -108,7 +109,23 @@ interface Reader {
   readonly errors: string[];
 }
 
-export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
+const NO_SETTINGS = {
+  tier: undefined,
+  priority: undefined,
+  pools: undefined,
+  movable: undefined,
+  gangName: undefined,
+  gang: undefined,
+  error: undefined,
+};
+
+/** Of the settings of a system Pod, only the role counts. */
+export const readSettings = (pod: Pod, reading = pod.guest?.reading): Settings =>
+  isSystemPod(pod)
+    ? { ...NO_SETTINGS, role: settingOf(pod, GUEST_SETTING.role) }
+    : readAllSettings(pod, reading);
+
+function readAllSettings(pod: Pod, reading: OwnerReading | undefined): Settings {
   const member = reading?.member;
   const errors = misspeltKeys(pod);
   const textOf = (key: string) => settingOf(pod, key) ?? member?.settings[key];

@@ -1,11 +1,14 @@
-import { ABOVE_LIMIT, isInfrastructure, isSystemPod } from '../../../../common/model/guest.ts';
+import { ABOVE_LIMIT, isCritical, isNeverGated } from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
+import { daemonNodeOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { createdMsOf } from './members.ts';
 import { queueLabelOf } from './queues.ts';
 import { readSettings } from './settings.ts';
 
@@ -17,37 +20,40 @@ export function isHeldToLimits(pod: Pod, isAdmittedNamespace: boolean): boolean 
   const { guest, metadata } = pod;
   // Mezzo itself resizes an executor, by the offers that its framework has accepted.
   if (guest === undefined) return metadata.annotations?.[ANNOTATION.executorInfo] === undefined;
-  if (isInfrastructure(pod) || metadata.annotations?.[ABOVE_LIMIT] === 'true') return false;
+  if (isNeverGated(pod) || metadata.annotations?.[ABOVE_LIMIT] === 'true') return false;
   return isAdmittedNamespace || guest.releasedAtMs !== undefined;
 }
 
-/** True for a guest that was created so that it got no gate. */
+/** True for a guest that has a node, although Mezzo has not admitted it. */
+export const isUnadmitted = (pod: Pod): boolean =>
+  pod.guest !== undefined && pod.guest.releasedAtMs === undefined && hasNode(pod);
+
+/** True for a guest that was created with a node, so that it got no gate. */
 export const avoidsGate = (pod: Pod): boolean =>
-  pod.guest !== undefined &&
-  pod.guest.releasedAtMs === undefined &&
-  (pod.guest.hasOwnNode || isSystemPod(pod));
+  isUnadmitted(pod) && pod.guest?.hasOwnNode === true;
+
+/** Returns when a Pod got its node. Only the API server and kubelets write these times. */
+export const boundMsOf = (pod: Pod): number =>
+  timeOf(pod.status?.conditions?.find(({ type }) => type === 'PodScheduled')?.lastTransitionTime) ??
+  createdMsOf(pod);
 
 /** True if kube-scheduler has bound a guest that waited without a gate, and that its owner would replace. */
 export const isBoundWhileWaiting = (before: Pod, after: Pod): boolean =>
   (before.guest?.isWaiting === true ||
     (!hasNode(before) && admittedAsOf(before)?.unplaced === true)) &&
   !hasAdmissionGate(before) &&
-  (after.guest?.isEvictable === true || after.guest?.isProtected === true) &&
-  after.guest.isUngated !== true;
-
-export const hasStarted = ({ status }: Pod): boolean =>
-  (status?.phase ?? 'Pending') !== 'Pending' ||
-  [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
-    ({ state, lastState }) => state?.waiting === undefined || lastState?.terminated !== undefined,
-  );
+  daemonNodeOf(after) === undefined &&
+  (after.guest?.isEvictable === true || after.guest?.isProtected === true || isCritical(after)) &&
+  after.guest?.isUngated !== true;
 
 export const hasGrown = (before: Pod, after: Pod): boolean =>
   before.spec !== after.spec &&
   !isEmpty(subtract(requestsAsked(after.spec), requestsAsked(before.spec)));
 
-/** True if new settings of a Pod that avoided the gate have moved it to another role or tier. */
+/** True if new settings or another owner have moved a Pod without an admission to another role or tier. */
 export const isRelabelled = (before: Pod, after: Pod): boolean =>
   (before.guest?.role !== after.guest?.role || before.guest?.tier !== after.guest?.tier) &&
-  avoidsGate(after) &&
+  isUnadmitted(after) &&
   (queueLabelOf(before) !== queueLabelOf(after) ||
+    !equalJson(before.metadata.ownerReferences, after.metadata.ownerReferences) ||
     !equalJson(readSettings(before), readSettings(after)));

@@ -1,4 +1,4 @@
-import { isInfrastructure } from '../../../../common/model/guest.ts';
+import { isCritical, isInfrastructure } from '../../../../common/model/guest.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import {
@@ -45,6 +45,7 @@ export const GROUNDS = {
   noNode: 'no node has its size, labels or taints',
   uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
   notReady: 'it tolerates a node that is not ready, and can use no other',
+  critical: 'its PriorityClass lets kube-scheduler preempt for it',
   lowerPods:
     'kube-scheduler can preempt pause Pods, or lower Pods that Mezzo does not admit, for it',
 } as const;
@@ -77,7 +78,7 @@ interface Search {
 /** The Jobs of a backlog differ only in their labels, and share one search. */
 function searchKeyOf({ pod, task: { group } }: Candidate): string {
   const { role, service, resources, devices, constraints, placement } = group;
-  const terms = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod)];
+  const terms = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod), isCritical(pod)];
   return JSON.stringify([
     role,
     service,
@@ -113,6 +114,7 @@ export class Grounds {
 
   #search({ pod, task: { group } }: Candidate): Search {
     const { sites, cluster, preemptibleBy } = this.#facts;
+    if (isCritical(pod)) return { kind: 'critical' };
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
       !name.includes('/') || sites.some(({ capacity }) => name in capacity);

@@ -6,7 +6,13 @@ import { needsOf } from '../rules/needs.ts';
 import { type Candidate, type Ground, Grounds } from './decideGround.ts';
 
 /** How long a Pod waits first. A new node may get its labels and devices a little late. */
-export const PATIENCE_MS = { lowerPods: 0, uncounted: 10_000, notReady: 10_000, noNode: 10_000 };
+export const PATIENCE_MS = {
+  critical: 0,
+  lowerPods: 0,
+  uncounted: 10_000,
+  notReady: 10_000,
+  noNode: 10_000,
+};
 /** Placeholders ask for nodes in the order of pools and shares, so they get time to do that. */
 export const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
 /** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */

@@ -11,6 +11,7 @@ import { requiredLabelsOf } from '../../placement/requiredLabels.ts';
 import type { World } from '../../runtime/world.ts';
 import { admittedAsOf } from '../../tasks/admittedAs.ts';
 import { isUnschedulable } from '../../tasks/unschedulable.ts';
+import { DaemonQuota, type DaemonQuotaOptions } from '../daemons/daemonQuota.ts';
 import { podSetKeysOf, UNPLACED } from '../guestBook.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { needsOf } from '../rules/needs.ts';
@@ -22,13 +23,17 @@ const SCHEDULER_PATIENCE_MS = 45_000;
 /** The guests that were released without a node, and have none yet. Their quota is promised to them. */
 export class UnplacedGuests {
   readonly priorities: PodPriorities;
+  /** The Pods of DaemonSets, which never wait for room in Mezzo's queue. */
+  readonly daemons: DaemonQuota;
   /** The uids of the waiting Pods that the last round has considered. */
   considered: ReadonlySet<string | undefined> = new Set();
   readonly #pods: World['pods'];
   readonly #pools: World['pools'];
   readonly #releasing = new Set<GuestPod>();
 
-  constructor({ pods, pools }: Pick<World, 'pods' | 'pools'>, ownNamespace: string) {
+  constructor(options: DaemonQuotaOptions, ownNamespace: string) {
+    const { pods, pools } = options.world;
+    this.daemons = new DaemonQuota(options);
     this.#pods = pods;
     this.#pools = pools;
     this.priorities = new PodPriorities(pods, ownNamespace);
@@ -73,7 +78,7 @@ export class UnplacedGuests {
 
   /** A Pod has one promise for each of its pools. The ledger counts it once under every limit. */
   promises(): readonly PromisedStart[] {
-    return this.list().flatMap((pod) => {
+    const starts = this.list().flatMap((pod) => {
       const { jobKey, role, tier, priority, resources, revocable } = needsOf(pod).group;
       const start = { jobKey, role, tier, resources, revocable, instance: pod.guest.instance };
       // A production Pod may not be evictable, so no higher priority gets its quota.
@@ -81,6 +86,7 @@ export class UnplacedGuests {
       const promise = { ...start, priority: rank, agent: agentId(NO_AGENT), replaces: [] };
       return requiredPools(this.#pools.list(), pod).map((pool) => ({ ...promise, pool }));
     });
+    return [...starts, ...this.daemons.promises()];
   }
 }
 

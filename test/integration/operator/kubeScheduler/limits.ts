@@ -87,13 +87,20 @@ function exemptionTests(): void {
     expect(await verdict(all.kube.create(PODS, pod, { dryRun: true, impersonate }))).toBe(ALLOWED);
   });
 
-  test('a DaemonSet runs above the limit, and a tenant cannot give it another Pod', async () => {
-    const daemons = deployment(podTemplate('logs', { cpu: '600m', annotations: ROLE }), 1);
+  test('a DaemonSet goes first in its role, is updated at the limit, and a tenant cannot give it another Pod', async () => {
+    const daemons = deployment(podTemplate('logs', { cpu: '200m', annotations: ROLE }), 1);
     const { replicas: _replicas, ...spec } = daemons.spec;
-    await stage.create(deployment(template('other'), 1));
-    const [other] = (await stage.pods('other', { Running: 1 })) as [Pod];
-    await stage.create({ ...daemons, kind: 'DaemonSet', spec });
+    await stage.create(deployment(podTemplate('other', { cpu: '100m', annotations: ROLE }), 6));
+    await stage.pods('other', { Running: 5, Gated: 1 });
+    await stage.kubectl('cordon', nodeName);
+    const logs = await stage.create({ ...daemons, kind: 'DaemonSet', spec });
     await stage.pods('logs', { Running: 2 });
+    await stage.kubectl('uncordon', nodeName);
+    const before = await stage.pods('other', { Running: 1, Gated: 5 });
+    await stage.change(logs, { template: { metadata: { labels: { version: '2' } } } });
+    await stage.status(logs, { observedGeneration: 2, updatedNumberScheduled: 2, numberReady: 2 });
+    expect(uids(await stage.pods('other', { Running: 1, Gated: 5 }))).toEqual(uids(before));
+    const [other] = before as [Pod];
     const body = { metadata: OF_DAEMON_SET };
     const adoption = all.kube.patch(PODS, keyOf(other), 'merge', body, { impersonate: TENANT });
     expect(await verdict(adoption)).toContain('only the controller of DaemonSets');
@@ -101,27 +108,21 @@ function exemptionTests(): void {
 }
 
 function takeBackTests(): void {
-  test.each([
-    ['a nodeName', () => ({ nodeName })],
-    ['a system priority class', () => ({ priorityClassName: 'system-cluster-critical' })],
-  ])(
-    'a Deployment with %s is refused its Pod above the limit until that fits',
-    async (name, spec) => {
-      const app = name.replaceAll(' ', '-').toLowerCase();
-      const rival = await stage.create(deployment(template('rival'), 1));
-      await stage.pods('rival', { Running: 1 });
-      const pinned = await stage.create(deployment(template(app, spec()), 2));
-      const refused = expect.stringMatching(
-        /denied request: Mezzo refuses .* role `capped` to cpus 600m/,
-      );
-      await stage.status(pinned, {
-        conditions: expect.arrayContaining([expect.objectContaining({ message: refused })]),
-      });
-      const before = await stage.pods(app, { Running: 1 });
-      await stage.change(rival, { replicas: 0 });
-      expect(uids(await stage.pods(app, { Running: 2 }))).toContain(uids(before)[0]);
-    },
-  );
+  test('a Deployment with a nodeName is refused its Pod above the limit until that fits', async () => {
+    const app = 'pinned';
+    const rival = await stage.create(deployment(template('rival'), 1));
+    await stage.pods('rival', { Running: 1 });
+    const pinned = await stage.create(deployment(template(app, { nodeName }), 2));
+    const refused = expect.stringMatching(
+      /denied request: Mezzo refuses .* role `capped` to cpus 600m/,
+    );
+    await stage.status(pinned, {
+      conditions: expect.arrayContaining([expect.objectContaining({ message: refused })]),
+    });
+    const before = await stage.pods(app, { Running: 1 });
+    await stage.change(rival, { replicas: 0 });
+    expect(uids(await stage.pods(app, { Running: 2 }))).toContain(uids(before)[0]);
+  });
 }
 
 const resize = (pod: Pod, requests: object) => {

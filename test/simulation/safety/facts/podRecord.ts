@@ -4,6 +4,7 @@ import { ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts'
 import type { FakeApiServer } from '../../../support/fakeApiServer.ts';
 import {
   guestRoleOf,
+  isExempt,
   isGated,
   isInAdmittedNamespace,
   isProtectedDatabase,
@@ -139,6 +140,8 @@ function readTier(api: FakeApiServer, pod: Pod): string {
   const isCounted =
     !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
   if (isCounted) return 'production';
+  if (isExempt(pod) && !isMezzo(pod))
+    return isProductionDatabase(api, pod) ? 'production' : 'preemptible';
   if (isProtectedDatabase(api, pod) && isProductionDatabase(api, pod)) return 'production';
   // Source: docs/concepts/revocable-capacity.md. The requests of a guest count for more than its label.
   const borrows = settingOf(pod, 'tier') === 'revocable' || namedLoanOf(pod) > 0;

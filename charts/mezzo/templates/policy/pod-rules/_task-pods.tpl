@@ -41,6 +41,12 @@ variables:
       request.namespace == '{{ .Release.Namespace }}' &&
       variables.pod.spec.?schedulerName.orValue('') == 'mezzo-placeholder' && variables.pod.spec.?nodeName.orValue('') == ''
   {{- end }}
+  # A PodDisruptionBudget must not keep a Pod above its role's limit. So the operator may delete, one at a time and by uid, the bound
+  # Pods that limits apply to. It may evict all of these anyway.
+  - name: takesBack
+    expression: >-
+      request.operation == 'DELETE' && request.?name.orValue('') != '' && dyn(request).?options.?preconditions.?uid.hasValue() &&
+      oldObject.spec.?nodeName.orValue('') != '' && {{ include "mezzo.guests.isUnderLimits" "oldObject" }}
   # A Framework's template counts as a job's podTemplate. Its tasks cannot add an image or a privilege.
   - name: ofJob
     expression: >-
@@ -63,7 +69,7 @@ variables:
   - name: isJudged
     expression: {{ $isJudged }}
 validations:
-  - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.folderPod{{ $orNeverRuns }}"
+  - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.takesBack || variables.folderPod{{ $orNeverRuns }}"
     reason: Forbidden
     message: the operator may create, change and delete only task Pods, which carry the label mezzo.dev/framework
   - expression: "request.operation != 'UPDATE' || 'mezzo.dev/framework' in oldObject.metadata.?labels.orValue({}){{ $orNeverRuns }}"

@@ -1,0 +1,140 @@
+import { z } from 'zod';
+import { NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
+import { ignoring, isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { parseJson } from '../../../common/schema/parseJson.ts';
+import type { GuestTools } from './guestTools.ts';
+import { createdMsOf } from './rules/members.ts';
+import { boundMsOf, isUnadmitted } from './rules/unchecked.ts';
+
+/** The ConfigMap in Mezzo's namespace, where no tenant can write. The chart grants access by this name. */
+export const CHECKED_MAP = 'mezzo-checked';
+
+/**
+ * By the uid of a managed namespace: when a leader first saw its label, and up to which time the Pods
+ * that got a node without an admission were checked. Both are in seconds, like the times of Pods.
+ */
+const Stored = z.record(z.string(), z.tuple([z.number(), z.number()]));
+
+interface Times {
+  readonly since: number;
+  /** As the former leader left it. */
+  readonly checked: number;
+  /** The latest binding that this leader has seen. */
+  latest: number;
+}
+
+interface Options extends Pick<GuestTools, 'world' | 'kube' | 'clock' | 'log'> {
+  readonly ownNamespace: string;
+}
+
+const secondsOf = (ms: number): number => Math.floor(ms / 1000);
+
+/**
+ * Tells the Pods that have missed the gate from those that are older than their namespace's label, and
+ * from those that a former leader has checked. So neither a label nor a lowered Quota stops a Pod.
+ * Guarantees: if the ConfigMap is missing or damaged, as at an upgrade, all present Pods count as older.
+ */
+export class CheckedTimes {
+  readonly #options: Options;
+  #times: Map<string, Times> | undefined;
+  #written = '{}';
+  /** False while the ConfigMap lacks something, or has not been read. */
+  isSaved = false;
+  #hasWarned = false;
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  get isLoaded(): boolean {
+    return this.#times !== undefined;
+  }
+
+  /** Reads the ConfigMap once, and follows the labels of the namespaces. */
+  async refresh(): Promise<void> {
+    const { world, clock } = this.#options;
+    const known = this.#times ?? (await this.#load().catch(this.#warn));
+    if (known === undefined) return;
+    const now = secondsOf(clock.nowMs());
+    this.#times = new Map(
+      world.namespaces
+        .list()
+        .filter(({ metadata }) => metadata.labels?.[NAMESPACE_ADMIT] === 'true')
+        .map(({ metadata: { uid = '' } }) => [
+          uid,
+          known.get(uid) ?? { since: now, checked: now, latest: now },
+        ]),
+    );
+  }
+
+  isAfterLabel(pod: Pod): boolean {
+    return secondsOf(createdMsOf(pod)) >= (this.#timesOf(pod)?.since ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Notes a Pod that has a node but no admission. Returns true if it has yet to be checked. */
+  note(pod: Pod): boolean {
+    const times = this.#timesOf(pod);
+    if (times === undefined || !this.isAfterLabel(pod)) return false;
+    times.latest = Math.max(times.latest, secondsOf(boundMsOf(pod)));
+    return secondsOf(boundMsOf(pod)) > times.checked;
+  }
+
+  /** Stores that all noted Pods are checked, except that the next leader must check `open` again. */
+  async save(open: readonly Pod[]): Promise<void> {
+    if (this.#times === undefined) return;
+    const { kube, ownNamespace: namespace } = this.#options;
+    const openIn = Map.groupBy(open.filter(isUnadmitted), (pod) => this.#timesOf(pod));
+    const entries = Array.from(this.#times, ([uid, times]) => {
+      const until = (openIn.get(times) ?? []).reduce(
+        (first, pod) => Math.min(first, secondsOf(boundMsOf(pod)) - 1),
+        times.latest,
+      );
+      return [uid, [times.since, Math.max(times.checked, until)]] as const;
+    });
+    const text = JSON.stringify(Object.fromEntries(entries));
+    this.isSaved = text === this.#written;
+    if (this.isSaved) return;
+    const metadata = { name: CHECKED_MAP, namespace };
+    const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata, data: { namespaces: text } };
+    try {
+      // Unlike a create, an apply can be permitted by name.
+      await kube.patch(CONFIG_MAPS, metadata, 'apply', map, { fieldManager: 'mezzo', force: true });
+      [this.#written, this.isSaved] = [text, true];
+    } catch (error) {
+      this.#warn(error);
+    }
+  }
+
+  #timesOf({ metadata: { namespace: name = '' } }: Pod): Times | undefined {
+    return this.#times?.get(this.#options.world.namespaces.get({ name })?.metadata.uid ?? '');
+  }
+
+  async #load(): Promise<Map<string, Times>> {
+    const { kube, ownNamespace: namespace } = this.#options;
+    type CheckedMap = KubeObject & { readonly data?: { readonly namespaces?: string } };
+    const map = await kube
+      .get<CheckedMap>(CONFIG_MAPS, { name: CHECKED_MAP, namespace })
+      .catch(ignoring('notFound'));
+    this.#written = map?.data?.namespaces ?? '{}';
+    return new Map(
+      Object.entries(parseJson(Stored, this.#written) ?? {}).map(([uid, [since, checked]]) => [
+        uid,
+        { since, checked, latest: checked },
+      ]),
+    );
+  }
+
+  /** A failure must not delay the eviction of other Pods. The caller tries again. */
+  readonly #warn = (error: unknown): undefined => {
+    if (!isKubeError(error)) throw error;
+    if (!this.#hasWarned)
+      this.#options.log.warn(
+        'Pods that start during an outage may stay above their limits; allow the operator to get, create and patch this ConfigMap',
+        { name: CHECKED_MAP, error: error.message },
+      );
+    this.#hasWarned = true;
+    return undefined;
+  };
+}

@@ -1,0 +1,118 @@
+import { keyOf } from '../../../../common/model/keys.ts';
+import { ignoring } from '../../../../common/ports/kubeApi.ts';
+import { daemonNodeOf } from '../../../../common/schema/guestOwner.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { releasePatch } from '../../tasks/releaseGuest.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { killTask } from '../../tasks/taskWrites.ts';
+import type { Consumption } from '../decideOverruns.ts';
+import { gatherRoleTasks, type RoleTaskSources } from '../gatherRoleTasks.ts';
+import type { GuestTools } from '../guestTools.ts';
+import type { GuestPod } from '../rules/members.ts';
+import { needsOf, releasedPod } from '../rules/needs.ts';
+import { type DaemonQuota, slotOf, withoutDaemons } from './daemonQuota.ts';
+import { type DaemonStep, decideDaemons } from './decideDaemons.ts';
+
+interface Options extends GuestTools, RoleTaskSources {
+  readonly daemons: DaemonQuota;
+  readonly consumption: () => Consumption;
+}
+
+/** Limits span namespaces, so one reconcile decides about all Pods. */
+const KEY = 'all';
+/** No event says that quota has become free. A Pod with a promise asks more often than one without. */
+const CHECK_MS = { promised: 1_000, waiting: 5_000 };
+const REST_MS = 100;
+const WRITES_AT_ONCE = 16;
+/** The cache shows an eviction within this time. A Pod that refused one is left alone for as long. */
+const MEMORY_MS = 30_000;
+const MAX_VICTIMS = 10_000;
+
+const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
+
+/**
+ * Admits the Pods of DaemonSets as far as their limits allow, whatever the state of their nodes.
+ * Does not: make room on a node. `DaemonBook` keeps the next free room, and kube-scheduler may preempt.
+ */
+export class DaemonController implements Controller {
+  readonly name = 'daemons';
+  readonly concurrency = 1;
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  /** By Pod uid. */
+  readonly #evictions: ExpiringCache<'stopped' | 'refused'>;
+
+  constructor(options: Options) {
+    const { pods, quotas } = options.world;
+    this.#options = options;
+    this.#evictions = new ExpiringCache(options.clock, MAX_VICTIMS);
+    this.watches = [
+      watch(pods, ({ object }) => (hasAdmissionGate(object) && daemonNodeOf(object) ? [KEY] : [])),
+      watch(quotas, (event) => (isSpecChange(event) && options.daemons.waiting()[0] ? [KEY] : [])),
+    ];
+  }
+
+  async reconcile(): Promise<WorkResult> {
+    const { daemons } = this.#options;
+    const waiting = daemons.waiting();
+    if (waiting.length === 0) return { kind: 'awaitChange', restMs: REST_MS };
+    const steps = this.#decide(waiting);
+    // A Pod gets its promise before it is admitted, so that no other start takes the quota meanwhile.
+    for (const { task, kind } of steps) daemons.promise(task, kind !== 'wait');
+    await tryEach(steps, (step) => this.#apply(step), WRITES_AT_ONCE);
+    const isPromised = steps.some(({ kind }) => kind !== 'wait');
+    const delayMs = CHECK_MS[isPromised ? 'promised' : 'waiting'];
+    return { kind: 'requeueAfter', delayMs, restMs: REST_MS };
+  }
+
+  #decide(waiting: readonly TaskView[]): readonly DaemonStep[] {
+    const { daemons, consumption } = this.#options;
+    const { use, ledger } = consumption();
+    const replaced = new Map(daemons.vacancies().map((task) => [slotOf(task), task]));
+    const [heirs, others] = [true, false].map((isHeir) =>
+      waiting.filter((task) => replaced.has(slotOf(task)) === isHeir),
+    ) as [TaskView[], TaskView[]];
+    for (const task of heirs) replaced.delete(slotOf(task));
+    const stateOf = (task: TaskView) => this.#evictions.get(uidOf(task));
+    const tasksOf = gatherRoleTasks(this.#options, (task) => stateOf(task) === 'stopped');
+    return decideDaemons({
+      heirs,
+      others,
+      promised: [...daemons.admitted(), ...replaced.values()],
+      consumption: { use, ledger: withoutDaemons(ledger) },
+      tasksOf(role) {
+        const tasks = tasksOf(role);
+        return { ...tasks, evictable: tasks.evictable.filter((task) => !stateOf(task)) };
+      },
+    });
+  }
+
+  async #apply({ kind, task, victims = [] }: DaemonStep): Promise<void> {
+    if (kind === 'admit') await this.#admit(task.pod as GuestPod);
+    await tryEach(victims, (victim) => this.#evict(victim, task));
+  }
+
+  async #admit(pod: GuestPod): Promise<void> {
+    const { kube, clock } = this.#options;
+    // The chart's policy lets nobody resize an unplaced Pod until it is bound.
+    const task = { group: needsOf(pod).group, instance: 0, unplaced: true } as const;
+    const released = releasedPod(pod, task, clock.nowMs());
+    const patch = releasePatch(pod, released);
+    await kube.patch(PODS, keyOf(pod), 'merge', patch).catch(ignoring('notFound', 'conflict'));
+  }
+
+  async #evict(victim: TaskView, { role, agent }: TaskView): Promise<void> {
+    const { kube, clock, recorder } = this.#options;
+    const why = `role \`${role}\` is at a limit, and the Pod of its DaemonSet on node ${agent} goes first`;
+    const note = `the Pod is evicted, because ${why}; raise the Quota to run both`;
+    const onAllowed = () => recorder.event(victim.pod, 'Warning', 'OverLimit', note);
+    const order = { intent: 'preempt', why, nowMs: clock.nowMs(), onAllowed } as const;
+    const { kind } = await killTask(kube, victim, order);
+    this.#evictions.set(uidOf(victim), kind === 'stopped' ? kind : 'refused', MEMORY_MS);
+  }
+}

@@ -1,0 +1,109 @@
+import { NO_INSTANCE, podSetKeyOf } from '../../../../common/model/guest.ts';
+import { agentId } from '../../../../common/model/ids.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { daemonNodeOf, daemonSetOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { REPLACEMENT_MS } from '../../capacity/daemonBook.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import type { PromisedStart, QuotaLedger } from '../../capacity/quotaLedger.ts';
+import type { Cache } from '../../runtime/cache.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { isEvicted } from '../../tasks/endCause.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { namespaceSettingsOf, UNBOUND_DAEMONS } from '../guestBook.ts';
+import { isHeldToLimits } from '../rules/unchecked.ts';
+
+export interface DaemonQuotaOptions {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly revisePod: Cache<Pod>['revise'];
+  /** Called when promised quota has become free. */
+  readonly onRelease: () => void;
+}
+
+/** Equal for a DaemonSet's Pod and its replacement. */
+export const slotOf = ({ pod, agent }: TaskView): string => `${daemonSetOf(pod)} ${agent}`;
+
+/** Returns the ledger without the promises of `DaemonQuota`. Only these have such numbers. */
+export const withoutDaemons = (ledger: QuotaLedger): QuotaLedger =>
+  ledger.filter(({ instance = 0 }) => instance >= NO_INSTANCE);
+
+/** Returns the task that an unbound Pod will be on its node. */
+const onItsNode = (pod: Pod): TaskView => ({
+  ...taskViewOf(pod),
+  agent: agentId(daemonNodeOf(pod) ?? ''),
+});
+
+/** The quota that is promised to unbound Pods of DaemonSets, and to the replacements of Pods that have just ended. */
+export class DaemonQuota {
+  readonly #options: DaemonQuotaOptions;
+  /** By slot. */
+  readonly #vacancies = new Map<string, TaskView>();
+
+  constructor(options: DaemonQuotaOptions) {
+    this.#options = options;
+    options.world.pods.track((before, after) => {
+      const task = before && daemonSetOf(before) && hasNode(before) && liveTaskOf(before);
+      if (task && !(after && liveTaskOf(after))) this.#vacate(task);
+    });
+  }
+
+  waiting(): readonly TaskView[] {
+    return this.#unbound('gated').map(onItsNode);
+  }
+
+  /** Until it is bound, an admitted Pod counts in its limits only by its promise. */
+  admitted(): readonly TaskView[] {
+    return this.#unbound('admitted').map(onItsNode);
+  }
+
+  vacancies(): readonly TaskView[] {
+    return [...this.#vacancies.values()];
+  }
+
+  /** Gives or takes the promise of a gated Pod. Either ends that of the Pod that it replaces. */
+  promise(task: TaskView, hasQuota: boolean): void {
+    const { revisePod, onRelease } = this.#options;
+    const wasVacant = this.#vacancies.delete(slotOf(task));
+    const hadQuota = task.pod.hasQuota === true;
+    if (hasQuota !== hadQuota) revisePod(keyOf(task.pod), (held) => ({ ...held, hasQuota }));
+    if (wasVacant || (hadQuota && !hasQuota)) onRelease();
+  }
+
+  promises(): readonly PromisedStart[] {
+    const promised = this.#unbound('gated').filter(({ hasQuota }) => hasQuota);
+    return [...promised.map(onItsNode), ...this.admitted(), ...this.#vacancies.values()].map(
+      ({ pod, agent, role, tier, resources, revocable }, index) => ({
+        jobKey: podSetKeyOf(pod.metadata.namespace ?? '', pod.guest?.set ?? ''),
+        instance: NO_INSTANCE - 1 - index,
+        priority: Number.MAX_SAFE_INTEGER,
+        replaces: [],
+        agent,
+        role,
+        tier,
+        resources,
+        revocable,
+      }),
+    );
+  }
+
+  #unbound(state: 'gated' | 'admitted'): readonly Pod[] {
+    return this.#options.world.pods.byIndex(UNBOUND_DAEMONS, state);
+  }
+
+  /** An evicted Pod may have been above the limit, so it leaves nothing to its replacement. */
+  #vacate(task: TaskView): void {
+    const { world, clock, onRelease } = this.#options;
+    const { pod } = task;
+    const { admits } = namespaceSettingsOf(world, pod);
+    if (!admits || !isHeldToLimits(pod, admits) || isEvicted(pod)) return;
+    this.#vacancies.set(slotOf(task), task);
+    clock.setTimer(REPLACEMENT_MS, () => {
+      if (this.#vacancies.get(slotOf(task)) !== task) return;
+      this.#vacancies.delete(slotOf(task));
+      onRelease();
+    });
+  }
+}

@@ -1,0 +1,75 @@
+import { isEssential } from '../../../../common/model/grade.ts';
+import { isSystemPod } from '../../../../common/model/guest.ts';
+import { TIER_RANK } from '../../../../common/model/job.ts';
+import { isEmpty } from '../../../../common/model/resources.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
+import type { OwnerTerms } from '../../tasks/essential.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+
+// Which tasks of a role give up their quota first, for another Pod of the same role.
+
+/** A gang would lose all its Pods, and a reservation counts in a limit even when it is empty. */
+export const canRepay = ({ pod: { guest }, tier, reserved }: TaskView): boolean =>
+  guest?.isEvictable !== false &&
+  guest?.gang === undefined &&
+  tier === 'preemptible' &&
+  isEmpty(reserved);
+
+const lowestAndYoungestFirst = (left: TaskView, right: TaskView): number =>
+  TIER_RANK[left.tier] - TIER_RANK[right.tier] ||
+  left.priority - right.priority ||
+  right.createdAtMs - left.createdAtMs ||
+  (left.key < right.key ? -1 : 1);
+
+/** Yields the victims one by one, because each eviction can make a later task essential. */
+export function* spareFirst(
+  tasks: readonly TaskView[],
+  essentials: Essentials,
+): Generator<TaskView> {
+  const last: TaskView[] = [];
+  for (const task of tasks.toSorted(lowestAndYoungestFirst))
+    if (isEssential(essentials.judge(task).grade)) last.push(task);
+    else yield task;
+  yield* last;
+}
+
+/** The tasks of one role. Each list has those first that give way first. */
+export interface RoleTasks {
+  /** They count in the limits, but are being stopped. */
+  readonly leaving: readonly TaskView[];
+  /** Their owners can do without all of them together. */
+  readonly spare: readonly TaskView[];
+  /** The spare tasks that may be evicted. */
+  readonly evictable: readonly TaskView[];
+  /** The essential tasks, and then the system Pods. */
+  readonly needed: readonly TaskView[];
+}
+
+interface RoleFacts {
+  readonly isLeaving: (task: TaskView) => boolean;
+  readonly termsOf: (task: TaskView) => OwnerTerms | undefined;
+}
+
+export function sortRoleTasks(
+  tasks: readonly TaskView[],
+  { isLeaving, termsOf }: RoleFacts,
+): RoleTasks {
+  const staying = tasks.filter((task) => !isLeaving(task)).sort(lowestAndYoungestFirst);
+  const essentials = Essentials.among(staying, termsOf);
+  const {
+    spare = [],
+    essential = [],
+    system = [],
+  } = Object.groupBy(staying, (task) => {
+    if (isSystemPod(task.pod)) return 'system';
+    if (isEssential(essentials.judge(task).grade)) return 'essential';
+    essentials.setRemoved(task, true);
+    return 'spare';
+  });
+  return {
+    leaving: tasks.filter(isLeaving),
+    spare,
+    evictable: spare.filter((task) => canRepay(task) && !task.protectedBy && !termsOf(task)?.gang),
+    needed: [...essential, ...system],
+  };
+}
