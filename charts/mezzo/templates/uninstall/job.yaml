@@ -111,7 +111,7 @@ rules:
     verbs: [delete]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [mezzo-past-use]
+    resourceNames: [mezzo-past-use, mezzo-checked]
     verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
