@@ -75,6 +75,11 @@ const markNamespace =
   (api, options) =>
     api.patch(NAMESPACES, { name: 'stage-ann' }, 'merge', { metadata }, { ...options, ...part });
 
+const MANAGED = {
+  labels: { 'mezzo.dev/admit': 'true' },
+  annotations: { 'mezzo.dev/admit-since': '2030-01-01T00:00:00Z' },
+};
+
 /**
  * Ann owns `stage-ann` and may edit the namespace `team`. Nina may also create and change
  * namespaces. Only Otto is no developer: he may write Stages, and bind `edit`.
@@ -125,6 +130,25 @@ const CASES: { readonly [user: string]: readonly [string, Request, string][] } =
     ['creates the namespace of a stage', createNamespace('stage-a'), ALLOWED],
     ['creates another namespace', createNamespace('other'), 'may create only'],
     ['omits Pod Security', createNamespace('stage-a', {}), 'may create only'],
+    ["makes a stage's namespace managed", markNamespace(MANAGED), ALLOWED],
+    [
+      'also changes its Pod Security',
+      markNamespace({
+        labels: { ...MANAGED.labels, 'pod-security.kubernetes.io/enforce': 'privileged' },
+      }),
+      'may only add the label',
+    ],
+    [
+      'also changes its owner',
+      markNamespace({ ...MANAGED, ...forUser('bob') }),
+      'may only add the label',
+    ],
+    [
+      'makes another namespace managed',
+      (api, options) =>
+        api.patch(NAMESPACES, { name: 'team' }, 'merge', { metadata: MANAGED }, options),
+      'may only add the label',
+    ],
     ['deletes a namespace', remove(NAMESPACES, 'stage-ann'), 'cannot delete'],
     ['binds the owner', bind('stage-ann', 'ann'), ALLOWED],
     ['binds another user', bind('stage-ann', 'bob'), 'may bind only'],

@@ -156,6 +156,32 @@ spec:
       reason: Forbidden
       message: the operator may bind only the owner of a stage, to the ClusterRole {{ $stages.ownerRole }}, in the namespace that it created for the stage
 ---
+# The operator may make the namespace of an older stage managed, and change nothing else in any namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $cluster }}-stage-label
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [namespaces]
+  matchConditions:
+    - name: operator-account
+      expression: request.userInfo.username == '{{ $operator }}'
+  validations:
+    - expression: >-
+        object.metadata.name.startsWith('stage-') && 'mezzo.dev/stage' in oldObject.metadata.labels &&
+        !('mezzo.dev/admit' in oldObject.metadata.labels) && object.metadata.labels[?'mezzo.dev/admit'].orValue('') == 'true' &&
+        {{- include "mezzo.guests.keepsMetadata" (list "['labels', 'annotations', 'managedFields']" "['mezzo.dev/admit']" "['mezzo.dev/admit-since']") | nindent 8 }}
+      reason: Forbidden
+      message: the operator may only add the label mezzo.dev/admit=true, and only to a namespace that it created for a stage
+---
 # The operator recognizes the namespace that it created for a stage by two marks, and binds the owner there.
 # Other users may set them only if they could create that binding themselves, as for a restore from a backup.
 apiVersion: admissionregistration.k8s.io/v1
@@ -195,7 +221,7 @@ spec:
       message: >-
         only Mezzo marks a namespace with the annotation mezzo.dev/stage-owner or a Stage in ownerReferences;
         leave them out, or let Mezzo create the namespace: mezzo stage create NAME --from BASE
-{{- range list "stages" "stage-namespaces" "stage-marks" }}
+{{- range list "stages" "stage-namespaces" "stage-label" "stage-marks" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -4,7 +4,7 @@
 {{- $stages := .Values.stages -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- if include "mezzo.stages.createsNamespaces" $ }}
-# The operator cannot change or delete a namespace: the garbage collector deletes it with its Stage.
+# The operator can only add the label mezzo.dev/admit to a stage's namespace. The garbage collector deletes it with its Stage.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -14,7 +14,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [namespaces]
-    verbs: [create]
+    verbs: [create, patch]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     resourceNames: [mezzo-stage-owner]

@@ -1,3 +1,5 @@
+import { NAMESPACE_ADMIT } from '../../../../common/model/guest.ts';
+
 export interface StageConfig {
   readonly clusterDomain: string;
   /** ClusterRole that the owner gets in a namespace that Mezzo creates. */
@@ -9,6 +11,6 @@ export interface StageConfig {
 export const DEFAULT_STAGE_CONFIG: StageConfig = {
   clusterDomain: 'cluster.local',
   ownerRole: 'edit',
-  // Without Pod Security, the owner of a namespace could run a privileged Pod.
-  namespaceLabels: { 'pod-security.kubernetes.io/enforce': 'baseline' },
+  // Without these, the owner of a namespace could pass its role's limits, and run a privileged Pod.
+  namespaceLabels: { [NAMESPACE_ADMIT]: 'true', 'pod-security.kubernetes.io/enforce': 'baseline' },
 };

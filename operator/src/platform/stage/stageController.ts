@@ -21,7 +21,7 @@ import type { World } from '../../runtime/world.ts';
 import { decideAliases } from './decideAliases.ts';
 import { decideStatus, type Provision } from './decideStatus.ts';
 import { gatherStage } from './gatherStage.ts';
-import { isAlias, nameOf, type StageFacts } from './rules/facts.ts';
+import { isAlias, isOwnedBy, nameOf, type StageFacts } from './rules/facts.ts';
 import { expiryMs, MAX_BASES, mergedParameters } from './rules/lineage.ts';
 import { baseFault, blockingFault, isStalled, whyNotServing } from './rules/stageChecks.ts';
 import type { StageConfig } from './stageConfig.ts';
@@ -81,6 +81,8 @@ async function provision({ kube, config }: Options, facts: StageFacts): Promise<
     if (namespace === undefined) await writer.createNamespace(config);
     await tryEach(writes, (write) => writer.writeAlias(write), CONCURRENT_WRITES);
     if (stage.spec.owner !== undefined) await writer.bindOwner(stage.spec.owner, config);
+    if (namespace && isOwnedBy(namespace, stage))
+      await writer.manageNamespace(namespace, config, facts.nowMs);
     if (baseFault(facts) !== undefined) return { provisioned: wasProvisioned, aliases: count };
     const refusal = await writer.setParameters(mergedParameters(stage, bases));
     return { provisioned: wasProvisioned || refusal === undefined, aliases: count, refusal };

@@ -1,7 +1,12 @@
-import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
+import {
+  NAMESPACE_ADMIT,
+  NAMESPACE_ADMIT_SINCE,
+  NAMESPACE_ROLE,
+} from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { PARAMETERS_NAME, STAGE_LABEL } from '../../../../common/model/stages/names.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import {
   CONFIG_MAPS,
@@ -37,6 +42,16 @@ export class StageWrites {
     const annotations = { [NAMESPACE_ROLE]: role, 'mezzo.dev/stage-owner': owner };
     const metadata = { name, labels, annotations, ownerReferences };
     await this.#kube.create(NAMESPACES, { apiVersion: 'v1', kind: 'Namespace', metadata });
+  }
+
+  /** Labels a namespace that was created without the label. Its present Pods stay as they are. */
+  async manageNamespace({ metadata }: KubeObject, config: StageConfig, nowMs: number) {
+    const { name, resourceVersion, labels } = metadata;
+    if (config.namespaceLabels[NAMESPACE_ADMIT] !== 'true' || labels?.[NAMESPACE_ADMIT]) return;
+    const annotations = { [NAMESPACE_ADMIT_SINCE]: isoTime(nowMs) };
+    await this.#kube.patch(NAMESPACES, { name }, 'merge', {
+      metadata: { resourceVersion, labels: { [NAMESPACE_ADMIT]: 'true' }, annotations },
+    });
   }
 
   async bindOwner(owner: string, { ownerRole }: StageConfig): Promise<void> {
