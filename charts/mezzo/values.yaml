@@ -433,8 +433,9 @@ stages:
   createNamespaces: true
   # ClusterRole that the owner gets in that namespace. With admin, owners can let colleagues in.
   ownerRole: edit
-  # Labels of these namespaces. Without Pod Security, an owner could run privileged Pods.
+  # Labels of these namespaces. Without Pod Security, an owner could run privileged Pods. Without mezzo.dev/admit, no Quota limits its Deployments.
   namespaceLabels:
+    mezzo.dev/admit: "true"
     pod-security.kubernetes.io/enforce: baseline
   # DNS domain of the cluster, for the aliases that lead to a base.
   clusterDomain: cluster.local
