@@ -39,6 +39,8 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [within('test/integration/operator', 'frameworkUpdates kueueFiles samePods sizing'), 'extra'],
   // These wait for minutes with two versions of Helm, or simulate hours for Prometheus.
   [within('test/integration/chart', 'refusedUpgrades release unusedRunbooks'), 'extra'],
+  // It watches a real cluster for some seconds after each of a tenant's tries.
+  [within('test/integration/chart', 'tenantLimit'), 'extra'],
   [within('test', 'integration'), 'long'],
 
   // Each stored story is the shortest form of a fault that the generator found.

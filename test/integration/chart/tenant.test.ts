@@ -6,10 +6,12 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import { fullKeyOf } from '../../../tools/generate/labels/keySection.ts';
+import { KEY_SECTIONS } from '../../../tools/generate/labels/keys.ts';
 import { taskInfo } from '../../support/frameworkHarness.ts';
 import { MesosHttpClient } from '../../support/mesosHttpClient.ts';
 import { eventually, NAMESPACE } from '../operator/operatorCluster.ts';
-import { OTHER_KEYS, TENANT_KEYS } from './tenant/keys.ts';
+import { KEYS_OF_OTHER_PROGRAMS, OTHER_KEYS, TENANT_KEYS } from './tenant/keys.ts';
 import { keysInSource } from './tenant/keysInSource.ts';
 import { MOVES, type Move } from './tenant/moves.ts';
 import { describePods, heldMillis, holdsRoom, isGated, termsOf } from './tenant/oracle.ts';
@@ -25,7 +27,8 @@ import {
   UNIT_MILLIS,
 } from './tenant/tenantStage.ts';
 
-// A tenant at her limit plays every move once, in rounds. MEZZO_SEED=N chooses another order and
+// A tenant at her limit plays every move once, in rounds, with a budget over all her Pods.
+// MEZZO_SEED=N chooses another order and
 // other values. To see the test fail, MEZZO_WITHOUT_POLICY=pod-rules takes a policy out.
 
 const SEED = process.env['MEZZO_SEED'] ?? '1';
@@ -42,6 +45,14 @@ overhead: {podFixed: {cpu: 100m}}
 test("every label and annotation in the operator's sources is tried, or out of a tenant's reach", () => {
   const known = [...Object.keys(TENANT_KEYS), ...Object.values(OTHER_KEYS).flat()];
   expect(keysInSource()).toEqual(known.toSorted());
+});
+
+test('every key in the reference of labels has a row', () => {
+  const known = new Set<string>([...Object.keys(TENANT_KEYS), ...Object.values(OTHER_KEYS).flat()]);
+  const documented = KEY_SECTIONS.flatMap(({ rows }) => rows.map(fullKeyOf));
+  expect(
+    documented.filter((key) => !known.has(key) && !KEYS_OF_OTHER_PROGRAMS.includes(key)),
+  ).toEqual([]);
 });
 
 describe(`a tenant with edit in her namespace (seed ${SEED})`, () => {

@@ -103,7 +103,7 @@ const mezzo = (names: string): readonly string[] => Object.keys(each(names, of()
 /** The other keys in the operator's sources, by the reason why a tenant cannot use them. */
 export const OTHER_KEYS = {
   'on a Namespace': [
-    ...mezzo('admit protect-stateful queues priority-classes'),
+    ...mezzo('admit admit-since protect-stateful queues priority-classes'),
     'kubernetes.io/metadata.name',
     'pod-security.kubernetes.io/enforce',
   ],
@@ -164,3 +164,6 @@ export const OTHER_KEYS = {
     'nvidia.com/mig-',
   ],
 } as const;
+
+/** The documented keys that the operator does not read. They are on objects that no tenant may edit. */
+export const KEYS_OF_OTHER_PROGRAMS = mezzo('by-claim contents imported-from');

@@ -6,11 +6,16 @@ import {
   type PatchOptions,
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
-import { NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { admitNamespace } from '../../../../local-cluster/up/gate.ts';
-import { eventually, NAMESPACE, OperatorCluster } from '../../operator/operatorCluster.ts';
+import {
+  eventually,
+  NAMESPACE,
+  OperatorCluster,
+  type OperatorProcess,
+} from '../../operator/operatorCluster.ts';
 
 export const DEPLOYMENTS: ResourceRef = {
   group: 'apps',
@@ -19,6 +24,8 @@ export const DEPLOYMENTS: ResourceRef = {
   kind: 'Deployment',
   namespaced: true,
 };
+
+export const DAEMON_SETS: ResourceRef = { ...DEPLOYMENTS, plural: 'daemonsets', kind: 'DaemonSet' };
 
 /** Every Pod asks for one unit of 500 milli-CPUs, unless a move makes it larger. */
 export const UNIT_MILLIS = 500;
@@ -66,6 +73,7 @@ export class TenantStage {
   readonly all: OperatorCluster;
   /** The operator's address. Its callers count as the tenant. */
   url = '';
+  #operator: OperatorProcess | undefined;
   /** What the tenant has created since the last `clear`. */
   readonly #created: (readonly [ResourceRef, string])[] = [];
 
@@ -98,12 +106,14 @@ export class TenantStage {
         `create rolebinding ${role} -n ${NAMESPACE} --clusterrole=${role} --user=tenant`,
       );
     const asTenant = ['--anonymous-principal=tenant', `--framework-namespace=${NAMESPACE}`];
-    this.url = (await all.startOperator('operator', asTenant)).url;
+    this.#operator = await all.startOperator('operator', asTenant);
+    this.url = this.#operator.url;
     for (const namespace of [NAMESPACE, OTHER]) await admitNamespace(all.cluster, namespace);
     const web = jobSpec(NAMESPACE, { priority: 1_000_000 });
     await eventually('the role edit to include jobs', () => this.#make(SERVICE_JOBS, 'web', web));
     await all.running('web', 2);
     await this.#make(DEPLOYMENTS, 'shop', deploymentSpec('shop', LIMIT));
+    await this.#make(DISRUPTION_BUDGETS, 'all', { selector: {}, minAvailable: 1_000 });
     const metadata = { name: 'site', namespace: OTHER };
     await all.kube.create(DEPLOYMENTS, { metadata, spec: deploymentSpec('site', 2) } as KubeObject);
     if (withoutPolicy === undefined) return;
@@ -127,11 +137,26 @@ export class TenantStage {
     return verdictOf(this.#make(ref, name, spec, metadata));
   }
 
+  /** The same for a kind that has other fields than a spec. */
+  createObject(ref: ResourceRef, name: string, fields: object): Promise<Verdict> {
+    this.#created.push([ref, name]);
+    const object = { metadata: { name, namespace: NAMESPACE }, ...fields };
+    return verdictOf(this.all.kube.create(ref, object, AS_TENANT));
+  }
+
   /** Sends a patch as the tenant. A list is a JSON patch, and any other body a merge patch. */
   patch(ref: ResourceRef, name: string, body: object, options?: PatchOptions): Promise<Verdict> {
     const key = { name, namespace: NAMESPACE };
     const type = Array.isArray(body) ? 'json' : 'merge';
     return verdictOf(this.all.kube.patch(ref, key, type, body, { ...options, ...AS_TENANT }));
+  }
+
+  /** Lets the tenant win a race against the operator. `act` must take only a few seconds. */
+  async whileOperatorLags(act: () => Promise<unknown>): Promise<void> {
+    const pid = this.#operator?.process.pid;
+    if (!pid) throw new Error('no operator runs');
+    process.kill(pid, 'SIGSTOP');
+    await act().finally(() => process.kill(pid, 'SIGCONT'));
   }
 
   async scaleOther(replicas: number): Promise<void> {
