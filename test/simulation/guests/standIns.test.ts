@@ -44,7 +44,7 @@ describe('the pretend kube-scheduler', () => {
   test('preempts as few Pods of lower priority as needed', async () => {
     const world = new GuestWorld({ nodes: [2] });
     await world.deploy('plain/low', 2);
-    await world.launch(DaemonSet, 'web/high', 1, { podSpec: { priority: 10 } });
+    await world.launch(DaemonSet, 'plain/high', 1, { podSpec: { priority: 10 } });
     expect(world.scheduler.victims).toHaveLength(1);
   });
 });
