@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { isNeverGated } from '../../../common/model/guest.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   EXEMPT,
@@ -9,16 +9,18 @@ import {
   podOf,
   SYSTEM_PODS,
 } from '../../integration/chart/gateCases.ts';
-import { isGated } from './guestFacts.ts';
-import { GuestWorld } from './guestWorld.ts';
+import { ExampleWorld } from '../exampleWorld.ts';
+import { gatePolicy, isGated } from './guestFacts.ts';
 
 // The chart is tested with the same cases on a real API server. The simulation has no watchNamespaces.
 
 function created(parts: PodParts): Pod {
-  const world = new GuestWorld({ nodes: [] });
-  for (const name of ['team', 'kube-extra', 'mezzo-system'])
-    world.namespace(name, undefined, 'admitted');
-  world.namespace('plain', undefined, 'counted');
+  const world = new ExampleWorld();
+  world.api.admissions.add(gatePolicy(world.api));
+  for (const name of ['team', 'kube-extra', 'mezzo-system', 'plain']) {
+    const labels = { 'mezzo.dev/admit': String(name !== 'plain') };
+    world.api.create(NAMESPACES, { metadata: { name, labels } });
+  }
   const pod = podOf(parts);
   return world.api.create(PODS, { ...pod, metadata: { ...pod.metadata, name: 'pod' } }) as Pod;
 }

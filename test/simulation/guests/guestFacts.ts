@@ -76,7 +76,8 @@ export const gatePolicy =
     const { namespace = '' } = pod.metadata;
     const isSystem = namespace.startsWith('kube-') || namespace === WHOLE_CONFIG.namespace;
     if (isSystem || !isInAdmittedNamespace(api, pod)) return pod;
-    if (pod.spec.nodeName || isMezzo(pod) || isHostDaemon(pod) || isGated(pod)) return pod;
+    const isTask = isMezzo(pod) && pod.metadata.annotations?.['mezzo.dev/role-path'] !== undefined;
+    if (pod.spec.nodeName || isTask || isHostDaemon(pod) || isGated(pod)) return pod;
     const schedulingGates = [...(pod.spec.schedulingGates ?? []), { name: GATE }];
     return { ...pod, spec: { ...pod.spec, schedulingGates } };
   };
