@@ -38,9 +38,12 @@ test("the excess of an outage is evicted: a Job's Pods go first, without a failu
   );
 });
 
-test.each([Deployment, DaemonSet])(
-  'the only Pod of a $name stays, and an admitted Pod of a Job pays for it',
-  async (Owner) => {
+test.each([
+  ['Deployment', Deployment],
+  ['DaemonSet', DaemonSet],
+] as const)(
+  'the only Pod of a %s stays, and an admitted Pod of a Job pays for it',
+  async (_kind, Owner) => {
     const world = await start(2);
     const job = await world.launch(BatchJob, 'web/crunch', 2);
     const needed = world.run<Deployment | DaemonSet>(Owner, 'web/needed', 0);
