@@ -55,3 +55,7 @@ export const WITHOUT_MEZZOS_PODS: readonly RegExp[] = [
   // Mezzo's own Pods are not among the objects, and the nodes are smaller by their requests.
   /^Agent \S+: status\.foreign\./,
 ];
+
+/** The operator makes the namespace of an older stage managed. */
+export const STAGE_BECOMES_MANAGED =
+  /^Namespace stage-\S+: metadata\.(labels\.mezzo\.dev\/admit|annotations\.mezzo\.dev\/admit-since): nothing became /;

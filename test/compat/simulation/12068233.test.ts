@@ -23,7 +23,11 @@ import { clusterSteps, keyOf } from '../clusterSteps.ts';
 import { storedObjects } from '../release.ts';
 import { resubscription, send, usageReport } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
-import { LONGER_THAN_ANY_TIMEOUT_MS, WITHOUT_MEZZOS_PODS } from '../storedChanges.ts';
+import {
+  LONGER_THAN_ANY_TIMEOUT_MS,
+  STAGE_BECOMES_MANAGED,
+  WITHOUT_MEZZOS_PODS,
+} from '../storedChanges.ts';
 import { openShortlyBefore, openStoredCluster } from '../storedCluster.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
@@ -58,6 +62,7 @@ const limitLabInReserved = (cpus: string) =>
 const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
   ...WITHOUT_MEZZOS_PODS,
+  STAGE_BECOMES_MANAGED,
   // The second instance of hello starts.
   /^ServiceJob hello: status\.(conditions|counts|pending|replicas)\b/,
   /^Role legacy: status\.(allocated|consumed|dominantShare|entitlement|pools|tasks)\b/,

@@ -7,7 +7,11 @@ import {
 import { AGENTS, FRAMEWORKS, POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { clusterSteps } from '../clusterSteps.ts';
 import { resubscription } from '../requests.ts';
-import { LONGER_THAN_ANY_TIMEOUT_MS, WITHOUT_MEZZOS_PODS } from '../storedChanges.ts';
+import {
+  LONGER_THAN_ANY_TIMEOUT_MS,
+  STAGE_BECOMES_MANAGED,
+  WITHOUT_MEZZOS_PODS,
+} from '../storedChanges.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
 // The promises to users of 7d3f41466, numbered as in README.md. Promises 4 and 8 are in journal.test.ts.
@@ -16,6 +20,7 @@ import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.
 const EXPECTED_CHANGES: readonly RegExp[] = [
   /: status\.\S+: nothing became /,
   ...WITHOUT_MEZZOS_PODS,
+  STAGE_BECOMES_MANAGED,
   /^Role \S+: status\.unmeasured\./,
   /^Agent mezzo-fake-1: status\.(agentHeartbeat|revocable\.observedAt): /,
   // The cron job goes on, and keeps its newest runs only.

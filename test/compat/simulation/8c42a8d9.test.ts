@@ -24,7 +24,11 @@ import { isRunning } from '../../simulation/guests/guestFacts.ts';
 import { clusterSteps, keyOf } from '../clusterSteps.ts';
 import { resubscription } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
-import { LONGER_THAN_ANY_TIMEOUT_MS, WITHOUT_MEZZOS_PODS } from '../storedChanges.ts';
+import {
+  LONGER_THAN_ANY_TIMEOUT_MS,
+  STAGE_BECOMES_MANAGED,
+  WITHOUT_MEZZOS_PODS,
+} from '../storedChanges.ts';
 import { openShortlyBefore } from '../storedCluster.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
@@ -59,6 +63,7 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // The Pod of an ended task is kept for its log.
   /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0): metadata\.(finalizers: \S+ became nothing|labels\.mezzo\.dev\/kept: nothing became "0")$/,
   ...WITHOUT_MEZZOS_PODS,
+  STAGE_BECOMES_MANAGED,
   // A job whose victim is stopping gets no advice to raise its Quota.
   /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,
   // Work beyond its role's share now says why it reclaims nothing.
