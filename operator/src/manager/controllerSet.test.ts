@@ -268,6 +268,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'adhocJob',
     'agent',
     'cronJob',
+    'daemons',
     'guestSizing',
     'interruptedEviction',
     'jobDeadline',
