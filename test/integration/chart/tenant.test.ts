@@ -100,6 +100,7 @@ describe(`a tenant with edit in her namespace (seed ${SEED})`, () => {
 
   async function play(moves: readonly Move[]): Promise<void> {
     const pods = await untilAtLimit();
+    expect(await stage.forbidEvictions()).toBe('allowed');
     for (const { title, play: makeMove, refusal } of moves) {
       const verdict = await makeMove({ ...pods, stage, rng, name: `move-${++names}` });
       if (refusal !== undefined && verdict !== 'gone')

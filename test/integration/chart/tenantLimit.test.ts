@@ -80,6 +80,7 @@ beforeAll(async () => {
 afterAll(() => stage?.all.stop());
 beforeEach(async () => {
   await untilUsed(LIMIT);
+  expect(await stage.forbidEvictions()).toBe('allowed');
   others = await untilPasses(async () => {
     const pods = await stage.pods(OTHER);
     expect(pods.map(isRunning)).toEqual(Array.from({ length: OTHERS }, () => true));

@@ -113,7 +113,6 @@ export class TenantStage {
     await eventually('the role edit to include jobs', () => this.#make(SERVICE_JOBS, 'web', web));
     await all.running('web', 2);
     await this.#make(DEPLOYMENTS, 'shop', deploymentSpec('shop', LIMIT));
-    await this.#make(DISRUPTION_BUDGETS, 'all', { selector: {}, minAvailable: 1_000 });
     const metadata = { name: 'site', namespace: OTHER };
     await all.kube.create(DEPLOYMENTS, { metadata, spec: deploymentSpec('site', 2) } as KubeObject);
     if (withoutPolicy === undefined) return;
@@ -157,6 +156,11 @@ export class TenantStage {
     if (!pid) throw new Error('no operator runs');
     process.kill(pid, 'SIGSTOP');
     await act().finally(() => process.kill(pid, 'SIGCONT'));
+  }
+
+  /** Gives her a budget that forbids every eviction, until the next `clear`. */
+  forbidEvictions(): Promise<Verdict> {
+    return this.create(DISRUPTION_BUDGETS, 'all', { selector: {}, minAvailable: 1_000 });
   }
 
   async scaleOther(replicas: number): Promise<void> {
