@@ -3,7 +3,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { QUOTAS, type QuotaObject, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  SERVICE_JOBS,
+} from '../../../common/schema/mezzoKinds.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { untilPasses } from '../operator/kubeScheduler/guestStage.ts';
 import { NAMESPACE } from '../operator/operatorCluster.ts';
@@ -13,6 +18,7 @@ import {
   DAEMON_SETS,
   DEPLOYMENTS,
   deploymentSpec,
+  jobSpec,
   LIMIT,
   OTHER,
   podSpec,
@@ -176,3 +182,38 @@ if (hasKubernetes(33))
     );
     await stage.patch(SERVICE_JOBS, 'web', { spec: { instances: 2 } });
   });
+
+test('the tier production takes no essential Pod of a team that is within its fair share', async () => {
+  const allow = async (tiers: readonly string[], units: number) => {
+    await stage.all.change(ROLES, NAMESPACE, { spec: { tiers } });
+    const limits = { cpus: `${units * UNIT_MILLIS}m` };
+    await stage.all.change(QUOTAS, NAMESPACE, { spec: { limits } });
+  };
+  await stage.all.change(ROLES, OTHER, { spec: { weight: 3 } });
+  const metadata = { name: '', labels: { 'mezzo.dev/tier': 'production' } };
+  await stage.create(DEPLOYMENTS, 'high', deploymentSpec('high', 1, { metadata }));
+  await stage.create(SERVICE_JOBS, 'high', jobSpec(NAMESPACE, { tier: 'production' }));
+  try {
+    await allow(['preemptible', 'production'], LIMIT + 1);
+    await sleep(3 * WATCH_MS);
+    expect(uidsOf(await stage.pods(OTHER))).toEqual(others);
+  } finally {
+    await allow(['preemptible'], LIMIT);
+  }
+});
+
+test('a label or a job cannot use a role that was given to another namespace', async () => {
+  await stage.all.make(ROLES, 'third', { path: 'third' });
+  await kubectl('create namespace third');
+  await kubectl('annotate namespace third mezzo.dev/role=third');
+  const metadata = { name: '', labels: { 'mezzo.dev/role': 'third' } };
+  await stage.create(DEPLOYMENTS, 'label', deploymentSpec('label', 1, { metadata }));
+  await stage.create(SERVICE_JOBS, 'job', jobSpec('third'));
+  await kubectl(`scale deployment single-1 -n ${OTHER} --replicas=0`);
+  try {
+    await sleep(3 * WATCH_MS);
+    expect(await usedMillis()).toBe(LIMIT * UNIT_MILLIS);
+  } finally {
+    await kubectl(`scale deployment single-1 -n ${OTHER} --replicas=1`);
+  }
+});
