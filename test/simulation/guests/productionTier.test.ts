@@ -4,7 +4,7 @@ import { BatchJob, StatefulSet } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 import type { PodOwner } from './podOwner.ts';
 
-const PRODUCTION = { tier: 'production' };
+const PRODUCTION = { tier: 'production' } as const;
 const ROLES = { web: {}, batch: {}, other: {} };
 
 const start = (nodes: readonly number[], reclaim: 'Never' | 'FairShare') =>
@@ -17,7 +17,7 @@ const start = (nodes: readonly number[], reclaim: 'Never' | 'FairShare') =>
 const counts = (...owners: readonly PodOwner[]) => owners.map(({ running }) => running.length);
 
 async function deployAll(world: GuestWorld, count: number, plan = {}) {
-  const services = [];
+  const services: PodOwner[] = [];
   for (let at = 0; at < count; at++) services.push(await world.deploy(`web/app${at}`, 1, plan));
   return () => services.flatMap(({ running }) => running).length;
 }
@@ -72,7 +72,7 @@ describe.each(['Never', 'FairShare'] as const)('under %s, the tier production', 
     const workers = await world.launch(BatchJob, 'web/workers', 1);
     const job = await world.launch(BatchJob, 'batch/crunch', 1, PRODUCTION);
     world.cordon('node-1');
-    api.evictPod(api.running[0]);
+    for (const pod of api.running) api.evictPod(pod);
     await world.until(() => workers.running.length === 0, 30);
     job.scale(3);
     await world.pass(120);
