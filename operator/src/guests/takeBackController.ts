@@ -63,6 +63,17 @@ const REST_MS = 50;
 const STOPS_AT_ONCE = 16;
 /** A stopping Pod still holds its resources, and its author chooses its grace period. */
 export const MAX_GRACE_SECONDS = 30;
+
+/**
+ * A Pod that sets its node gets no longer to stop than it has existed. No refusal stops Pods without
+ * a controller, so a stream of them could otherwise do all its work in grace periods.
+ */
+function graceSecondsOf(pod: Pod, nowMs: number): number {
+  const most = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
+  if (!isGuestPod(pod) || !avoidsGate(pod)) return most;
+  return Math.min(most, Math.max(1, Math.floor((nowMs - createdMsOf(pod)) / 1000)));
+}
+
 /** A controller is let in again after this time, because its template may have become smaller. */
 export const REFUSAL_MS = 600_000;
 /**
@@ -225,7 +236,7 @@ export class TakeBackController implements Controller {
       this.#options.missed.add(suspect.before);
     suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(suspect, task, why) : 0;
     if (clock.nowMs() < suspect.dueMs) return;
-    const graceSeconds = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
+    const graceSeconds = graceSecondsOf(pod, clock.nowMs());
     // The author of this Pod has done nothing wrong, so its Job must not count a failure.
     if (pod.guest && [BOUND_LATE, BOUND_ELSEWHERE].includes(suspect.cause))
       await untrack(kube, pod, clock.nowMs());

@@ -74,14 +74,23 @@ describe('a Pod that avoids the gate', () => {
     expect(x.pods.map(({ metadata }) => metadata.name)).toEqual(['x-0']);
   });
 
-  test('that fits stays, while a larger one before it gets only 30 s to stop', async () => {
+  test('that fits stays, while a larger one before it gets no longer to stop than it has run', async () => {
     const world = await limited();
     const podSpec = { ...ON_NODE.podSpec, terminationGracePeriodSeconds: 86_400 };
     const x = world.run(Buildbot, 'apps/x', 1, { cpus: 3, podSpec });
-    await world.until(() => x.pods[0]?.metadata.deletionGracePeriodSeconds === 30);
+    await world.until(() => x.pods[0]?.metadata.deletionGracePeriodSeconds === 1);
     const small = world.run(Buildbot, 'apps/small', 2, ON_NODE);
     await world.pass(40);
     expect([x.pods.length, small.running.length]).toEqual([0, 2]);
+  });
+
+  test('gets at most 30 s to stop, however long it has run', async () => {
+    const world = await limited();
+    const podSpec = { ...ON_NODE.podSpec, terminationGracePeriodSeconds: 86_400 };
+    const x = await world.launch(Buildbot, 'apps/x', 1, { podSpec });
+    await world.pass(100);
+    resize(world.api, x.running[0], '3');
+    await world.until(() => x.pods[0]?.metadata.deletionGracePeriodSeconds === 30);
   });
 
   test('stays above the limit if it is a plugin of its node, or an administrator allows it', async () => {
