@@ -196,7 +196,12 @@ describe.each(ROWS)('the rule "$title"', ({ title, delays, protectedPods, burst,
   });
 
   test(`evicts essential Pods of other controllers: ${protectedPods}`, () => {
-    expect(evicts(scene, { change: unrepeatable })).toBe(protectedPods === 'yes');
+    const takes = (more: Scene) => evicts({ ...scene, ...more }, { change: unrepeatable });
+    if (!protectedPods?.startsWith('only beyond'))
+      return expect(takes({})).toBe(protectedPods === 'yes');
+    const withinShare = { roles: FAIR, perAgent: 2, ownCpus: 2000 };
+    const inOwnRole = { ...withinShare, waiting: { ...scene.waiting, ...BATCH } };
+    expect([{ roles: FAIR }, withinShare, inOwnRole].map(takes)).toEqual([true, false, true]);
   });
 
   test(`ends a burst: ${burst}`, () => {

@@ -267,6 +267,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
   expect(operator.set.controllers.map(({ name }) => name).toSorted()).toEqual([
     'adhocJob',
     'agent',
+    'allowance',
     'cronJob',
     'daemons',
     'guestSizing',

@@ -20,7 +20,7 @@ let all: OperatorWorld;
 beforeEach(() => {
   clock = new FakeClock();
   all = new OperatorWorld(clock);
-  for (const path of ['web', 'ci']) all.make(ROLES, path, { path });
+  for (const path of ['web', 'ci']) all.make(ROLES, path, { path, namespaces: ['apps'] });
   all.node('node-1', { cpu: '8', memory: '8Gi' });
   all.api.create(NAMESPACES, namespaceIn('web'));
 });

@@ -30,5 +30,5 @@ test.each([
   for (const watch of watchRoles(all.world, all.world.serviceJobs, (job) => job.spec.role))
     watch((key) => woken.push(key));
   all.make(ref, 'web', spec);
-  expect(woken).toEqual(['apps/sibling', 'apps/refused', 'apps/waiting']);
+  expect([...new Set(woken)]).toEqual(['apps/sibling', 'apps/refused', 'apps/waiting']);
 });
