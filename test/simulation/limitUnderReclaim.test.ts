@@ -77,7 +77,9 @@ test.each([
       job('b', 1),
       job('c', 1),
     ]);
-    await trial.play([job('high', 1, { role: 'a', cpus: 4, priority: 10 })], 120);
+    // The only Pod of a service would rank as if the share covered it.
+    const batch = { isAdhoc: true, runSeconds: 3600 };
+    await trial.play([job('high', 1, { ...batch, role: 'a', cpus: 4, priority: 10 })], 120);
     expect({ low: trial.running('low'), high: trial.running('high') }).toEqual(running);
     const high = readCluster(trial.api).jobs.find(({ name }) => name === 'high');
     expect(high?.status.pending?.summary ?? '').toMatch(summary);

@@ -103,7 +103,7 @@ test('a disruption budget protects guests, and the waiting Pod names it', async 
 
 test("after a kill at the eviction the preemptor gets the room, not the victim's replacement", async () => {
   const world = await GuestWorld.start({ nodes: [2] });
-  const sum = await world.deploy('batch/sum', 2);
+  const sum = await world.deploy('batch/sum', 2, { tier: 'preemptible' });
   const shop = world.run(Deployment, 'web/shop', 1, { tier: 'production', cpus: 2 });
   await world.killAfter(({ object }) => isEvicted(object as Pod));
   world.startOperator();
