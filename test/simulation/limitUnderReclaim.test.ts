@@ -65,6 +65,8 @@ test.each([
   'under $reclaim and a guarantee of $guaranteed, an instance above the base share preempts by priority or says why it does not',
   async ({ reclaim, guaranteed, running, summary }) => {
     const trial = new Trial(reclaiming(reclaim));
+    // The last Pod of a service would rank as if the share covered it.
+    const batch = { isAdhoc: true, runSeconds: 3600 };
     // Three roles share 8 CPUs, so the base share of role a covers one task of `low`, but not `high`.
     await trial.play([
       ...nodes(1),
@@ -73,12 +75,10 @@ test.each([
         limits: { cpus: 4 },
         ...(guaranteed > 0 && { guarantees: { cpus: guaranteed } }),
       }),
-      job('low', 2, { role: 'a', cpus: 2 }),
+      job('low', 2, { ...batch, role: 'a', cpus: 2 }),
       job('b', 1),
       job('c', 1),
     ]);
-    // The only Pod of a service would rank as if the share covered it.
-    const batch = { isAdhoc: true, runSeconds: 3600 };
     await trial.play([job('high', 1, { ...batch, role: 'a', cpus: 4, priority: 10 })], 120);
     expect({ low: trial.running('low'), high: trial.running('high') }).toEqual(running);
     const high = readCluster(trial.api).jobs.find(({ name }) => name === 'high');

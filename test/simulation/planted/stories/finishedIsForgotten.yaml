@@ -21,7 +21,7 @@ actions:
   - {kind: tenant, name: pi, controller: SparkApplication, namespace: admitted, replicas: 2}
   - {kind: tenant, name: counted, controller: Deployment, namespace: counted, replicas: 2}
   - {kind: tenant, name: dns, controller: Deployment, namespace: kube-system, replicas: 1}
-  - {kind: create, of: role, name: bare, spec: {path: bare}}
+  - {kind: create, of: role, name: bare, spec: {path: bare, namespaces: [admitted]}}
   - {kind: create, of: quota, name: bare, spec: {role: bare, limits: {cpus: 25m}}}
   - {kind: tenant, name: bare, controller: Buildbot, namespace: admitted, replicas: 1, role: bare}
   - {kind: wait, seconds: 4}

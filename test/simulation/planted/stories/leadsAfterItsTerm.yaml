@@ -15,7 +15,7 @@ actions:
   - {kind: create, of: role, name: guests, spec: {path: guests}}
   - {kind: tenant, name: db, controller: StatefulSet, namespace: admitted, replicas: 3}
   - {kind: tenantDoes, name: db, what: replaceNominated}
-  - {kind: create, of: role, name: tight, spec: {path: tight}}
+  - {kind: create, of: role, name: tight, spec: {path: tight, namespaces: [admitted]}}
   - {kind: create, of: quota, name: tight, spec: {role: tight, limits: {cpus: 50m}}}
   - {kind: tenant, name: low, controller: Deployment, namespace: admitted, replicas: 3, role: tight}
   - {kind: wait, seconds: 4}

@@ -30,7 +30,7 @@ actions:
   - {kind: tenantDoes, name: db, what: replaceNominated}
   - {kind: tenant, name: counted, controller: Deployment, namespace: counted, replicas: 2}
   - {kind: tenant, name: dns, controller: Deployment, namespace: kube-system, replicas: 1}
-  - {kind: create, of: role, name: tight, spec: {path: tight}}
+  - {kind: create, of: role, name: tight, spec: {path: tight, namespaces: [admitted]}}
   - {kind: create, of: quota, name: tight, spec: {role: tight, limits: {cpus: 50m}}}
   - {kind: tenant, name: low, controller: Deployment, namespace: admitted, replicas: 3, role: tight}
   - {kind: wait, seconds: 4}

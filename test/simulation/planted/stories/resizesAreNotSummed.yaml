@@ -11,7 +11,7 @@ actions:
   - {kind: tenant, name: db, controller: StatefulSet, namespace: admitted, replicas: 3}
   - {kind: tenantDoes, name: db, what: replaceNominated}
   - {kind: tenant, name: pi, controller: SparkApplication, namespace: admitted, replicas: 2}
-  - {kind: create, of: role, name: bare, spec: {path: bare}}
+  - {kind: create, of: role, name: bare, spec: {path: bare, namespaces: [admitted]}}
   - {kind: node, name: node-stores, cpus: 0.375}
   - {kind: create, of: role, name: stores, spec: {path: stores}}
   - {kind: create, of: quota, name: stores, spec: {role: stores, limits: {cpus: 150m}}}

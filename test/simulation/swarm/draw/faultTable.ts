@@ -9,11 +9,13 @@ import { type Author, type Row, wait } from './author.ts';
 
 type Of<Kind> = FaultEvent & { kind: Kind };
 const STORES = { namespace: 'stores', role: 'stores' } as const;
+/** The namespace of the tenants has a role of its own, so another Role must list it. */
+const LISTED = { namespaces: ['admitted'] };
 const DELETE = { kind: 'deleteYoungest' } as const;
 const URGENT = { tier: 'production', priority: 5 } as const;
 
-const team = (role: string, limitMillis?: number): Event[] => [
-  { kind: 'create', of: 'role', name: role, spec: { path: role } },
+const team = (role: string, limitMillis?: number, spec = {}): Event[] => [
+  { kind: 'create', of: 'role', name: role, spec: { path: role, ...spec } },
   ...(limitMillis
     ? [
         {
@@ -43,9 +45,9 @@ const TENANTS: readonly (readonly Action[])[] = [
   [tenant('build', 2, { controller: 'Buildbot', runSeconds: 12, tier: 'preemptible' })],
   [tenant('counted', 2, { namespace: 'counted' }), tenant('dns', 1, { namespace: 'kube-system' })],
   [tenant('misspelled', 1, { role: 'gusets' }), wait(3), does('misspelled', 'leave')],
-  [...team('tight', 50), tenant('low', 3, { role: 'tight' }), wait(4), tenant('high', 1, { role: 'tight', ...URGENT })],
+  [...team('tight', 50, LISTED), tenant('low', 3, { role: 'tight' }), wait(4), tenant('high', 1, { role: 'tight', ...URGENT })],
   // A Pod without a controller fills the limit, and a higher priority waits in vain.
-  [...team('bare', 25), tenant('bare', 1, { role: 'bare', controller: 'Buildbot' }), wait(4), tenant('eager', 1, { role: 'bare', ...URGENT })],
+  [...team('bare', 25, LISTED), tenant('bare', 1, { role: 'bare', controller: 'Buildbot' }), wait(4), tenant('eager', 1, { role: 'bare', ...URGENT })],
 ];
 
 /** A protected database shares a tight limit with an app, and work of a higher priority wants its room. */

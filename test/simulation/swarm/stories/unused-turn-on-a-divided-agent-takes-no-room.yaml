@@ -8,7 +8,7 @@ actions:
   - {kind: create, of: quota, name: a, spec: {role: a, limits: {cpus: 6}, force: true}}
   - {kind: job, name: small16, role: a/y, instances: 2, cpus: 1}
   - {kind: wait, seconds: 2}
-  - {kind: create, of: role, name: bare, spec: {path: bare}}
+  - {kind: create, of: role, name: bare, spec: {path: bare, namespaces: [admitted]}}
   - {kind: tenant, name: eager, controller: Deployment, namespace: admitted, replicas: 1, role: bare, tier: production, priority: 5}
   - {kind: create, of: cron, name: cron17, spec: {schedule: '* * * * *', collisionPolicy: KillExisting, jobTemplate: {spec: {role: a/y, tier: production, maxRetries: 20, podTemplate: {metadata: {labels: {app: cron17}}, spec: {containers: [{name: main, image: app:1, env: [{name: SIM_DURATION_SECONDS, value: '5'}], resources: {requests: {cpu: 2000m, memory: 64Mi}, limits: {cpu: 2000m, memory: 64Mi}}}], terminationGracePeriodSeconds: 2}}}}}}
   - {kind: job, name: large18, role: a/y, instances: 1, cpus: 3}
