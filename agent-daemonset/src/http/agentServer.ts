@@ -6,7 +6,6 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
-import { createServer as createTlsServer } from 'node:https';
 import { join } from 'node:path';
 import { carriesToken } from '../../../common/http/carriesToken.ts';
 import {
@@ -65,7 +64,9 @@ export async function startScrapersServer(
     carriesToken(headers.authorization, (await readFile(join(dir, 'token'), 'utf8')).trim());
   const pair = await readCertificate(dir);
   const settings = { ...LIMITS, ...pair, handshakeTimeout: TIMEOUT_MS };
-  const server = createTlsServer(settings, routes(views, hasToken));
+  const server = process
+    .getBuiltinModule('node:https')
+    .createServer(settings, routes(views, hasToken));
   const listener = await listen(bounded(server), { port }, '--https-metrics-port');
   const stop = watchCertificate(pair, (next) => server.setSecureContext(next), options);
   return {
