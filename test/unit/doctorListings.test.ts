@@ -188,3 +188,14 @@ test('gives no command where the pin would make Pods count that nobody pays for'
     { where: 'role shop', detail: expect.stringContaining('first set its mezzo.dev/role to `*`') },
   ]);
 });
+
+test('after the upgrade, offers no role to a namespace whose work the operator has refused', () => {
+  const upgraded = (cluster: Cluster): Cluster => ({
+    ...cluster,
+    roles: cluster.roles.map((role) => ({ ...role, status: { guarded: true } })),
+  });
+  const data = namespaceOf('data', undefined);
+  expect(casesIn(upgraded(intruding(data)))).toEqual([]);
+  const running = { namespace: 'data', kind: 'task', role: undefined, recorded: 'shop' };
+  expect(casesIn(upgraded(intruding(data, running)))).toMatchObject([{ where: 'role shop' }]);
+});

@@ -62,6 +62,23 @@ const othersIn = memoize(({ pods, templates }: ListingFacts) => [
   ...templates,
 ]);
 
+/**
+ * Any tenant can write another team's role on a workload. If the operator has refused it, no command
+ * may offer that role. So after the upgrade, a closed role counts only where it pays for a Pod.
+ */
+function refusalsIn(facts: ListingFacts, roles: Roles): (use: Use) => boolean {
+  if (!facts.roles.some(({ status }) => status?.guarded)) return () => false;
+  const tenancy = tenancyOf(
+    roles,
+    facts.namespaces.map((metadata) => ({ metadata })),
+  );
+  const paid = new Set(
+    facts.pods.map(({ namespace, recordedRole }) => `${namespace} ${recordedRole}`),
+  );
+  return ({ namespace, role }) =>
+    !paid.has(`${namespace} ${role}`) && decideAccess(tenancy, namespace, role) !== 'open';
+}
+
 function usesOf(facts: ListingFacts, roles: Roles): readonly Use[] {
   const { namespaces, pods, work } = facts;
   const charged = new Set(namespaces.filter(isCharged).map(({ name }) => name));
@@ -69,13 +86,17 @@ function usesOf(facts: ListingFacts, roles: Roles): readonly Use[] {
     const role = name === undefined ? undefined : findRole(roles, name);
     return role === undefined || role === '*' ? [] : [{ namespace, role, title }];
   };
-  return [
+  const asked = [
     ...work.flatMap(({ kind, namespace, roles: names, title, hasEnded }) =>
       kind === 'PodSet' || hasEnded ? [] : names.flatMap((name) => use(namespace, name, title)),
     ),
     ...othersIn(facts).flatMap(({ namespace, role, title }) =>
       charged.has(namespace) ? use(namespace, role, title) : [],
     ),
+  ];
+  const isRefused = refusalsIn(facts, roles);
+  return [
+    ...asked.filter((each) => !isRefused(each)),
     ...pods.flatMap(({ namespace, recordedRole }) => use(namespace, recordedRole)),
     ...namespaces.flatMap((metadata) => {
       const queues = [...parseQueues(metadata.annotations?.[NAMESPACE_QUEUES] ?? '')];

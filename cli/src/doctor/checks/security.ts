@@ -113,7 +113,8 @@ export const SECURITY_CHECKS: readonly Check[] = [
   check({
     name: 'NoTls',
     severity: 'advice',
-    problem: "The operator's plain port is open, so frameworks can send their tokens unencrypted.",
+    problem:
+      "The cluster has frameworks, and the operator's plain port lets them send their tokens unencrypted.",
     remedy:
       "Let the frameworks call the port `service.httpsPort`, with `ca.crt` of the release's ConfigMap whose name ends in `-ca`. Then set `tls.plainPort: false`.",
     needs: ['parts', 'work'],

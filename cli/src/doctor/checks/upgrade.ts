@@ -34,9 +34,9 @@ export const UPGRADE_CHECKS: readonly Check[] = [
     name: 'RoleClosed',
     severity: 'warning',
     problem:
-      'Namespaces use roles that were not given to them. After 0.6.0, their workloads keep what they have there, but cannot grow, and new ones do not start.',
+      'Namespaces use roles that were not given to them. In this release, their workloads keep what they have there, but cannot grow, and new ones do not start.',
     remedy:
-      'If the use is intended, run all commands, which `-o wide` shows. They list the namespaces in the Role, and change no charge. Otherwise let the workloads use the role of their namespace.',
+      "First move each workload whose use you do not intend to its namespace's role, and run this check again. Then run the commands, which `-o wide` shows. They change no charge, but let each namespace use the role's whole quota.",
     needs: ['namespaces', 'roles', 'quotas', 'pods', 'work', 'templates'],
     find: (facts) => decideListings(facts).map(caseOf),
   }),
