@@ -44,20 +44,26 @@ export function describeShare(
   );
   const first = coming ?? due[0] ?? borrowed[0];
   if (first === undefined) return undefined;
+  const where = pool === undefined ? '' : ` in pool ${pool}`;
+  // The owners of such Pods have done nothing wrong, and production would take their room first.
+  if (!coming && due.length > 0 && due.every((taskClass) => book.isCrowdedOut(taskClass)))
+    return `role ${waiting.role} is below its fair share${where}, because ${CROWDED_OUT}; ${LIMIT_PRODUCTION}`;
   const level = taker.levelTo(first.role);
   const roles = [...new Set(borrowed.map(({ role }) => role))].filter(
     (role) => taker.levelTo(role) === level,
   );
   const borrowers = `${nameRoles(roles)} ${roles.length === 1 ? 'borrows' : 'borrow'}`;
   const owed = level.isGuaranteed ? 'guarantee' : 'fair share';
-  const where = pool === undefined ? '' : ` in pool ${pool}`;
   const fact = `role ${waiting.role} is below its ${owed}${where} while ${borrowers} capacity`;
   const rule = nameRules([EVICTION_RULES[level.isGuaranteed ? 'guarantee' : 'fairShare']]);
   if (due.length === 0) return `${fact}, ${howToTurnOn(level)} (${rule})`;
   return isBlocked ? fact : `${fact}, ${coming ? whenItComes(level) : ONLY_WITH_CONSENT} (${rule})`;
 }
 
-const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: the extra Pod of a rollout gives its room back after at most 600 s, but a fair share takes others only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption`;
+const CROWDED_OUT = "production Pods hold more than their role's part, and are never reclaimed";
+export const LIMIT_PRODUCTION = 'limit the tier production in spec.tierLimits of the Quotas';
+
+const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes them only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption; if a rollout has an extra Pod, its room comes back after at most 600 s`;
 
 const isExempt = (book: ShareBook, taskClass: TaskClass): boolean =>
   book.countOf(taskClass, GRADE.exempt) === book.countOf(taskClass);

@@ -2,6 +2,8 @@ import { GRADE, GRADES, type Grade, withGraded } from '../../../common/model/gra
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import {
   add,
+  amountOf,
+  fits,
   max,
   type Resources,
   resources,
@@ -62,7 +64,7 @@ export class ShareBook {
   readonly #classes = new Map<string, Map<string, CountedClass>>();
   readonly #held = new Map<string, Resources>();
   #heldByAll: Resources | undefined;
-  readonly #fillings = new Map<string, { [bound in Cover | 'despiteTiers']?: Filling }>();
+  readonly #fillings = new Map<string, { [cover in Cover]?: Filling }>();
   readonly #excesses = new Map<TaskClass, Excesses[]>();
   /** The keys of `#excesses`, by top-level role. */
   readonly #judgedUnder = new Map<string, TaskClass[]>();
@@ -214,34 +216,43 @@ export class ShareBook {
 
   /** Whether the class has more tasks of its grade or above than the bound of its role covers. */
   exceeds(taskClass: TaskClass, cover: Cover): boolean {
-    return this.#exceeds(taskClass, this.covered(taskClass.role, cover));
+    // A quorum over several classes may count the task's grade in another of them.
+    const least = Math.min(1, this.countOf(taskClass));
+    return (
+      Math.max(least, this.countOf(taskClass, taskClass.grade)) >
+      (this.covered(taskClass.role, cover).get(taskClass.key) ?? 0)
+    );
   }
 
   /**
-   * Like `exceeds` for the fair share, but as if production did not come first in the division.
-   * Otherwise a role could shrink the others' shares with a label, and then evict what lies beyond.
+   * Whether the essential and production tasks of a role together exceed its fair share, in a resource
+   * of the class. That share is divided as if production did not come first. Otherwise a role could
+   * shrink the others' shares with a label, and then evict what lies beyond.
    *
    * Example: three equal roles want all of 9 CPUs, and one runs 7 as production. The other two are
    * entitled to 1 each, but this share stays 3.
    */
-  exceedsDespiteTiers(taskClass: TaskClass): boolean {
-    const { role } = taskClass;
-    const inner = this.covered(role, 'guaranteed');
-    const fillings = entryOf(this.#fillings, role, () => ({}));
-    fillings.despiteTiers ??= fill(
-      withoutTiers(this.entitlements).ofTasks.entitled.get(ownPath(role)) ?? {},
-      this.#placed(role),
-      inner,
-      { isShare: true },
+  exceedsDespiteTiers({ role, resources: size }: TaskClass): boolean {
+    const bound = withoutTiers(this.entitlements).ofTasks.entitled.get(ownPath(role)) ?? {};
+    const kept = sumOfTasks(this.classesOf(role), (tasks) =>
+      countFrom(tasks, tasks.tier === 'production' ? GRADE.spare : GRADE.essential),
     );
-    return this.#exceeds(taskClass, fillings.despiteTiers);
+    return Object.keys(size).some(
+      (name) => name in bound && amountOf(kept, name) > amountOf(bound, name),
+    );
   }
 
-  #exceeds(taskClass: TaskClass, covered: Filling): boolean {
-    // A quorum over several classes may count the task's grade in another of them.
-    const least = Math.min(1, this.countOf(taskClass));
-    const count = Math.max(least, this.countOf(taskClass, taskClass.grade));
-    return count > (covered.get(taskClass.key) ?? 0);
+  /** Whether the class is borrowed only because the production tasks of other roles come first. */
+  isCrowdedOut(taskClass: TaskClass): boolean {
+    const path = ownPath(taskClass.role);
+    const [actual = {}, fair = {}] = [this.entitlements, withoutTiers(this.entitlements)].map(
+      ({ ofTasks }) => ofTasks.entitled.get(path),
+    );
+    return (
+      !fits(fair, actual) &&
+      this.exceeds(taskClass, 'entitled') &&
+      !this.exceedsDespiteTiers(taskClass)
+    );
   }
 
   /** Returns the tasks of a role that are within a bound, or within one inside it. */
@@ -252,19 +263,14 @@ export class ShareBook {
     const inner = COVERS[COVERS.indexOf(cover) - 1];
     return (fillings[cover] ??= fill(
       this.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
-      this.#placed(role),
+      Array.from(this.classesOf(role), (all) =>
+        this.scope
+          ? { ...all, count: all.count - this.misplacedOf(all), minCount: this.minCountOf(all) }
+          : all,
+      ),
       inner && this.covered(role, inner),
       { isShare: cover !== 'guaranteed' },
     ));
-  }
-
-  /** Returns the tasks of a role, without the misplaced ones. */
-  #placed(role: string): readonly CountedClass[] {
-    return Array.from(this.classesOf(role), (all) =>
-      this.scope
-        ? { ...all, count: all.count - this.misplacedOf(all), minCount: this.minCountOf(all) }
-        : all,
-    );
   }
 
   /** Whether the bound would cover one more task of the class, before tasks that rank lower. */

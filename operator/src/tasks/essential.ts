@@ -68,14 +68,13 @@ export interface OwnerTerms extends Pick<TaskGroup, 'gang'> {
   readonly isWaived?: boolean | undefined;
 }
 
+/** Only a replica: backups use the images of their databases, and training workers have claims. */
+export const isStore = (pod: Pod): boolean => isReplica(pod) && looksLikeStore(pod);
+
 const BY_ITSELF: readonly (readonly [why: string, applies: (guest: Pod) => boolean])[] = [
   ['owns other Pods', ({ guest }) => guest?.ownsPods === true],
   ['is the head of its service', (pod) => inGangService(pod)?.isHead === true],
-  // Only a replica: backups use the images of their databases, and training workers have claims.
-  [
-    'looks like a member of a database or another store',
-    (pod) => isReplica(pod) && looksLikeStore(pod),
-  ],
+  ['looks like a member of a database or another store', isStore],
   ['tells autoscalers not to disrupt it', forbidsDisruption],
   ['has no controller that is known to repeat it', (pod) => !isRepeated(pod)],
 ];

@@ -116,6 +116,27 @@ test('a guarantee lets production take an essential Pod', async () => {
   expect([serving(), ...counts(job)]).toEqual([1, 3]);
 });
 
+test('beyond the share, production takes services of one Pod before the members of a database', async () => {
+  const world = await start([4], 'Never');
+  const serving = await deployAll(world, 2);
+  const containers = [{ name: 'main', image: 'etcd:3', resources: { requests: { cpu: '1' } } }];
+  const database = await world.launch(StatefulSet, 'web/db', 2, { podSpec: { containers } });
+  const job = world.run(BatchJob, 'batch/crunch', 4, PRODUCTION);
+  await world.pass(120);
+  expect([serving(), ...counts(database, job)]).toEqual([0, 2, 2]);
+});
+
+test('a role that waits behind production is told so, and not to waive the protection of a third', async () => {
+  const world = await start([6], 'FairShare');
+  await deployAll(world, 2);
+  await world.launch(BatchJob, 'batch/crunch', 4, PRODUCTION);
+  world.run(BatchJob, 'other/waits', 2);
+  await world.pass(60);
+  const summary = world.podSets('other')[0]?.pending?.summary;
+  expect(summary).toMatch(/limit the tier production in spec.tierLimits/);
+  expect(summary).not.toMatch(/role web borrows|tier=preemptible/);
+});
+
 describe('the last Pod of a ServiceJob', () => {
   const NAMES = ['cart', 'login', 'search'];
   const serving = (world: GuestWorld) => NAMES.map((name) => world.runningTasks(name).length);

@@ -114,8 +114,8 @@ export const hasExemptWithinShare = (
   });
 
 /**
- * Whether the job's tier must leave one of the victims to the fair share of its role. That share is
- * divided as if production did not come first. Source: docs/concepts/essential.md.
+ * Whether the job's tier must leave one of the victims, because the fair share of its role covers all
+ * essential tasks there. That share is divided as if production did not come first. Source: docs/concepts/essential.md.
  */
 export function isKeptFromTier(
   { scene, entitled }: View,
@@ -123,12 +123,18 @@ export function isKeptFromTier(
   victims: readonly LivePod[],
   mode: Mode,
 ): boolean {
-  const ofTasks: Entitlements['ofTasks'] = (cover, role) =>
-    cover === 'entitled' ? entitled.despiteTiers(role) : entitled.ofTasks('guaranteed', role);
   const isKept = (pod: LivePod, gone: readonly LivePod[]): boolean => {
     const rest = dropping(scene, (other) => other !== pod && gone.includes(other));
-    const view = { scene: rest, entitled: { ...entitled, ofTasks } };
-    return isKeptWithinShare(rest, job, pod) && !exceeds(view, pod, 'entitled', mode);
+    if (!isKeptWithinShare(rest, job, pod)) return false;
+    const share = entitled.despiteTiers(pod.task?.role ?? '');
+    const kept = gradedTasks(rest).filter(
+      (task) => task.role === pod.task?.role && (task.isProduction || task.grade >= ESSENTIAL),
+    );
+    return SHARED.every(
+      (name) =>
+        !pod.amounts[name] ||
+        sum(kept, (task) => task.pod.amounts[name]) <= (share[name] ?? Infinity),
+    );
   };
   // The operator may take a victim before or after those of other jobs.
   return victims.some((pod) => {

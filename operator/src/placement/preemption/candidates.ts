@@ -15,6 +15,7 @@ import {
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { ARE_ESSENTIAL } from '../../../../common/model/sharing.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { LIMIT_PRODUCTION } from '../../sharing/describeShare.ts';
 import type { EvictionRule } from '../../sharing/rank.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -31,6 +32,7 @@ import { sortAgents } from './damage.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import { isReachable } from './isReachable.ts';
+import { askBook } from './protection.ts';
 import type { Rights } from './rights.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
@@ -181,6 +183,8 @@ export class Candidates {
     const extra = this.forecast.essentials.surgingIn(task.role, { takesTurns: true });
     if (!isWithinShare && extra && this.#rights.isExempt(extra))
       return `by the rollout of ${serviceOfGuest(extra.pod)}, whose extra Pod keeps its room until it replaces an old Pod, or until its progress deadline of at most 600 s`;
+    if (!isWithinShare && !isForBudget && askBook(this.forecast, task, 'isCrowdedOut'))
+      return `by ${ARE_ESSENTIAL}, such as ${task.key}, which ${why}; ${LIMIT_PRODUCTION}, or add capacity`;
     const remedy = isForBudget
       ? 'relax that budget'
       : `allow their eviction with the label ${NAMESPACE_TIER}=preemptible on namespace ${task.pod.metadata.namespace},`;

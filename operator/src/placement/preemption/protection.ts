@@ -47,6 +47,17 @@ export function spares(rule: EvictionRule, taker: TaskGroup, claim: Claim): bool
   );
 }
 
+/** Asks the book of the task's pool about the task in its grade. Undefined without books. */
+export function askBook(
+  forecast: Forecast,
+  task: TaskView,
+  question: 'exceedsDespiteTiers' | 'isCrowdedOut',
+): boolean | undefined {
+  const [{ books }, running] = [forecast, forecast.index.classOf(task)];
+  const { grade } = forecast.essentials.judge(task);
+  return books?.in(running.pool)[question](inGrade(books.classOfRunning(running), grade));
+}
+
 export function claimOfTask(forecast: Forecast, task: TaskView, isExempt: () => boolean): Claim {
   const { role, tier, pod } = task;
   const loss = lazy(() => forecast.essentials.judge(task));
@@ -58,12 +69,7 @@ export function claimOfTask(forecast: Forecast, task: TaskView, isExempt: () => 
     grade: () => loss().grade,
     isForBudget: () => loss().isForBudget,
     isExempt,
-    exceedsShare() {
-      const [{ books }, running] = [forecast, forecast.index.classOf(task)];
-      if (books === undefined) return true;
-      const own = inGrade(books.classOfRunning(running), loss().grade);
-      return books.in(running.pool).exceedsDespiteTiers(own);
-    },
+    exceedsShare: () => askBook(forecast, task, 'exceedsDespiteTiers') ?? true,
   };
 }
 

@@ -237,12 +237,12 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
 }
 
 /** The index in a `Damage` at which the number of victims is stored. */
-export const COUNT = 8;
+export const COUNT = 9;
 /**
  * The index in a `Damage` that favors victims from roles with a high share. See
  * `VictimOrder.placeOf`.
  */
-const ROLES = 9;
+const ROLES = 10;
 
 /**
  * Returns a function that gives the least possible damage if a given task is the next victim. The

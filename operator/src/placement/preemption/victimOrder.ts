@@ -6,6 +6,7 @@ import { poolOf } from '../../../../common/model/pools.ts';
 import { amountOf, fits } from '../../../../common/model/resources.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { EVICTION_RULES, ruleFor } from '../../sharing/rank.ts';
+import { isStore } from '../../tasks/essential.ts';
 import { hasLostFirstStart, timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
@@ -118,7 +119,7 @@ export class VictimOrder {
    * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
    * 3. a lower tier (the highest tier among the victims counts);
    * 4. fewer essential tasks. Each Pod that a victim owns, or that its replacement would preempt, counts too;
-   * 5. fewer tasks that only a drain or a rollout needs, and then fewer without retries;
+   * 5. fewer members of stores, then fewer tasks that only a drain or a rollout needs, and then fewer without retries;
    * 6. fewer members of gangs that fall below their minimum size;
    * 7. no task that may take longer than `MAX_WAIT_MS` to stop;
    * 8. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
@@ -145,13 +146,14 @@ export class VictimOrder {
       size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
     }
     const gangs = this.#gangsAmong(victims);
-    const { essential, margin, withoutRetries, sparse } = this.#lossesAmong(victims);
+    const { essential, stores, margin, withoutRetries, sparse } = this.#lossesAmong(victims);
     const count = victims.length + gangs.further;
     return [
       production,
       refused,
       tier,
       essential,
+      stores,
       margin,
       withoutRetries,
       gangs.needed,
@@ -189,12 +191,13 @@ export class VictimOrder {
   }
 
   #lossesAmong(victims: readonly TaskView[]) {
-    const losses = { essential: 0, margin: 0, withoutRetries: 0, sparse: 0 };
+    const losses = { essential: 0, stores: 0, margin: 0, withoutRetries: 0, sparse: 0 };
     const before: TaskView[] = [];
     for (const task of victims) {
       const { grade, isMargin } = this.#essentials.judge(task, before);
       if (isEssential(grade)) losses[isMargin ? 'margin' : 'essential'] += 1;
       else if (this.#passesLossOn(task)) losses.essential += 1;
+      if (isEssential(grade) && task.pod.guest && isStore(task.pod)) losses.stores += 1;
       if (grade === GRADE.withoutRetries) losses.withoutRetries += 1;
       if (task.pod.guest?.ownsPods) losses.essential += this.standingOf(task).dependants ?? 0;
       if (this.#essentials.isOnSparseAgent(task, before)) losses.sparse += 1;
