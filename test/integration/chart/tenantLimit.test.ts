@@ -53,7 +53,12 @@ const usedMillis = async () =>
 const untilUsed = (units: number) =>
   untilPasses(async () => {
     expect(await usedMillis()).toBe(units * UNIT_MILLIS);
-    expect((await stage.pods()).filter(holdsRoom).every(isRunning)).toBe(true);
+    const pods = await stage.pods();
+    expect(pods.filter(holdsRoom).every(isRunning)).toBe(true);
+    // A Pod of the previous test would soon end, and leave room below the limit.
+    const isLeftOver = ({ metadata }: Pod) =>
+      metadata.deletionTimestamp !== undefined || !/^(web|shop)-/.test(metadata.name);
+    expect(pods.filter(isLeftOver)).toEqual([]);
   });
 
 /** Within a minute she is within her limit and stays there, and the other team has lost no Pod. */
