@@ -109,15 +109,23 @@ test('the hold of a missing worker yields to the guarantee of a framework', asyn
 
 test.each([
   { protection: 'none', holder: 'ServiceJob' },
+  { protection: 'waived', holder: 'ServiceJob' },
+  { protection: 'share', holder: 'PodSet' },
   { protection: 'label', holder: 'PodSet' },
   { protection: 'budget', holder: 'PodSet' },
 ])(
   'with protection $protection, the room of a stopping database is held for a $holder',
   async ({ protection, holder }) => {
-    const roles = { web: {}, apps: { tiers: ['preemptible'] } };
+    const roles = { web: { namespaces: ['web', 'apps'] }, apps: { tiers: ['preemptible'] } };
     const world = await GuestWorld.start({ nodes: [1], roles });
+    // A second CPU makes the database's fair share large enough for it.
+    if (protection === 'share' || protection === 'waived') {
+      await world.serve('first', 'web', 1, { tier: 'production' });
+      world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
+    }
     const labels = { 'mezzo.dev/protect-stateful': String(protection === 'label') };
     world.api.patch(NAMESPACES, { name: 'apps' }, 'merge', { metadata: { labels } });
+    if (protection === 'waived') world.waive('apps');
     if (protection === 'budget') world.budget('db', { minAvailable: 1 });
     const db = await world.launch(StatefulSet, 'apps/db', 1, { stopSeconds: 20 });
     world.deletePod(db.running[0]);

@@ -203,6 +203,14 @@ export class GuestWorld extends ExampleWorld {
     return this.launch(Deployment, path, replicas, plan);
   }
 
+  /** Labels a namespace, so that other roles may evict its essential Pods. */
+  waive(name: string): void {
+    if (this.api.peek(NAMESPACES, { name }) === undefined)
+      this.api.create(NAMESPACES, { metadata: { name } });
+    const labels = { 'mezzo.dev/tier': 'preemptible' };
+    this.api.patch(NAMESPACES, { name }, 'merge', { metadata: { labels } });
+  }
+
   /** Labels a namespace, so that its StatefulSets are never evicted. */
   protectStateful(name: string): void {
     const labels = { 'mezzo.dev/protect-stateful': 'true' };

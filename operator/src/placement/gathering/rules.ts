@@ -186,7 +186,7 @@ export function wouldBeReclaimed(
     const ended = ending().filter((task) => task.role === rival.role);
     for (const task of ended) forecast.toggle(task);
     const rights = rightsAsWhole(state, rival, { pool });
-    const mayReclaim = rights.taker !== undefined && rights.mayDisplace(instance, hasBurst);
+    const mayReclaim = rights.taker !== undefined && rights.mayDisplace(instance, { hasBurst });
     for (const _task of ended) forecast.undo();
     return mayReclaim && forecast.agentsFor(rival).some(({ id }) => id === agent.id);
   });

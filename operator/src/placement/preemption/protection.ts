@@ -10,6 +10,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { type EvictionRule, isForShare, isReclaim, preemptsByTier } from '../../sharing/rank.ts';
 import { inGrade } from '../../sharing/taskClasses.ts';
+import { serviceOfGuest, stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Forecast, Placed } from './forecast.ts';
 
@@ -73,10 +74,17 @@ export function claimOfTask(forecast: Forecast, task: TaskView, isExempt: () => 
   };
 }
 
+/** What a caller supposes about the task of a hold. */
+export interface Supposed {
+  readonly hasBurst?: true | undefined;
+  /** True if a running essential task of the hold's role would be evicted otherwise. */
+  readonly savesEssential?: boolean | undefined;
+}
+
 export const claimOfHold = (
   forecast: Forecast,
   { group, agent, isWhole }: Placed,
-  grade: Grade,
+  { grade, savesEssential }: Supposed & { readonly grade: Grade },
   isExempt: () => boolean,
 ): Claim => ({
   role: group.role,
@@ -88,8 +96,28 @@ export const claimOfHold = (
   isExempt,
   exceedsShare() {
     const { books } = forecast;
-    if (books === undefined) return true;
+    // The books already lack that victim, so the role would look as if it were within its share.
+    if (books === undefined || savesEssential) return true;
     const [book, own] = [books.in(poolOf(agent).name), { ...books.classOfWaiting(group), grade }];
     return book.supposing(own, Number(!isWhole), () => book.exceedsDespiteTiers(own));
   },
 });
+
+/**
+ * Like `keepsFromTier`, for the room of a guest that is still stopping. Its successor may have no Pod
+ * yet, as in a StatefulSet, so the old Pod says what the hold is for.
+ */
+export function keepsSuccessorFromTier(
+  forecast: Forecast,
+  taker: TaskGroup,
+  held: Placed,
+  old: TaskView | undefined,
+): boolean {
+  if (!preemptsByTier(taker) || old?.pod.guest === undefined || held.group.service !== undefined)
+    return false;
+  const { isTierNamed } = old.pod.guest;
+  const group = { ...held.group, service: serviceOfGuest(old.pod), isTierNamed };
+  const grade = Math.max(stakeOf(old).grade, forecast.essentials.gradeOfWaiting(group)) as Grade;
+  const claim = claimOfHold(forecast, { ...held, group, isWhole: false }, { grade }, () => false);
+  return keepsFromTier(taker, claim);
+}

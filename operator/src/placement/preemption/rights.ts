@@ -4,7 +4,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import { coverAt, type Level } from '../../sharing/levels.ts';
+import { coverAt } from '../../sharing/levels.ts';
 import {
   arePeers,
   EVICTION_RULES,
@@ -17,16 +17,24 @@ import {
 } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { Taker } from '../../sharing/taker.ts';
+import type { Taker } from '../../sharing/taker.ts';
 import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import { serviceOfGuest } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { isOwnWork } from './isOwnWork.ts';
 import { kindsByBranch } from './kindsByBranch.ts';
-import { type Claim, claimOfHold, claimOfTask, keepsFromTier, spares } from './protection.ts';
+import {
+  type Claim,
+  claimOfHold,
+  claimOfTask,
+  keepsFromTier,
+  type Supposed,
+  spares,
+} from './protection.ts';
 import { isNeededByGang, ruleForMember, ruleInFamily } from './ruleInFamily.ts';
 import type { PreemptionState } from './state.ts';
+import { isOwedAt, takerIn } from './takerIn.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
 import type { Terms } from './terms.ts';
 
@@ -46,25 +54,6 @@ export const booksFor = (
 /** A gang searches domain by domain, and has no searches with `Terms.isForEssential`. */
 export const isSingleEssential = ({ forecast }: PreemptionState, group: TaskGroup): boolean =>
   group.gang === undefined && forecast.essentials.lackedBy(group) > 0;
-
-function takerIn(
-  books: ShareBooks,
-  group: TaskGroup,
-  {
-    pool,
-    grade,
-    ignoresSpare,
-  }: Pick<TaskClass, 'pool' | 'grade'> & { readonly ignoresSpare: boolean },
-): Taker {
-  const taskClass = { ...books.classOfWaiting(group), grade };
-  let first: Taker | undefined;
-  for (const name of pool === undefined ? books.poolsOf(group) : [pool]) {
-    const taker = new Taker(books.in(name), taskClass, { ignoresSpare });
-    if (taker.levels.some(isOwedAt)) return taker;
-    first ??= taker;
-  }
-  return first ?? new Taker(books.in(), taskClass);
-}
 
 /**
  * Decides which running tasks the next instance of a group may preempt, by tier, priority or
@@ -399,16 +388,16 @@ export class Rights {
 
   /**
    * Whether the group could preempt or reclaim the task of a hold. That task has no run time, so
-   * the group waits for the minimum run time instead. `hasBurst` supposes a burst for that task.
+   * the group waits for the minimum run time instead.
    */
-  mayDisplace(placed: Placed, hasBurst?: true): boolean {
+  mayDisplace(placed: Placed, { hasBurst, savesEssential }: Supposed = {}): boolean {
     const { group: held, agent, isWhole } = placed;
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
     const { forecast } = this.#state;
     const grade = forecast.essentials.gradeOfWaiting(held, { isPlaced: isWhole });
     let isExempt = grade === GRADE.exempt;
-    const claim = claimOfHold(forecast, placed, grade, () => isExempt);
+    const claim = claimOfHold(forecast, placed, { grade, savesEssential }, () => isExempt);
     const allows = (rule: EvictionRule | undefined) =>
       rule !== undefined && !this.#spares(rule, claim);
     if (!this.taker || !this.#books) return allows(this.#ruleByRank(held, grade));
@@ -543,5 +532,3 @@ interface Booked {
 
 const isBorrowed = (own: Booked | undefined): boolean =>
   own?.book.exceeds(own.taskClass, 'entitled') === true;
-
-const isOwedAt = (level: Level): boolean => coverAt(level) !== undefined;

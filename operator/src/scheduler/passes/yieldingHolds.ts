@@ -8,6 +8,7 @@ import { type HoldTarget, holdKey, isWhole, PURPOSES } from '../../capacity/hold
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
+import { keepsSuccessorFromTier } from '../../placement/preemption/protection.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import type { Terms } from '../../placement/preemption/terms.ts';
@@ -97,7 +98,16 @@ function findYielding(
     if (sparesVictim === false) return false;
     const pool = poolOf(held.agent).name;
     const rights = entryOf(byPool, pool, () => new Rights(state, group, { ...terms, pool }));
-    const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);
+    const savesEssential = victims?.some(
+      ({ rank, isSpare }) => !isSpare && rank.role === held.group.role,
+    );
+    const old = savesEssential
+      ? undefined
+      : hold.victims.find((task) => task.jobKey === hold.jobKey);
+    const mayDisplace =
+      rights.mayDisplace(held, { savesEssential }) &&
+      !keepsSuccessorFromTier(state.forecast, group, held, old);
+    const yields = mayDisplace && !holds.successors.isProtected(hold);
     changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
     return yields;
   });

@@ -213,8 +213,8 @@
 - name: protectedVacancyYields
   bug: the room held for the successor of a protected pod yields to work that could never have evicted that pod
   file: scheduler/passes/yieldingHolds.ts
-  text: 'rights.mayDisplace(held) && !holds.successors.isProtected(hold)'
-  replacement: 'rights.mayDisplace(held)'
+  text: 'mayDisplace && !holds.successors.isProtected(hold)'
+  replacement: mayDisplace
   scenario: untidy-guests
 
 - name: requestIsIgnored
