@@ -322,7 +322,11 @@ describe('where features meet', () => {
     {
       name: 'an idle reservation uses up a share',
       split: '0:4',
-      first: [...nodes(2, { cpus: 4 }), reservation, job('a', 4, { spec: onNode('node-1') })],
+      first: [
+        ...nodes(2, { cpus: 4 }),
+        reservation,
+        job('a', 4, { isAdhoc: true, runSeconds: 3600, spec: onNode('node-1') }),
+      ],
       steps: [[[job('b', 4)]]],
     },
     {

@@ -225,6 +225,7 @@ describe.each(['Deployment', 'StatefulSet', 'ServiceJob'])(
 
     test('waits for the minimum run time after a preemption', async () => {
       const { world, running, batch } = await besideBorrower();
+      world.waive('web');
       await world.deploy('batch/urgent', 1, {
         cpus: 2,
         tier: 'production',

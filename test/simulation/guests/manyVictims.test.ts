@@ -67,7 +67,7 @@ test('slow dry runs hold up no other preemption', async () => {
   const { world } = await crowded(2);
   world.network.webhook = slow(/^evict pods sweep/, 25_000);
   world.apply({ kind: 'node', name: 'small', cpus: 0.5 });
-  await world.deploy('batch/other', 1, { cpus: 0.5 });
+  await world.deploy('batch/other', 1, { cpus: 0.5, tier: 'preemptible' });
   await world.pass(5);
   const web = world.run(Deployment, 'web/web', 1, { tier: 'production', cpus: 0.5 });
   await world.pass(12);

@@ -203,6 +203,7 @@ describe('a PriorityClass', () => {
     { what: 'preempts in no other role', low: { role: 'web' }, high: ofClass(99), runs: 0 },
   ])('$what', async ({ low, high, runs }) => {
     const world = await GuestWorld.start({ nodes: [4] });
+    world.role('web', { namespaces: ['web', 'batch'] });
     await world.deploy('batch/low', 4, low);
     const serving = world.run(Deployment, 'batch/high', 2, high);
     await world.pass(30);

@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { BatchJob, StatefulSet } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 import type { PodOwner } from './podOwner.ts';
@@ -22,13 +21,6 @@ async function deployAll(world: GuestWorld, count: number, plan = {}) {
   return () => services.flatMap(({ running }) => running).length;
 }
 
-function waive(world: GuestWorld, name: string): void {
-  const labels = { 'mezzo.dev/tier': 'preemptible' };
-  if (world.api.peek(NAMESPACES, { name }) === undefined)
-    world.namespace(name, undefined, 'counted');
-  world.api.patch(NAMESPACES, { name }, 'merge', { metadata: { labels } });
-}
-
 describe.each(['Never', 'FairShare'] as const)('under %s, the tier production', (reclaim) => {
   test('waits for essential Pods within their fair share, and names remedies that work', async () => {
     const world = await start([4], reclaim);
@@ -41,7 +33,7 @@ describe.each(['Never', 'FairShare'] as const)('under %s, the tier production', 
     );
     await world.pass(120);
     expect([serving(), ...counts(job)]).toEqual([2, 2]);
-    waive(world, 'web');
+    world.waive('web');
     await world.pass(30);
     expect([serving(), ...counts(job)]).toEqual([0, 4]);
   });
@@ -151,7 +143,7 @@ describe('the last Pod of a ServiceJob', () => {
       () => job.gated[0],
       /are essential.*mezzo.dev\/tier=preemptible on namespace apps/,
     );
-    waive(world, 'apps');
+    world.waive('apps');
     await world.pass(30);
     expect([serving(world).filter(Boolean).length, ...counts(job)]).toEqual([2, 2]);
   });

@@ -114,7 +114,7 @@ describe.each(Object.entries(STATES))('a service whose broken Pod %s', (_state, 
     const { world, web, old } = scene;
     await reach(scene);
     const podSpec = onHost(old.spec.nodeName ?? '');
-    const urgent = await world.deploy('data/urgent', 1, { tier: 'production', podSpec });
+    const urgent = await world.deploy('shop/urgent', 1, { tier: 'production', podSpec });
     urgent.remove();
     await world.until(() => web.running.length === 1, 60);
   });

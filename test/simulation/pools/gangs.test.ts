@@ -50,6 +50,7 @@ describe.each(Object.entries(KINDS))('a gang (%s)', (_kind, start) => {
   ])('evicts only if no pool has free room (%i CPUs in the last)', async (cpus, models, left) => {
     const world = await ModelWorld.of({ t4: [2], h100: [cpus] });
     const filler = await world.deploy('batch/filler', 2, on('t4'));
+    world.waive('batch');
     start(world, { size: 2, tier: 'production' });
     await world.untilOn('ring', models);
     expect(filler.running).toHaveLength(left);

@@ -123,6 +123,7 @@ describe('flexible tasks outside the pool in which they are entitled', () => {
 
   test('make room for a task of their own role that has no other pool', async () => {
     const world = await World.with([]);
+    world.waive('apps');
     await world.add('a-any', 1);
     await world.add('b', 3, DEAR);
     world.node('cheap', 12);
@@ -208,6 +209,7 @@ describe('a cluster guarantee whose pool a disruption budget protects', () => {
 
 test('a service that can get no room in the pool that owes it keeps the room of a spare peer in another', async () => {
   const world = await World.with([4]);
+  world.waive('apps');
   world.role('c');
   const spec = { selector: { matchLabels: { [LABEL.role]: 'c' } }, minAvailable: 4 };
   world.apply({ kind: 'create', of: 'budget', name: 'c', spec });
