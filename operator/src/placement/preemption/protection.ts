@@ -116,7 +116,8 @@ export function keepsSuccessorFromTier(
   if (!preemptsByTier(taker) || old?.pod.guest === undefined || held.group.service !== undefined)
     return false;
   const { isTierNamed } = old.pod.guest;
-  const group = { ...held.group, service: serviceOfGuest(old.pod), isTierNamed };
+  const service = serviceOfGuest(old.pod);
+  const group = { ...held.group, ...(service && { service }), isTierNamed };
   const grade = Math.max(stakeOf(old).grade, forecast.essentials.gradeOfWaiting(group)) as Grade;
   const claim = claimOfHold(forecast, { ...held, group, isWhole: false }, { grade }, () => false);
   return keepsFromTier(taker, claim);
