@@ -1,6 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createSecureContext } from 'node:tls';
 import { errorMessage } from '../model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -35,7 +34,7 @@ export async function readCertificate(dir: string): Promise<KeyPair> {
       readFile(join(dir, 'tls.key')),
     ]);
     // Throws if certificate or key is invalid, or if they do not match.
-    createSecureContext({ cert, key });
+    process.getBuiltinModule('node:tls').createSecureContext({ cert, key });
     return { cert, key };
   } catch (cause) {
     const why = errorMessage(cause);
