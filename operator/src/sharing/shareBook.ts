@@ -225,20 +225,26 @@ export class ShareBook {
   }
 
   /**
-   * Whether the essential and production tasks of a role together exceed its fair share, in a resource
-   * of the class. That share is divided as if production did not come first. Otherwise a role could
+   * Whether a role's essential tasks, with all that outrank the class, exceed its fair share in a
+   * resource of the class. That share is divided as if production did not come first. Otherwise a role could
    * shrink the others' shares with a label, and then evict what lies beyond.
    *
    * Example: three equal roles want all of 9 CPUs, and one runs 7 as production. The other two are
    * entitled to 1 each, but this share stays 3.
    */
-  exceedsDespiteTiers({ role, resources: size }: TaskClass): boolean {
+  exceedsDespiteTiers(taskClass: TaskClass): boolean {
+    const { role, priority, resources: size } = taskClass;
     const bound = withoutTiers(this.entitlements).ofTasks.entitled.get(ownPath(role)) ?? {};
+    const goesFirst = (tasks: TaskClass) =>
+      tasks.tier === 'production' || tasks.priority > priority;
     const kept = sumOfTasks(this.classesOf(role), (tasks) =>
-      countFrom(tasks, tasks.tier === 'production' ? GRADE.spare : GRADE.essential),
+      countFrom(tasks, goesFirst(tasks) ? GRADE.spare : GRADE.essential),
     );
+    // The members of a gang go together, so those that are gone already still count.
+    const gone = Math.max(0, this.minCountOf(taskClass) - Math.max(1, this.countOf(taskClass)));
+    const all = add(kept, times(size, gone));
     return Object.keys(size).some(
-      (name) => name in bound && amountOf(kept, name) > amountOf(bound, name),
+      (name) => name in bound && amountOf(all, name) > amountOf(bound, name),
     );
   }
 

@@ -122,6 +122,7 @@ test('a gang that starts again in another pool does not return to the pool of it
   const world = await ModelWorld.of({ t4: [2], h100: [2] });
   const annotations = { 'mezzo.dev/gang-size': '2' };
   const ring = await world.deploy('web/ring', 2, { annotations, stopSeconds: 20 });
+  world.waive('web');
   const urgent = world.run(Deployment, 'batch/urgent', 2, { ...on('t4'), tier: 'production' });
   await world.untilOn('ring', 'h100 h100');
   urgent.remove();

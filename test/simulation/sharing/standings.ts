@@ -126,14 +126,19 @@ export function isKeptFromTier(
   const isKept = (pod: LivePod, gone: readonly LivePod[]): boolean => {
     const rest = dropping(scene, (other) => other !== pod && gone.includes(other));
     if (!isKeptWithinShare(rest, job, pod)) return false;
+    const owner = ownerOf(rest, pod);
+    const lost = owner ? Math.max(0, quorum(owner) - activeTasks(rest, owner).length) : 0;
     const share = entitled.despiteTiers(pod.task?.role ?? '');
     const kept = gradedTasks(rest).filter(
-      (task) => task.role === pod.task?.role && (task.isProduction || task.grade >= ESSENTIAL),
+      (task) =>
+        task.role === pod.task?.role &&
+        (task.isProduction || task.priority > (owner?.priority ?? 0) || task.grade >= ESSENTIAL),
     );
     return SHARED.every(
       (name) =>
         !pod.amounts[name] ||
-        sum(kept, (task) => task.pod.amounts[name]) <= (share[name] ?? Infinity),
+        sum(kept, (task) => task.pod.amounts[name]) + lost * (pod.amounts[name] ?? 0) <=
+          (share[name] ?? Infinity),
     );
   };
   // The operator may take a victim before or after those of other jobs.
