@@ -10,7 +10,7 @@ import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasPodEnded } from './containerFacts.ts';
-import { isEvicted } from './endCause.ts';
+import { disruptionOf, isEvicted } from './endCause.ts';
 import type { GangKind } from './gangKinds/gangKind.ts';
 import { JOB_SET } from './gangKinds/jobSet.ts';
 import { MPI_JOB, trainingJob } from './gangKinds/kubeflow.ts';
@@ -71,7 +71,7 @@ interface Succession {
   readonly isNumbered: boolean;
   /** The longest time that the owner may need to create a successor, after the old Pod has ended. */
   readonly holdMs: number;
-  /** Set if room is held for the lost members of gangs, and not for replicas. */
+  /** Set if room is held for the lost members of gangs, and not for deleted replicas. */
   readonly isMember?: (guest: Guest) => boolean;
   /** Returns the number of Pods that the owner wants to run now. `gangs` says it for each part. */
   readonly wanted?: (owner: OwnerObject) => number;
@@ -141,7 +141,6 @@ const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
       ref: BATCH_JOBS,
       isNumbered: false,
       holdMs: JOB_HOLD_MS,
-      // Only a gang is harmed if the replacement has to wait.
       isMember: ({ gang }) => gang !== undefined,
       wanted: activePodsOf,
     },
@@ -191,11 +190,14 @@ export const inGangService = (pod: {
 
 /**
  * True if a guest's room is held for a successor, unless Mezzo has evicted the guest. That is so for
- * a replica or a member of a gang that is deleted or evicted, and for a member that fails.
+ * each drained Pod with a controller, for a replica or a member of a gang that is deleted or evicted,
+ * and for a member that fails.
  */
 export function leavesRoom(pod: Pod): boolean {
   const { guest } = pod;
   if (!(guest?.isEvictable || guest?.isProtected) || mayChangeOwner(guest)) return false;
+  const isDrained = disruptionOf(pod)?.cause === 'drained' && isLost(pod);
+  if (isDrained && controllerOf(pod) !== undefined && !isInfrastructure(pod)) return true;
   const { isMember } = ownerKindOf(guest.owner).succession;
   if (isMember) return isMember(guest) && isLost(pod);
   return (isDeleted(pod) || (hasPodEnded(pod) && isEvicted(pod))) && isReplica(pod);

@@ -26,9 +26,16 @@ export interface Successor {
 export const isReplaced = ({ metadata }: Pick<Pod, 'metadata'>): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
-/** True if a ServiceJob loses a task that neither it nor a preemption has stopped. A move looks the same. */
-export function isTakenFromService(pod: Pod): boolean {
-  if (!jobOfPod(pod)?.key.startsWith('ServiceJob/')) return false;
+/**
+ * True if a ServiceJob loses a task that neither it nor a preemption has stopped, or if a batch job
+ * loses one in a drain. A move looks the same.
+ */
+export function isTakenFromJob(pod: Pod): boolean {
+  const key = jobOfPod(pod)?.key;
+  const mayBeTaken = key?.startsWith('AdhocJob/')
+    ? wasDrained(pod)
+    : key?.startsWith('ServiceJob/');
+  if (!mayBeTaken) return false;
   const { deletionTimestamp, annotations = {} } = pod.metadata;
   const intent = annotations[ANNOTATION.intent] ?? 'kill';
   if (intent !== 'kill') return intent === 'drain' && deletionTimestamp !== undefined;
@@ -40,10 +47,15 @@ export function isTakenFromService(pod: Pod): boolean {
   );
 }
 
+const causeOf = (pod: Pod) =>
+  pod.metadata.annotations?.[ANNOTATION.intent] === 'drain' ? 'drained' : disruptionOf(pod)?.cause;
+
+/** True if a maintenance window or a client of the Eviction API has taken the Pod. */
+const wasDrained = (pod: Pod): boolean => causeOf(pod) === 'drained';
+
 /** Returns what follows from the way in which a task was taken from its owner. */
 export function evictionOf(pod: Pod) {
-  const isDrain = pod.metadata.annotations?.[ANNOTATION.intent] === 'drain';
-  const cause = isDrain ? 'drained' : disruptionOf(pod)?.cause;
+  const cause = causeOf(pod);
   const isLost = isLostWithNode(pod);
   const isDrained = pod.guest ? cause !== undefined && !isLost : cause === 'drained';
   const [ifDrained, otherwise] = isLost

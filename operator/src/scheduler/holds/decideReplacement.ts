@@ -20,6 +20,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { stuckAfterMs } from '../../tasks/terminating.ts';
 import type { Demand, Workload } from '../workload.ts';
 import {
+  awaitsNode,
   CAUSES,
   isOfService,
   mayKeepOnlyQuota,
@@ -59,7 +60,7 @@ export const TIME_LIMITS = {
   preemptionMs: 40_000,
   /** For the old task to stop. Then other tasks may use a larger successor's extra room until it has ended. */
   stoppingMs: 60_000,
-  /** For a rollout to use a vacancy or a turn: the default `progressDeadlineSeconds`. */
+  /** For a rollout to use a vacancy or a turn, and for a drained task to find a node: the default `progressDeadlineSeconds`. */
   rolloutMs: 600_000,
 } as const;
 
@@ -92,10 +93,17 @@ export function nextDeadlines(of: Replacement, seen: Observation) {
   return next;
 }
 
-function maxVacantMs({ old: { pod }, cause, successor, isForRollout }: Replacement): number {
+function maxVacantMs(replacement: Replacement): number {
+  const { old, cause, successor, state, isForRollout } = replacement;
   const { stepMs, preemptionMs, rolloutMs } = TIME_LIMITS;
-  if (pod.guest) return isForRollout ? rolloutMs : ownerKindOf(pod.guest.owner).succession.holdMs;
-  return successor.needsVictims && cause !== 'failure' ? preemptionMs : stepMs;
+  if (old.pod.guest === undefined) {
+    if (awaitsNode(replacement)) return rolloutMs;
+    return successor.needsVictims && cause !== 'failure' ? preemptionMs : stepMs;
+  }
+  const { ref, holdMs } = ownerKindOf(old.pod.guest.owner).succession;
+  const isWanted = ref !== undefined || state.kind !== 'vacant';
+  if (isWanted && awaitsNode(replacement)) return Math.max(holdMs, rolloutMs);
+  return isForRollout ? rolloutMs : holdMs;
 }
 
 /** Returns the replacement after an event, or undefined if it is over. */
@@ -112,14 +120,19 @@ export function decideReplacement(
     }
     case 'roomChecked': {
       const isRoomGone = old.pod.guest && state.endedMs !== undefined && event.check.isRoomless;
-      if (isRoomGone && !mayKeepOnlyQuota(replacement)) return undefined;
-      return { ...replacement, lastCheck: event.check, hasLapsed: hasLapsed || event.isEmpty };
+      const next = {
+        ...replacement,
+        lastCheck: event.check,
+        hasLapsed: hasLapsed || event.isEmpty,
+      };
+      return isRoomGone && !mayKeepOnlyQuota(next) ? undefined : next;
     }
     case 'startFailed':
       if (replacement.lastCheck?.isCrowded) return replacement;
       if (isForRollout)
         return { ...replacement, state: { kind: 'unusable', endedMs: state.endedMs } };
-      if (old.pod.guest && !isOfService(replacement)) return undefined;
+      if (old.pod.guest && !isOfService(replacement) && !CAUSES[replacement.cause].isDrained)
+        return undefined;
       return { ...replacement, hasLeftRoom: true };
     case 'rolloutSeen':
       return isForRollout ? replacement : { ...replacement, isForRollout: true };
@@ -175,7 +188,7 @@ function isOverForGuest(replacement: Replacement, seen: Observation): boolean {
   if (isPast('eviction', replacement, seen) || isPast('vacancy', replacement, seen)) return true;
   // A successor with a new name need not wait for a stuck Pod, and can start on another agent.
   if (!succession.isNumbered && isPast('stuck', replacement, seen)) return true;
-  if (replacement.state.kind !== 'unusable') return false;
+  if (replacement.state.kind !== 'unusable' || awaitsNode(replacement)) return false;
   // A Kubernetes Job's `holdMs` is long, and its gang must learn soon whether it will stay incomplete.
   return !isService || (seen.isClosedTo('successor') && seen.isClosedTo('former'));
 }

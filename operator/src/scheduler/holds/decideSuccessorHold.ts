@@ -38,7 +38,8 @@ export function decideSuccessorHold(replacement: Replacement, facts: SuccessorFa
   });
   const isRoomless = request === undefined;
   const isKept = !facts.isVictim && (isRoomless || !isWhole(request));
-  const promise = isKept ? promiseOf(replacement, { ...whole, priority }, isRoomless) : undefined;
+  const checked = { ...replacement, lastCheck: { isRoomless, isCrowded } };
+  const promise = isKept ? promiseOf(checked, { ...whole, priority }) : undefined;
   const check = { isRoomless, isCrowded, promise };
   const isVoid = isRoomless || (isEmpty(request.resources) && isEmpty(revocable));
   return { kind: 'roomChecked', request, check, isEmpty: !facts.live && isVoid } as const;
@@ -112,14 +113,13 @@ function quotaFrom(
 function promiseOf(
   replacement: Replacement,
   whole: Whole & Pick<PromisedStart, 'priority'>,
-  isRoomless: boolean,
 ): PromisedStart | undefined {
-  const { old, successor, heir, cause, state } = replacement;
+  const { old, successor, heir, cause, state, lastCheck } = replacement;
   const isPlanned = old.pod.guest
     ? heir !== undefined && state.kind !== 'unusable'
     : cause !== 'failure';
   const hasOldRank = whole.role === old.role && whole.tier === old.tier;
-  const isKept = isRoomless && hasOldRank && mayKeepOnlyQuota(replacement);
+  const isKept = lastCheck?.isRoomless && hasOldRank && mayKeepOnlyQuota(replacement);
   if (!(isPlanned || isKept) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
     return undefined;
   const checked = successor.needsVictims ? old : successor;

@@ -65,17 +65,23 @@ export interface Replacement {
   readonly lastCheck?: RoomCheck;
 }
 
-export const isOfReplica = ({ old: { pod } }: Replacement): boolean =>
-  pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember;
+export const isOfService = ({ old: { pod } }: Replacement): boolean =>
+  (pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember) ||
+  inGangService(pod) !== undefined;
 
-export const isOfService = (replacement: Replacement): boolean =>
-  isOfReplica(replacement) || inGangService(replacement.old.pod) !== undefined;
+/**
+ * True while a drain has left the successor without room. It then keeps its quota, because another
+ * node may join, or the old one return. A stored record does not say how its Pod left.
+ */
+export const awaitsNode = ({ cause, old, lastCheck }: Replacement): boolean =>
+  lastCheck?.isRoomless === true && (CAUSES[cause].isDrained || old.stored !== undefined);
 
-/** True if a guest of a service keeps its quota without room, until its successor has had time to start. */
+/** True if a guest without room keeps its quota: after a drain, or until its successor has had time to start. */
 export const mayKeepOnlyQuota = (replacement: Replacement): boolean =>
-  isOfService(replacement) &&
-  replacement.state.kind !== 'unusable' &&
-  replacement.cause !== 'presumed';
+  awaitsNode(replacement) ||
+  (isOfService(replacement) &&
+    replacement.state.kind !== 'unusable' &&
+    replacement.cause !== 'presumed');
 
 /** Gives a replacement to another instance. */
 export const renumbered = (

@@ -16,7 +16,7 @@ import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import {
   evictionOf,
   isReplaced,
-  isTakenFromService,
+  isTakenFromJob,
   type Successor,
   successorOf,
 } from '../../tasks/successor.ts';
@@ -41,7 +41,7 @@ type Terms = Pick<Replacement, 'cause' | 'heir' | 'hasLeftRoom' | 'hasLapsed'>;
 
 /**
  * Begins and completes replacements, by watching Pods. A replacement begins when an update stops a
- * service's task or another party takes it, or when a guest leaves a vacancy. It is complete when
+ * service's task or another party takes a job's task, or when a guest leaves a vacancy. It is complete when
  * the instance has a live Pod again.
  */
 export class Replacements {
@@ -104,7 +104,7 @@ export class Replacements {
   isOld(pod: Pod): boolean {
     return (
       isReplaced(pod) ||
-      isTakenFromService(pod) ||
+      isTakenFromJob(pod) ||
       leavesRoom(pod) ||
       hasFailedWithoutQuota(this.#sources.world, pod)
     );
@@ -117,7 +117,7 @@ export class Replacements {
     const isStale = !hasJustChanged && this.#isStale(pod);
     if (isStale || !this.isOld(pod)) this.#complete(old, jobKey);
     else if (leavesRoom(pod)) this.#seeVacancy(old);
-    else if (isTakenFromService(pod) && !hasFailedWithoutQuota(this.#sources.world, pod)) {
+    else if (isTakenFromJob(pod) && !hasFailedWithoutQuota(this.#sources.world, pod)) {
       if (this.#leavesAnything(old))
         this.begin({ jobKey, old, successor: old, ...evictionOf(pod) });
     } else {
@@ -154,7 +154,7 @@ export class Replacements {
 
   /** True for an evicted or lost Pod that has outlived its hold. A drained one still says why its successor waits. */
   #isStale(pod: Pod): boolean {
-    const isTaken = leavesRoom(pod) ? isTakenGuest(pod) : isTakenFromService(pod);
+    const isTaken = leavesRoom(pod) ? isTakenGuest(pod) : isTakenFromJob(pod);
     if (!isTaken || CAUSES[evictionOf(pod).cause].isDrained) return false;
     if (hasFailedWithoutQuota(this.#sources.world, pod)) return false;
     const lostAtMs = isLostWithNode(pod) ? killRequestedMs(pod) : undefined;
@@ -202,9 +202,9 @@ function isNews(event: CacheEvent<Pod>): boolean {
   if (object.guest !== undefined)
     return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
   if (isReplaced(object) !== isReplaced(previous)) return true;
-  if (isTakenFromService(object))
+  if (isTakenFromJob(object))
     return (
-      !isTakenFromService(previous) &&
+      !isTakenFromJob(previous) &&
       previous.metadata.deletionTimestamp === undefined &&
       !hasEnded(previous)
     );
