@@ -3,6 +3,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { compareRanks, ruleFor } from '../../sharing/rank.ts';
 import { ruleOnceStarted, Taker } from '../../sharing/taker.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -10,6 +11,7 @@ import type { Placed } from '../preemption/forecast.ts';
 import { booksFor, Rights } from '../preemption/rights.ts';
 import type { PreemptionState } from '../preemption/state.ts';
 import type { Terms } from '../preemption/terms.ts';
+import { LIMIT_CHECKS, quotaVeto } from '../quotaChecks.ts';
 
 /**
  * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
@@ -74,7 +76,8 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
   Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
   Guarantee: hasBetterGuarantee,
-  FairShare: (rivalry) => !yieldsToBurst(rivalry) && couldReclaim(rivalry),
+  FairShare: (rivalry) =>
+    !yieldsToBurst(rivalry) && (couldReclaim(rivalry) || isOwedQuota(rivalry)),
 };
 
 type Rivals = Pick<Rivalry, 'state' | 'group' | 'gatherer' | 'pool'>;
@@ -127,6 +130,21 @@ function couldReclaim({ state, group, gatherer, pool }: Rivals): boolean {
     books &&
     ruleOnceStarted(books.in(pool), books.classOfWaiting(group), books.classOfWaiting(gatherer));
   return rule !== undefined && !rule.isLastResort;
+}
+
+/**
+ * Whether the gatherer's role borrows quota of a limit that both roles share, and that is used up even
+ * without the gathered room. Reclaim would otherwise evict running tasks to make up for that room too.
+ */
+function isOwedQuota({ state, group, gatherer, pool }: Rivals): boolean {
+  const { limitOf } = quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
+  if (!limitOf || !isWithin(gatherer.role, limitOf) || gatherer.role === group.role) return false;
+  const books = gatherer.tier === 'preemptible' ? booksFor(state, group) : undefined;
+  if (books === undefined) return false;
+  const taker = new Taker(books.in(pool), books.classOfWaiting(group));
+  return [...books.in(pool).classesOf(gatherer.role)].some(
+    (running) => running.count > 0 && taker.ruleFor(running) !== undefined,
+  );
 }
 
 /** An unstarted gang is owed room only as a whole, so its other parts count in the role's share. */
