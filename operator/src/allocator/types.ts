@@ -94,8 +94,8 @@ export interface RoleSpec {
    * explicit 0 forbids the resource.
    */
   readonly tierLimits?: TierAmounts;
-  /** Set if the Quota was refused and never accepted. Its limits stop new tasks, but evict none. */
-  readonly isRefused?: true;
+  /** Set if the Quota was never accepted, or cannot be read. Its limits stop new tasks, but evict none. */
+  readonly fault?: 'refused' | 'unreadable';
   /** The quotas that hold beside those of the whole cluster. Read them with `rolesIn`. */
   readonly pools?: readonly PoolQuota[];
   /**

@@ -8,6 +8,7 @@ import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
+import { hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
 import type { World } from '../runtime/world.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
@@ -166,6 +167,13 @@ function sharingOf(role: RoleObject | undefined): Pick<RoleSpec, 'sharing'> {
   };
 }
 
+/** Returns the roles for the division into shares. A limit there would let reclaim evict the excess. */
+export const withoutRefusedLimits = memoize((specs: readonly RoleSpec[]): readonly RoleSpec[] =>
+  specs.some(({ fault }) => fault)
+    ? specs.map((spec) => (spec.fault ? { ...spec, limits: {}, tierLimits: {}, pools: [] } : spec))
+    : specs,
+);
+
 /** Adds the operator's setting for the top-level roles to the specs of a role table. */
 export const withTopLevelSharing = (
   specs: readonly RoleSpec[],
@@ -179,7 +187,7 @@ export const withTopLevelSharing = (
 /** The amounts of a quota, as the allocator applies them. */
 export type QuotaValues = Pick<
   RoleSpec,
-  'guarantees' | 'limits' | 'tierLimits' | 'pools' | 'isRefused'
+  'guarantees' | 'limits' | 'tierLimits' | 'pools' | 'fault'
 >;
 
 /**
@@ -189,13 +197,14 @@ export type QuotaValues = Pick<
  */
 export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   if (quota === undefined) return NO_QUOTA;
+  if (hasSubstituteLimits(quota)) return { ...quotaAsked(quota), fault: 'unreadable' };
   const { spec, status, metadata } = quota;
   const judged = status?.inEffect;
   const holds =
     spec.force === true || judged === undefined || judged.generation === (metadata.generation ?? 0);
   if (holds) return quotaAsked(quota);
   if (wasAccepted(quota)) return valuesOf(judged);
-  return { ...withoutGuarantees(quotaAsked(quota)), isRefused: true };
+  return { ...withoutGuarantees(quotaAsked(quota)), fault: 'refused' };
 }
 
 /** True if the status records that a spec of this Quota, present or former, was accepted. */
@@ -228,7 +237,7 @@ const valuesOf = memoize(
     limits,
     tierLimits,
     pools,
-  }: Pick<QuotaObject['spec'], Exclude<keyof QuotaValues, 'isRefused'>>): QuotaValues => ({
+  }: Pick<QuotaObject['spec'], Exclude<keyof QuotaValues, 'fault'>>): QuotaValues => ({
     guarantees: parseResources(guarantees),
     limits: parseLimits(limits),
     ...(pools && {

@@ -24,6 +24,7 @@ import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { scopeKey, tierExcessSentence } from '../capacity/limits.ts';
 import { type LedgerEntry, type QuotaLedger, withPromised } from '../capacity/quotaLedger.ts';
 import { withSummedStarts } from '../capacity/summedStarts.ts';
+import { describeUnreadableQuota } from '../runtime/rules/substituteLimits.ts';
 import type { AgentHost } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
 import {
@@ -214,9 +215,12 @@ function withRefusedQuota(
   excesses: readonly { readonly role: string }[],
   veto: QuotaVeto,
 ): QuotaVeto {
-  const refused = excesses.find(({ role }) => specsByPath(roles).get(role)?.isRefused);
-  if (refused === undefined) return veto;
-  const summary = `${veto.summary}; the Quota of ${refused.role} was refused, so it evicts nothing: correct it as \`mezzo quota\` says`;
+  const spec = excesses.map(({ role }) => specsByPath(roles).get(role)).find((each) => each?.fault);
+  if (spec === undefined) return veto;
+  const summary =
+    spec.fault === 'refused'
+      ? `${veto.summary}; the Quota of ${spec.path} was refused, so it evicts nothing: correct it as \`mezzo quota\` says`
+      : describeUnreadableQuota(spec.path);
   return { ...veto, summary, isEasedBy: () => false };
 }
 

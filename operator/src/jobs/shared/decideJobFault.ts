@@ -10,7 +10,10 @@ import { decideAccess, type Tenancy } from '../../../../common/schema/roleAccess
 import type { AgentReservation } from '../../allocator/types.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
-import { hasSubstituteLimits } from '../../runtime/rules/substituteLimits.ts';
+import {
+  describeUnreadableQuota,
+  hasSubstituteLimits,
+} from '../../runtime/rules/substituteLimits.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
 import { excessEverywhere, isMadeUpBy, limitsBelow, usableBy } from './rules/limitExcess.ts';
@@ -140,10 +143,7 @@ export const limitBelowOneTask = (group: TaskGroup, policy: JobPolicy) =>
 export function unreadableQuota(path: string, { quotaOf }: RoleTable): JobFault | undefined {
   const quota = quotaOf.get(rolePath(path));
   if (quota === undefined || !hasSubstituteLimits(quota)) return undefined;
-  return {
-    reason: 'QuotaExceeded',
-    message: `Quota \`${quota.metadata.name}\` cannot be read, so role \`${path}\` gets no further resources; have an administrator correct the field that its event Unreadable names`,
-  };
+  return { reason: 'QuotaExceeded', message: describeUnreadableQuota(path) };
 }
 
 function instanceExceedsLimit(

@@ -139,8 +139,7 @@ export function gatherJob<T extends JobObject>(
   const waiting = {
     group: withClaims(waitingGroupOf(object, group, former), own),
     sinceMs: pendingSinceMs,
-    preemptions: status.preemptions ?? [],
-    gathering: status.gathering,
+    ...servedOf(status),
     preemption: options.preemption,
   };
   const report = () => withNotes(explainWaiting(cluster, waiting), prepared.waiting?.notes);
@@ -215,6 +214,12 @@ function gatherRoleFacts(
   const allowedStarts = starts && Math.max(0, starts - uncached);
   return { fault, facts: { roleReport, allowedStarts, growthFault } };
 }
+
+const servedOf = ({ pending, preemptions = [], gathering }: NonNullable<JobObject['status']>) => ({
+  count: pending?.instances ?? 0,
+  preemptions,
+  gathering,
+});
 
 const whyClaimsHold = (shared?: ClaimsVerdict, own?: ClaimsVerdict): string | undefined =>
   shared?.fault ?? own?.fault ?? shared?.busy ?? own?.busy;

@@ -140,6 +140,10 @@ function guaranteeAboveLimit({ asked }: Candidate): string | undefined {
   });
 }
 
+/** The limit also caps the role's fair share. */
+const FORCE_LIMIT =
+  'set spec.force: no new task then starts above the limit, and reclaim or a higher priority may evict the excess';
+
 function limitBelowConsumption(
   { path, asked, former }: Candidate,
   { consumed }: ScopeUse,
@@ -150,7 +154,7 @@ function limitBelowConsumption(
     if (has <= limit || (before !== undefined && limit >= before)) return undefined;
     return (
       `limits.${name} ${format(name, limit)} is below the ${format(name, has)} that ${path} consumes; ` +
-      `free ${format(name, has - limit)} first, or set spec.force to let running tasks stay and start no new ones`
+      `free ${format(name, has - limit)} first, or ${FORCE_LIMIT}`
     );
   });
 }
@@ -167,7 +171,7 @@ function tierLimitBelowConsumption(
       if (has <= limit || (before !== undefined && limit >= before)) return undefined;
       return (
         `tierLimits of ${tier}: ${name} ${format(name, limit)} is below the ${format(name, has)} that tasks of this tier hold in ${path}; ` +
-        `free ${format(name, has - limit)} first, or set spec.force to let running tasks stay and start no new ones`
+        `free ${format(name, has - limit)} first, or ${FORCE_LIMIT}`
       );
     });
     if (fault !== undefined) return fault;

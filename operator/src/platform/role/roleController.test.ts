@@ -209,8 +209,8 @@ describe('a Quota', () => {
           status: 'False',
           reason: 'LimitBelowConsumption',
           message:
-            'limits.cpus 2 is below the 3 that web consumes; free 1 first, or set spec.force to let running tasks stay ' +
-            'and start no new ones. Until then generation 1 stays in effect (status.inEffect).',
+            'limits.cpus 2 is below the 3 that web consumes; free 1 first, or set spec.force: no new task then starts above ' +
+            'the limit, and reclaim or a higher priority may evict the excess. Until then generation 1 stays in effect (status.inEffect).',
         },
         { type: 'Reconciling' },
       ],

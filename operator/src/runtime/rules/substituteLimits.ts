@@ -6,3 +6,6 @@ export const SUBSTITUTE_LIMITS = { cpus: '0', mem: '0' };
 /** True if a cached Quota has these limits. A written limit of 0 is another object. */
 export const hasSubstituteLimits = (quota: QuotaObject): boolean =>
   quota.spec.limits === SUBSTITUTE_LIMITS;
+
+export const describeUnreadableQuota = (role: string): string =>
+  `the Quota of role ${role} cannot be read, so the role gets no further resources; have an administrator correct the field that the Quota's event Unreadable names`;

@@ -163,6 +163,7 @@ function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): Pen
   const report = explainWaiting(preemption.obstacles.refresh(), {
     group,
     sinceMs,
+    count: tasks.length,
     preemptions: preemptions.filter(isOwn),
     gathering: gathering && placesOf(gathering).some(isOwn) ? gathering : undefined,
     // During a back-off the tasks count in no share, and no pass looks for their room.

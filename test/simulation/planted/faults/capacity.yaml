@@ -136,7 +136,7 @@
 - name: refusedQuotaLimitsNothing
   bug: a Quota that was never accepted has no limits
   file: capacity/roleTable.ts
-  text: '...withoutGuarantees(quotaAsked(quota)), isRefused'
-  replacement: '...NO_QUOTA, isRefused'
+  text: '...withoutGuarantees(quotaAsked(quota)), fault'
+  replacement: '...NO_QUOTA, fault'
   scenario: untidy
   caughtBy: quota
