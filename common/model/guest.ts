@@ -172,6 +172,8 @@ export interface Guest {
   readonly ownsPods?: true | undefined;
   /** When the duration in the Pod's `karpenter.sh/do-not-disrupt` ran out. */
   readonly hintEndedMs?: number | undefined;
+  /** Why Mezzo has evicted the Pod. */
+  readonly evictedFor?: string | undefined;
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
   /** The value of Kueue's priority class, if that sets `priority`. The release records it. */

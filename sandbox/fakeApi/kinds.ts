@@ -168,7 +168,14 @@ export const BUILT_IN_KINDS: readonly KindOptions[] = [
   plain(NAMESPACES),
   plain(SERVICES),
   plain(POD_AUTOSCALERS),
-  { ...plain(EVENTS), fieldSelectors: { reason: field('reason') } },
+  {
+    ...plain(EVENTS),
+    fieldSelectors: {
+      reason: field('reason'),
+      'regarding.kind': field('regarding', 'kind'),
+      reportingController: field('reportingController'),
+    },
+  },
   plain(ENDPOINT_SLICES),
   plain(CONTROLLER_REVISIONS),
   {

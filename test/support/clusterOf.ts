@@ -24,6 +24,7 @@ import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent
 import type { Tracker } from '../../operator/src/runtime/cache.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
 import { atOnce } from '../../operator/src/runtime/inSlices.ts';
+import { OwnEvictions } from '../../operator/src/runtime/ownEvictions.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
 import { judgedLog } from './failures/judgedLog.ts';
@@ -60,6 +61,7 @@ export function clusterOf(
     services: reader(SERVICES),
     pods: reader(PODS),
     keptPods: new Cache<Pod>({ log: judgedLog(clock) }),
+    evictions: new OwnEvictions(),
     roles: reader(kinds.ROLES),
     quotas: reader(kinds.QUOTAS),
     reservations: reader(kinds.RESERVATIONS),

@@ -9,6 +9,7 @@ import { PoolBook } from '../../operator/src/capacity/poolBook.ts';
 import { followGuests } from '../../operator/src/guests/guestBook.ts';
 import { independentCaches, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
+import { OwnEvictions } from '../../operator/src/runtime/ownEvictions.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
 import { type Aside, SplitCache } from '../../operator/src/runtime/splitCache.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
@@ -40,7 +41,7 @@ export class OperatorWorld {
     const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
     const poolBook: PoolBook = new PoolBook({ nodes, pools });
     const independent = independentCaches((ref, own) => this.#cache(ref, own));
-    this.world = { nodes, pools, pods, keptPods, ...independent };
+    this.world = { nodes, pools, pods, keptPods, evictions: new OwnEvictions(), ...independent };
     followGuests(this.world, pods);
   }
 

@@ -68,6 +68,7 @@ type Sources = Pick<
   | 'quotas'
   | 'nodes'
   | 'pods'
+  | 'evictions'
   | 'budgets'
   | 'gangsOf'
   | 'podSets'
@@ -188,12 +189,18 @@ function withTerms(
     hasParents: () => world.pods.byIndex('parents', namespace).length > 0,
     ...supposed,
   });
-  const hintEndedMs = (former ?? pod).guest?.hintEndedMs;
-  const guest = decided && hintEndedMs !== undefined ? { ...decided, hintEndedMs } : decided;
+  const { hintEndedMs, evictedFor = ownEvictionOf(world, pod) } = (former ?? pod).guest ?? {};
+  const isPlain = hintEndedMs === undefined && evictedFor === undefined;
+  const guest = decided && !isPlain ? { ...decided, hintEndedMs, evictedFor } : decided;
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
 }
+
+const ownEvictionOf = ({ evictions }: Sources, pod: Pod): string | undefined =>
+  pod.metadata.deletionTimestamp === undefined
+    ? undefined
+    : evictions.whyOf(pod.metadata.uid ?? '');
 
 const ownsPods = ({ pods }: Sources, { metadata }: Pod): boolean =>
   pods.byIndex('dependsOn', `Pod/${cacheKey(metadata)}`).some(isLive);

@@ -1,8 +1,8 @@
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import { Essentials } from '../placement/preemption/essentials.ts';
+import { killTask } from '../tasks/killTask.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import { killTask } from '../tasks/taskWrites.ts';
 import { type Consumption, decideDebts, type Growth } from './decideOverruns.ts';
 import type { GuestTools } from './guestTools.ts';
 import { canRepay, spareFirst } from './rules/givingWay.ts';
@@ -76,16 +76,9 @@ export class Repayment {
   }
 
   async #evict(task: TaskView, why: string): Promise<boolean> {
-    const { kube, clock, recorder } = this.#options;
-    const note = `the Pod is evicted, because ${why}; raise the Quota to run both`;
-    const onAllowed = () => recorder.event(task.pod, 'Warning', 'OverLimit', note);
     this.#repaid.push(task);
-    const { kind } = await killTask(kube, task, {
-      intent: 'preempt',
-      why,
-      nowMs: clock.nowMs(),
-      onAllowed,
-    });
+    const order = { cause: 'quotaNeeded', why, nowMs: this.#options.clock.nowMs() } as const;
+    const { kind } = await killTask(this.#options, task, order);
     if (kind === 'blocked') this.#repaid.pop();
     return kind === 'stopped';
   }

@@ -17,9 +17,11 @@ import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { admittedAsOf } from '../tasks/admittedAs.ts';
+import { killTask } from '../tasks/killTask.ts';
 import { isJobStopped } from '../tasks/ownerKinds.ts';
 import { killRequestedMs, timeOf } from '../tasks/podTimes.ts';
 import { exitOf } from '../tasks/program.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import { decideRunSeconds, maxRunSecondsOf, type Run, runRecord } from './decideRunSeconds.ts';
 import type { GuestTools } from './guestTools.ts';
 import { isLive } from './rules/members.ts';
@@ -121,8 +123,7 @@ export class RunLimits implements Controller {
     const delayMs =
       limited &&
       (await this.#enforce(limited, runs, nowMs).catch((error: unknown) => {
-        if (!isKubeError(error, 'forbidden', 'disruptionForbidden', 'invalid', 'notFound'))
-          throw error;
+        if (!isKubeError(error, 'forbidden', 'invalid', 'notFound')) throw error;
         return this.#warn(limited, error.message);
       }));
     for (const run of runs) if (run.endMs !== undefined) byPod.delete(run.pod.metadata.uid ?? '');
@@ -195,14 +196,13 @@ export class RunLimits implements Controller {
   }
 
   /** A Job fails. Other kinds offer no way to fail them, and are suspended as under Kueue. */
-  async #stop(limited: Limited, nowMs: number): Promise<undefined> {
+  async #stop(limited: Limited, nowMs: number): Promise<number | undefined> {
     const { kube } = this.#options;
     const { ref, object, maxSeconds } = limited;
-    const message = `the ${ref.kind} ran longer than its label ${KUEUE_LABEL.maxRunSeconds} allows (${maxSeconds})`;
-    if (ref === PODS) {
-      // Its author asked for this, so its tier does not protect it.
-      await kube.evict(keyOf(object), { uid: object.metadata.uid ?? '' });
-    } else if (ref === BATCH_JOBS) {
+    const excess = `ran longer than its label ${KUEUE_LABEL.maxRunSeconds} allows (${maxSeconds})`;
+    if (ref === PODS) return await this.#evict(limited, `it ${excess}`, nowMs);
+    const message = `the ${ref.kind} ${excess}`;
+    if (ref === BATCH_JOBS) {
       // The Job controller then stops the Pods, and adds the condition Failed.
       const failure = { type: 'FailureTarget', status: 'True', reason: 'RanTooLong', message };
       const conditions = [
@@ -215,6 +215,15 @@ export class RunLimits implements Controller {
     } else await this.#patch(limited, runRecord(object, 0, nowMs), suspendPatch(ref, true));
     this.#event(limited, 'RanTooLong', `${message}, so Mezzo stops it`);
     return undefined;
+  }
+
+  async #evict(limited: Limited, why: string, nowMs: number): Promise<number | undefined> {
+    const { metadata } = limited.object;
+    const pod = this.#options.world.pods.get(metadata);
+    if (pod === undefined || pod.metadata.uid !== metadata.uid) return undefined;
+    const order = { cause: 'runLimit', why, nowMs } as const;
+    const outcome = await killTask(this.#options, taskViewOf(pod), order);
+    return outcome.kind === 'blocked' ? this.#warn(limited, outcome.message) : undefined;
   }
 
   async #patch({ ref, object }: Limited, annotations: object, more = {}): Promise<void> {

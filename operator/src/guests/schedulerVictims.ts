@@ -74,11 +74,13 @@ async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Pro
   const task = chargedTaskOf(victim);
   const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
   const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no room after its release; a PriorityClass with preemptionPolicy Never prevents this`;
-  const event = {
-    reason: 'TaskPreempted',
-    why: `preempted by kube-scheduler for ${preemptor.key}`,
-  } as const;
-  if (task) await recordLoss(tools, { task, record: { id, by, rule: RULE, at, message }, event });
+  if (task) {
+    await recordLoss(tools, { task, record: { id, by, rule: RULE, at, message } });
+    const job = task.pod.guest ? undefined : tools.workloads.get(task.jobKey ?? '')?.object;
+    const subject = job ? `instance ${task.instance}` : `Pod ${victim.metadata.name}`;
+    const note = `${subject} on ${task.agent} was preempted by kube-scheduler for ${preemptor.key}`;
+    tools.recorder.event(job ?? victim, 'Warning', 'TaskPreempted', note);
+  }
   const completed: Preemption = {
     id,
     phase: 'Completed',

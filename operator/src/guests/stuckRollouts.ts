@@ -14,9 +14,9 @@ import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
+import { killTask } from '../tasks/killTask.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import { killTask } from '../tasks/taskWrites.ts';
 import type { GuestDemand } from './decideDemand.ts';
 import {
   decideRolloutStep,
@@ -153,7 +153,7 @@ export class StuckRollouts {
     { pod, task }: GuestDemand,
     found: Predecessor,
   ): Promise<string | undefined> {
-    const { world, kube, clock, recorder, successors } = this.#options;
+    const { world, clock, recorder, successors } = this.#options;
     const vacancy = successors.expect(
       found.task,
       { ...task.group, agent: found.agent },
@@ -161,16 +161,14 @@ export class StuckRollouts {
     );
     await this.#options.protectHolds(found.agent);
     const why = `the rollout of its Deployment has no other room for Pod ${pod.metadata.name}`;
-    const outcome = await killTask(kube, found.task, {
-      intent: 'preempt',
+    const outcome = await killTask(this.#options, found.task, {
+      cause: 'rollout',
       why,
       nowMs: clock.nowMs(),
       onAllowed: async () => {
         await this.#storeVacancies(vacancy.jobKey, found.task.pod as GuestPod);
         const facts = await this.#confirm(rollout, pod, found.task);
         this.#beforeEviction.set(attemptOf(rollout.deployment), progressOf(facts), REPEAT_MS);
-        // The event comes first, because the reply to the eviction may be lost.
-        recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`);
       },
     });
     if (outcome.kind === 'stopped') {

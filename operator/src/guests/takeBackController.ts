@@ -1,18 +1,16 @@
-import { ABOVE_LIMIT } from '../../../common/model/guest.ts';
-import { isKubeError } from '../../../common/ports/kubeApi.ts';
+import { ignoring } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
-import { missingRight } from '../runtime/missingRight.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode, ignoredAgentOf } from '../tasks/agentOfPod.ts';
 import { untrack } from '../tasks/jobTracking.ts';
+import { killTask } from '../tasks/killTask.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import { killTask } from '../tasks/taskWrites.ts';
 import { CheckedTimes } from './checkedTimes.ts';
 import { decideMissedGate } from './decideMissedGate.ts';
 import { fitsLimits } from './decideOverruns.ts';
@@ -32,7 +30,6 @@ import {
   isRelabelled,
   isUnadmitted,
 } from './rules/unchecked.ts';
-import { evictGently, evictOrDelete } from './stopAboveLimit.ts';
 
 interface Options extends RepaymentOptions, RoleTaskSources {
   readonly ownNamespace: string;
@@ -228,7 +225,7 @@ export class TakeBackController implements Controller {
   }
 
   async #takeBack(suspect: Suspect, task: TaskView, overrun: string): Promise<void> {
-    const { kube, clock, recorder } = this.#options;
+    const { kube, clock } = this.#options;
     const { pod } = task;
     if (!hasNode(pod)) return;
     const why = `${suspect.cause} and ${overrun}`;
@@ -240,12 +237,11 @@ export class TakeBackController implements Controller {
     // The author of this Pod has done nothing wrong, so its Job must not count a failure.
     if (pod.guest && [BOUND_LATE, BOUND_ELSEWHERE].includes(suspect.cause))
       await untrack(kube, pod, clock.nowMs());
-    if (isGuestPod(pod)) return this.#evict(suspect, pod, { why, graceSeconds });
+    if (isGuestPod(pod)) return this.#evict(suspect, task, { why, graceSeconds });
     if (task.deleting) return;
     const order = { why: `its Pod ${why}`, nowMs: clock.nowMs(), graceSeconds };
-    await killTask(kube, task, { ...order, intent: 'restart' });
+    await killTask(this.#options, task, { ...order, cause: 'taskOverLimit' });
     suspect.dueMs = Number.POSITIVE_INFINITY;
-    recorder.event(pod, 'Warning', 'OverLimit', `the task is stopped, because ${order.why}`);
   }
 
   /** Keeps the Pod's controller from replacing it until it fits. Returns when to evict the Pod. */
@@ -269,32 +265,21 @@ export class TakeBackController implements Controller {
 
   async #evict(
     suspect: Suspect,
-    pod: GuestPod,
+    task: TaskView,
     { why, graceSeconds }: { readonly why: string; readonly graceSeconds: number },
   ): Promise<void> {
     const { clock, recorder } = this.#options;
-    const report = (message: string) => recorder.event(pod, 'Warning', 'OverLimit', message);
-    const note = (verb: string) =>
-      `the Pod is ${verb}, because it ${why}; raise the Quota, or have an administrator annotate such a Pod with ${ABOVE_LIMIT}=true`;
-    const options = { uid: pod.metadata.uid ?? '', gracePeriodSeconds: graceSeconds };
-    const stop = suspect.cause === MISSED_GATE ? evictGently : evictOrDelete;
-    const outcome = await stop(this.#options, pod, options).catch((error: unknown) => {
-      // The Pod may be gone before the next try.
-      if (isKubeError(error, 'unknownOutcome')) report(note('evicted'));
-      if (isKubeError(error, 'notFound', 'conflict')) return undefined;
-      if (!isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) throw error;
-      return { obstacle: missingRight(error.message) };
-    });
+    const cause = suspect.cause === MISSED_GATE ? 'outageExcess' : 'guestOverLimit';
+    const order = { cause, why: `it ${why}`, nowMs: clock.nowMs(), graceSeconds } as const;
+    const outcome = await killTask(this.#options, task, order).catch(ignoring('conflict'));
     if (outcome === undefined) return;
-    if ('verb' in outcome) {
+    if (outcome.kind === 'stopped') {
       suspect.dueMs = Number.POSITIVE_INFINITY;
-      return report(note(outcome.verb));
+      return;
     }
     suspect.dueMs = clock.nowMs() + CHECK_MS;
-    if (!suspect.isReported)
-      report(
-        `the Pod ${why}, but cannot be evicted: ${outcome.obstacle}; delete the Pod, or raise the Quota`,
-      );
+    const note = `the Pod ${why}, but cannot be evicted: ${outcome.message}; delete the Pod, or raise the Quota`;
+    if (!suspect.isReported) recorder.event(task.pod, 'Warning', 'OverLimit', note);
     suspect.isReported = true;
   }
 }

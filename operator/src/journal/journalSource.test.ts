@@ -3,7 +3,6 @@ import { kindOfEntry } from '../../../common/access/entryKind.ts';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { frameworkId } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
-import { isoTime } from '../../../common/model/timestamps.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
@@ -207,37 +206,4 @@ test('records admitted guests under their owner, and an event of many Pods once'
       undefined,
       PODS,
     ]);
-});
-
-test('the end of a preempted guest names the preemptor', async () => {
-  const { all, clock, entries, source } = setUp();
-  all.api.create(NAMESPACES, namespaceIn('*', { admits: true }));
-  source.follow(all.world);
-  const key = keyOf(all.pod(ownedPod('web-a')));
-  await clock.advance(5_000);
-  const { set = '', owner } = all.world.pods.get(key)?.guest ?? {};
-  const made = all.make(POD_SETS, set, { owner, role: '*', tier: 'preemptible', priority: 0 });
-  const record = {
-    id: '1',
-    pod: 'apps/web-a',
-    by: 'ServiceJob/apps/shop',
-    rule: 'Tier',
-    at: isoTime(clock.nowMs()),
-  };
-  all.api.patch(
-    POD_SETS,
-    keyOf(made),
-    'merge',
-    { status: { preempted: [record] } },
-    { subresource: 'status' },
-  );
-  all.report('web-a', {
-    ...RUNNING,
-    conditions: [{ type: 'DisruptionTarget', status: 'True', reason: 'EvictionByEvictionAPI' }],
-  });
-  all.api.delete(PODS, key, {});
-  expect(entries.at(-1)).toMatchObject({
-    status: 'KILLING',
-    details: { reason: 'preempted by ServiceJob/apps/shop' },
-  });
 });

@@ -13,8 +13,6 @@ import { type EventInput, seriesKey } from '../runtime/eventSeries.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import { disruptionTargetOf } from '../tasks/endCause.ts';
-import { timeOf } from '../tasks/podTimes.ts';
 import { isAdmittedGuest } from '../tasks/shownJob.ts';
 import { chargedTaskOf, isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { decideActionEntry } from './entries/decideActionEntry.ts';
@@ -149,7 +147,6 @@ export class JournalSource {
       ...(previous && { previous }),
       task,
       isJobGone: isJobGone(world, task),
-      preemptedBy: preemptorOfGuest(world, task),
       ...here,
     };
     const entry = event.kind === 'deleted' ? decideRemovalEntry(change) : decideTaskEntry(change);
@@ -202,17 +199,4 @@ function isJobGone(world: World, { jobKey, jobUid }: TaskView): boolean {
   if (jobKey === undefined || isPodSetKey(jobKey)) return false;
   const { metadata } = findJob(world, jobKey) ?? {};
   return metadata?.uid !== jobUid || metadata?.deletionTimestamp !== undefined;
-}
-
-/** Mezzo writes nothing to a guest that it evicts, so the cause is only in the PodSet. */
-function preemptorOfGuest(
-  { podSets }: World,
-  { pod, key, createdAtMs }: TaskView,
-): string | undefined {
-  if (pod.guest === undefined || disruptionTargetOf(pod) === undefined) return undefined;
-  const set = podSets.get({ namespace: pod.metadata.namespace ?? '', name: pod.guest.set });
-  // A StatefulSet reuses the names of its Pods.
-  return set?.status?.preempted?.find(
-    (record) => record.pod === key && (timeOf(record.at) ?? 0) > createdAtMs,
-  )?.by;
 }

@@ -40,6 +40,7 @@ import { mayHavePorts, WITH_PORTS } from '../mesos/frameworks/accept/portBook.ts
 import { cachedService } from '../platform/stage/gatherStage.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
+import { OwnEvictions } from '../runtime/ownEvictions.ts';
 import { knownPartFor, readObject, substituteFor } from '../runtime/readObject.ts';
 import { Reflector } from '../runtime/reflector.ts';
 import { createPartSharing } from '../runtime/shareParts.ts';
@@ -102,6 +103,7 @@ export class Watches {
     const failures = new FailureBook(nodesAndPods.pods, options.clock);
     this.world = {
       ...nodesAndPods,
+      evictions: new OwnEvictions(),
       failuresOf: failures.of,
       retriedOf: failures.retriedOf,
       hasSynced: () => this.#hasEverSynced,

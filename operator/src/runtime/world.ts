@@ -24,6 +24,7 @@ import type {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { PodAutoscaler } from '../../../common/schema/podAutoscaler.ts';
 import type { CacheReader } from './cache.ts';
+import type { OwnEvictions } from './ownEvictions.ts';
 
 /**
  * Caches of everything that the operator watches. Reads never block; writes go to the API server.
@@ -44,6 +45,8 @@ export interface World {
   readonly pods: CacheReader<Pod>;
   /** Ended Pods that stay only for their logs. They are not in `pods`. See `keptPod.ts`. */
   readonly keptPods: CacheReader<Pod>;
+  /** The guests that this process has evicted. */
+  readonly evictions: OwnEvictions;
   readonly roles: CacheReader<RoleObject>;
   readonly quotas: CacheReader<QuotaObject>;
   /** Empty if the CRD is missing. A cached Node has its pool in `status.pool`. */

@@ -8,17 +8,17 @@ import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock, SIMULATION_START_MS } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { isUnexplainedDeletion } from './endCause.ts';
-import { isEndingSlowerThan, taskViewOf } from './taskView.ts';
+import { type KillTaskOrder, type KillTools, killTask } from './killTask.ts';
+import { isEndingSlowerThan, type TaskView, taskViewOf } from './taskView.ts';
 import {
   explainDeletion,
-  killTask,
   releaseTask,
   removeTaskFinalizer,
   shortenGracePeriod,
 } from './taskWrites.ts';
 
 const NOW_MS = SIMULATION_START_MS + 600_000;
-const ORDER = { intent: 'preempt', why: 'makes room', nowMs: NOW_MS } as const;
+const ORDER = { cause: 'preemption', why: 'makes room', nowMs: NOW_MS } as const;
 
 let clock: FakeClock;
 let all: OperatorWorld;
@@ -27,6 +27,8 @@ beforeEach(() => {
   all = new OperatorWorld(clock);
 });
 
+const kill = (kube: KillTools['kube'], task: TaskView, order: KillTaskOrder) =>
+  killTask({ kube, world: all.world, recorder: { event: () => undefined } }, task, order);
 const runs = (job = 'shop'): Pod => all.pod(taskPod({ job, status: RUNNING }));
 const stored = (pod: Pod): Pod =>
   all.api.get(PODS, { name: pod.metadata.name, namespace: 'apps' }) as Pod;
@@ -41,7 +43,7 @@ describe('a task that is stopped', () => {
     ['dies of the signal, with a fast node clock', 143, 60_000],
   ])('counts as killed when it %s', async (_how, exitCode, offByMs) => {
     const pod = runs();
-    await killTask(all.kube, taskViewOf(pod), ORDER);
+    await kill(all.kube, taskViewOf(pod), ORDER);
     expect(stateOf(pod)).toBe('PREEMPTING');
     all.report(pod.metadata.name, ended(exitCode, isoTime(NOW_MS + offByMs)));
     const task = taskViewOf(stored(pod));
@@ -55,7 +57,7 @@ describe('a task that is stopped', () => {
 
   test('keeps its Pod and logs if keepsLogs is set', async () => {
     const pod = runs();
-    await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill', keepsLogs: true });
+    await kill(all.kube, taskViewOf(pod), { ...ORDER, cause: 'kill', keepsLogs: true });
     expect(stored(pod).metadata.deletionTimestamp).toBeUndefined();
     expect(stored(pod).spec.activeDeadlineSeconds).toBe(1);
     expect(stateOf(pod)).toBe('KILLING');
@@ -68,32 +70,32 @@ describe('a task that is stopped', () => {
 
   test('counts as finished if it exited before the kubelet could stop it', async () => {
     const pod = runs();
-    await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill', keepsLogs: true });
+    await kill(all.kube, taskViewOf(pod), { ...ORDER, cause: 'kill', keepsLogs: true });
     all.report(pod.metadata.name, ended(0, isoTime(NOW_MS + 100)));
     expect(stateOf(pod)).toBe('FINISHED');
   });
 
   test('is deleted despite keepsLogs if it never started, because it has no logs', async () => {
     const pod = all.pod(taskPod({}));
-    await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill', keepsLogs: true });
+    await kill(all.kube, taskViewOf(pod), { ...ORDER, cause: 'kill', keepsLogs: true });
     expect(stored(pod).metadata.deletionTimestamp).toBeDefined();
   });
 
   test('is left alone if it has ended in the meantime: the stale kill fails with a conflict', async () => {
     const pod = runs();
     all.report(pod.metadata.name, ended(0));
-    await expect(killTask(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
+    await expect(kill(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
       code: 'conflict',
     });
     expect(stateOf(pod)).toBe('FINISHED');
     expect(stored(pod).metadata.annotations?.[ANNOTATION.intent]).toBeUndefined();
   });
 
-  test.each(['kill', 'preempt'] as const)(
+  test.each(['kill', 'preemption'] as const)(
     'does not count as killed if it exits after the kill reason is written but before its Pod is deleted (%s)',
-    async (intent) => {
+    async (cause) => {
       const pod = runs();
-      const kube: Parameters<typeof killTask>[0] = {
+      const kube: KillTools['kube'] = {
         get: all.kube.get.bind(all.kube),
         patch: (...call) => all.kube.patch(...call),
         delete: (...call) => {
@@ -106,7 +108,7 @@ describe('a task that is stopped', () => {
           return all.kube.evict(key, options);
         },
       };
-      await expect(killTask(kube, taskViewOf(pod), { ...ORDER, intent })).rejects.toMatchObject({
+      await expect(kill(kube, taskViewOf(pod), { ...ORDER, cause })).rejects.toMatchObject({
         code: 'conflict',
       });
       expect(stored(pod).metadata.deletionTimestamp).toBeUndefined();
@@ -128,7 +130,7 @@ describe('a task that is stopped', () => {
   test('still fails with a conflict on a stale kill if its Pod\'s name contains "uid" (not mistaken for a UID mismatch)', async () => {
     const pod = runs('guid');
     all.report(pod.metadata.name, { ...RUNNING, message: 'all is well' });
-    await expect(killTask(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
+    await expect(kill(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
       code: 'conflict',
     });
   });
@@ -143,17 +145,17 @@ describe('a task that is stopped', () => {
       {},
     );
     all.api.delete(PODS, { name: pod.metadata.name, namespace: 'apps' }, { gracePeriodSeconds: 0 });
-    await killTask(all.kube, taskViewOf(pod), ORDER);
+    await kill(all.kube, taskViewOf(pod), ORDER);
     const successor = runs();
-    await killTask(all.kube, taskViewOf(pod), ORDER);
-    const byOwner = killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill' });
+    await kill(all.kube, taskViewOf(pod), ORDER);
+    const byOwner = kill(all.kube, taskViewOf(pod), { ...ORDER, cause: 'kill' });
     await expect(byOwner).rejects.toMatchObject({ code: 'conflict' });
     expect(stored(successor).metadata.deletionTimestamp).toBeUndefined();
   });
 });
 
 test.each([
-  ['is stopped', (kube: KubeApi, pod: Pod) => killTask(kube, taskViewOf(pod), ORDER)],
+  ['is stopped', (kube: KubeApi, pod: Pod) => kill(kube, taskViewOf(pod), ORDER)],
   ['has lost its job', removeTaskFinalizer],
 ])('clears managedFields on a Pod whose task %s', async (_how, stop) => {
   const patches: string[] = [];
@@ -206,7 +208,7 @@ describe('a stopping task whose job has since shortened its grace period', () =>
 
   test('gets the shorter grace period', async () => {
     const pod = runs();
-    await killTask(all.kube, taskViewOf(pod), { ...ORDER, graceSeconds: 600 });
+    await kill(all.kube, taskViewOf(pod), { ...ORDER, graceSeconds: 600 });
     await shortenGracePeriod(all.kube, stored(pod), 1);
     expect(stored(pod).metadata.deletionGracePeriodSeconds).toBe(1);
   });
@@ -295,13 +297,13 @@ describe('a task that a PodDisruptionBudget protects', () => {
     allow(0);
   });
 
-  test.each(['preempt', 'drain'] as const)(
+  test.each(['preemption', 'drain'] as const)(
     'is not evicted (%s), and nothing is recorded or changed',
-    async (intent) => {
+    async (cause) => {
       const pod = runs();
       const calls: string[] = [];
       const onAllowed = async (): Promise<void> => void calls.push('allowed');
-      const outcome = await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent, onAllowed });
+      const outcome = await kill(all.kube, taskViewOf(pod), { ...ORDER, cause, onAllowed });
       expect(outcome).toMatchObject({
         kind: 'blocked',
         message: expect.stringContaining('disruption budget'),
@@ -309,12 +311,12 @@ describe('a task that a PodDisruptionBudget protects', () => {
       expect(stored(pod)).toEqual(pod);
       expect(calls).toEqual([]);
       allow(1);
-      expect(await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent, onAllowed })).toEqual({
+      expect(await kill(all.kube, taskViewOf(pod), { ...ORDER, cause, onAllowed })).toEqual({
         kind: 'stopped',
       });
       expect(calls).toEqual(['allowed']);
       expect(stored(pod).metadata.deletionTimestamp).toBeDefined();
-      expect(stateOf(pod)).toBe(intent === 'drain' ? 'DRAINING' : 'PREEMPTING');
+      expect(stateOf(pod)).toBe(cause === 'drain' ? 'DRAINING' : 'PREEMPTING');
     },
   );
 
@@ -327,7 +329,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     const kube = new Proxy(all.kube, {
       get: (target, name: keyof KubeApi) => (name === 'evict' ? evict : target[name].bind(target)),
     });
-    expect(await killTask(kube, taskViewOf(pod), ORDER)).toEqual({ kind: 'blocked', message });
+    expect(await kill(kube, taskViewOf(pod), ORDER)).toEqual({ kind: 'blocked', message });
     expect(stored(pod)).toEqual(pod);
   });
 
@@ -338,14 +340,14 @@ describe('a task that a PodDisruptionBudget protects', () => {
   };
 
   test.each([
-    ['a preemption', 'stopped', { intent: 'preempt' }],
-    ['a drain', 'blocked', { intent: 'drain' }],
-    ['a drain that overrides the SLA', 'stopped', { intent: 'drain', overridesSla: true }],
+    ['a preemption', 'stopped', { cause: 'preemption' }],
+    ['a drain', 'blocked', { cause: 'drain' }],
+    ['a drain that overrides the SLA', 'stopped', { cause: 'drain', overridesSla: true }],
   ] as const)("under only its job's own budget, %s is %s", async (_what, kind, order) => {
     all.api.delete(DISRUPTION_BUDGETS, BUDGET);
     addJobBudget();
     const pod = runs();
-    expect(await killTask(all.kube, taskViewOf(pod), { ...ORDER, ...order })).toMatchObject({
+    expect(await kill(all.kube, taskViewOf(pod), { ...ORDER, ...order })).toMatchObject({
       kind,
     });
     expect(taskViewOf(stored(pod)).deleting).toBe(kind === 'stopped');
@@ -356,19 +358,19 @@ describe('a task that a PodDisruptionBudget protects', () => {
     ['selects other Pods', 'uid-earlier'],
   ])("is not preempted if its job's own budget %s", async (_what, jobUid) => {
     addJobBudget(jobUid);
-    expect(await killTask(all.kube, taskViewOf(runs()), ORDER)).toMatchObject({ kind: 'blocked' });
+    expect(await kill(all.kube, taskViewOf(runs()), ORDER)).toMatchObject({ kind: 'blocked' });
   });
 
   test('can still be stopped by its own job', async () => {
     const pod = runs();
-    await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'restart' });
+    await kill(all.kube, taskViewOf(pod), { ...ORDER, cause: 'restart' });
     expect(stored(pod).metadata.deletionTimestamp).toBeDefined();
   });
 
   test('has its kill reason cleared if the budget blocks the eviction after the dry run', async () => {
     const pod = runs();
     allow(1);
-    const kube: Parameters<typeof killTask>[0] = {
+    const kube: KillTools['kube'] = {
       get: all.kube.get.bind(all.kube),
       patch: (...call) => all.kube.patch(...call),
       delete: (...call) => all.kube.delete(...call),
@@ -378,7 +380,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
       },
     };
     const order = { ...ORDER, annotations: { [ANNOTATION.preemptedBy]: 'x.1' } };
-    expect(await killTask(kube, taskViewOf(pod), order)).toMatchObject({ kind: 'blocked' });
+    expect(await kill(kube, taskViewOf(pod), order)).toMatchObject({ kind: 'blocked' });
     expect(stored(pod).metadata.annotations).toEqual(pod.metadata.annotations);
     expect(stateOf(pod)).toBe('RUNNING');
   });
@@ -386,13 +388,13 @@ describe('a task that a PodDisruptionBudget protects', () => {
   test("is added back to its job's Services if the eviction is blocked after it was removed from them", async () => {
     const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };
     const pod = all.pod(taskPod({ status: RUNNING, metadata: { ownerReferences: [owner] } }));
-    const order = { ...ORDER, intent: 'drain' } as const;
+    const order = { ...ORDER, cause: 'drain' } as const;
     allow(1);
-    await killTask(all.kube, taskViewOf(pod), { ...order, leavesFirst: true });
+    await kill(all.kube, taskViewOf(pod), { ...order, leavesFirst: true });
     expect(stored(pod).metadata.deletionTimestamp).toBeUndefined();
     expect(stored(pod).metadata.labels?.[LABEL.jobUid]).toBeUndefined();
     allow(0);
-    const outcome = await killTask(all.kube, taskViewOf(stored(pod)), order);
+    const outcome = await kill(all.kube, taskViewOf(stored(pod)), order);
     expect(outcome).toMatchObject({ kind: 'blocked' });
     expect(stored(pod).metadata.labels?.[LABEL.jobUid]).toBe('uid-shop');
   });
@@ -402,7 +404,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     all.api.patch(PODS, { name: pod.metadata.name, namespace: 'apps' }, 'merge', {
       metadata: { annotations: { [ANNOTATION.intent]: 'drain' } },
     });
-    await killTask(all.kube, taskViewOf(stored(pod)), { ...ORDER, intent: 'drain' });
+    await kill(all.kube, taskViewOf(stored(pod)), { ...ORDER, cause: 'drain' });
     expect(intentOf(pod)).toBeUndefined();
   });
 });
@@ -416,7 +418,7 @@ test('a guest stays, tracked by its Job, if the order is withdrawn just before t
   const pod = all.pod({ ...taskPod({ status: RUNNING }), metadata });
   const task = { ...taskViewOf(pod), pod: { ...pod, guest: {} } as Pod };
   const isWithdrawn = () => !stored(pod).metadata.finalizers?.length;
-  const outcome = await killTask(all.kube, task, { ...ORDER, hasPassedDryRun: true, isWithdrawn });
+  const outcome = await kill(all.kube, task, { ...ORDER, hasPassedDryRun: true, isWithdrawn });
   expect(stored(pod).metadata.deletionTimestamp).toBeUndefined();
   expect(stored(pod).metadata.finalizers).toEqual(finalizers);
   expect(outcome.kind).toBe('withdrawn');

@@ -34,7 +34,7 @@ import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import type { OwnerOptions, PodOwner } from './podOwner.ts';
 import { ScriptedNetwork } from './scriptedNetwork.ts';
 
-interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metrics'> {
+interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metrics' | 'journal'> {
   /** The CPUs of `node-1`, `node-2` and so on. */
   readonly nodes: readonly number[];
   /** The limit of CPUs of each role that has one. */

@@ -7,9 +7,9 @@ import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { killTask } from '../../tasks/killTask.ts';
 import { releasePatch } from '../../tasks/releaseGuest.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { killTask } from '../../tasks/taskWrites.ts';
 import type { Consumption } from '../decideOverruns.ts';
 import { gatherRoleTasks, type RoleTaskSources } from '../gatherRoleTasks.ts';
 import type { GuestTools } from '../guestTools.ts';
@@ -107,12 +107,9 @@ export class DaemonController implements Controller {
   }
 
   async #evict(victim: TaskView, { role, agent }: TaskView): Promise<void> {
-    const { kube, clock, recorder } = this.#options;
     const why = `role \`${role}\` is at a limit, and the Pod of its DaemonSet on node ${agent} goes first`;
-    const note = `the Pod is evicted, because ${why}; raise the Quota to run both`;
-    const onAllowed = () => recorder.event(victim.pod, 'Warning', 'OverLimit', note);
-    const order = { intent: 'preempt', why, nowMs: clock.nowMs(), onAllowed } as const;
-    const { kind } = await killTask(kube, victim, order);
+    const order = { cause: 'quotaNeeded', why, nowMs: this.#options.clock.nowMs() } as const;
+    const { kind } = await killTask(this.#options, victim, order);
     this.#evictions.set(uidOf(victim), kind === 'stopped' ? kind : 'refused', MEMORY_MS);
   }
 }

@@ -1,6 +1,6 @@
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { evictionRefusal } from '../../tasks/killTask.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import { evictionRefusal } from '../../tasks/taskWrites.ts';
 import type { GuestTools } from '../guestTools.ts';
 import type { PodEvents } from '../podEvents.ts';
 import { savePodSet } from '../podSetObjects.ts';

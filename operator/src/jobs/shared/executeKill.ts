@@ -1,32 +1,23 @@
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { killTask } from '../../tasks/taskWrites.ts';
+import { killTask } from '../../tasks/killTask.ts';
 import type { JobContext } from './jobContext.ts';
 import type { KillOrder } from './types.ts';
 
-/** Stops a task of a job, and records the outcome as an event of the job. */
+/** Stops a task of a job, and tells the job if that is refused. */
 export async function executeKill(
-  options: Pick<JobContext, 'kube' | 'clock' | 'recorder' | 'protectSuccessor'>,
+  options: Pick<JobContext, 'world' | 'kube' | 'clock' | 'recorder' | 'protectSuccessor'>,
   object: JobObject,
   kill: KillOrder,
   graceSeconds: number,
 ): Promise<void> {
-  const outcome = await killTask(options.kube, kill.task, {
+  const outcome = await killTask(options, kill.task, {
     ...kill,
+    cause: kill.intent === 'preempt' ? 'gangStop' : kill.intent,
     graceSeconds,
     nowMs: options.clock.nowMs(),
     beforeDeletion: options.protectSuccessor,
   });
-  if (kill.leavesFirst === true) return;
-  const which = `instance ${kill.task.instance} on ${kill.task.agent}`;
-  // The kills of an update are merged into one event with a count. The journal records each kill.
-  const what = kill.intent === 'restart' ? 'an instance to replace it' : which;
-  if (outcome.kind === 'stopped')
-    options.recorder.event(object, 'Normal', 'TaskKilled', `killed ${what}: ${kill.why}`);
-  else
-    options.recorder.event(
-      object,
-      'Warning',
-      'EvictionBlocked',
-      `${which} keeps running: ${outcome.message}`,
-    );
+  if (kill.leavesFirst === true || outcome.kind === 'stopped') return;
+  const note = `instance ${kill.task.instance} on ${kill.task.agent} keeps running: ${outcome.message}`;
+  options.recorder.event(object, 'Warning', 'EvictionBlocked', note);
 }

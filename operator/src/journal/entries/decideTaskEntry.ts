@@ -16,8 +16,6 @@ export interface TaskChange {
    * True if the task's job was deleted. Unset if the job still exists, or if the task has no job.
    */
   readonly isJobGone?: boolean;
-  /** The workload for which a guest was evicted. */
-  readonly preemptedBy?: string | undefined;
   readonly nowMs: number;
   readonly scheduler: string;
 }
@@ -80,7 +78,7 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
       pod: name,
       framework: task.framework,
       agent: task.agent,
-      reason: reasonOf(change, reason),
+      reason: reason === UNEXPLAINED ? whyDeleted(change) : reason,
       ...(task.jobKey === undefined || isGuest ? {} : { instance: task.instance }),
       ...(task.terminal && exitCode !== undefined ? { exitCode } : {}),
       ...(task.terminal && output !== undefined
@@ -88,11 +86,6 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
         : {}),
     },
   };
-}
-
-function reasonOf(change: TaskChange, reason: string): string {
-  if (change.preemptedBy !== undefined) return `preempted by ${change.preemptedBy}`;
-  return reason === UNEXPLAINED ? whyDeleted(change) : reason;
 }
 
 /**

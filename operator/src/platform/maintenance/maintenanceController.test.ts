@@ -144,6 +144,15 @@ describe('a drain', () => {
     await reconcile();
     expect(goingAway()).toEqual(['shop-0-0']);
   });
+  test('tells the job why it evicts an instance', async () => {
+    shop(1);
+    open();
+    await reconcile();
+    expect(events.lines).toContain(
+      'shop: Normal TaskKilled: killed instance 0 on node-1: maintenance window w drains node-1',
+    );
+  });
+
   test("evicts no more instances than the job's minAvailable allows when two windows run concurrently", async () => {
     shop(1);
     open();

@@ -16,8 +16,8 @@ import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressCondi
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
+import { type KillTaskOrder, killTask } from '../../tasks/killTask.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { type KillTaskOrder, killTask } from '../../tasks/taskWrites.ts';
 import { hasUnreadableOwner } from '../../tasks/unreadableOwner.ts';
 import { otherPodsOn } from '../agent/otherPods.ts';
 import { type DrainStep, decideDrain } from './decideDrain.ts';
@@ -232,15 +232,16 @@ function waitingJobs(
  * with other tasks.
  */
 async function moveAway(
-  { world, kube, clock }: MaintenanceOptions,
+  options: MaintenanceOptions,
   task: TaskView,
   cause: Pick<KillTaskOrder, 'why' | 'overridesSla'>,
 ): Promise<string | undefined> {
+  const { world, clock } = options;
   const isFound = jobOf(world, task.jobKey)?.spec.discovery?.enabled === true;
   const leavesFirst = isFound && mustLeaveFirst(task.pod);
-  const order = { ...cause, intent: 'drain', leavesFirst } as const;
+  const order = { ...cause, cause: 'drain', leavesFirst } as const;
   try {
-    const outcome = await killTask(kube, task, { ...order, nowMs: clock.nowMs() });
+    const outcome = await killTask(options, task, { ...order, nowMs: clock.nowMs() });
     return outcome.kind === 'blocked' ? outcome.message : undefined;
   } catch (error) {
     // The Pod has changed since it was read. The next reconcile retries.

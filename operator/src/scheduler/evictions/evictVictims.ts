@@ -7,8 +7,9 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Budgets } from '../../placement/preemption/budgets.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
+import { evictionRefusal, killTask } from '../../tasks/killTask.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { evictionRefusal, killTask, spareTask } from '../../tasks/taskWrites.ts';
+import { spareTask } from '../../tasks/taskWrites.ts';
 import { rulesAgainst, withGround } from '../records/describeGround.ts';
 import { MAX_RECORDS, openVictimsOf, unendedTaskOf } from '../records/preemptionRecords.ts';
 import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
@@ -65,6 +66,8 @@ interface Eviction {
   readonly order: EvictionOrder;
   readonly task: TaskView;
 }
+
+type DueEviction = Eviction & Loss & { readonly why: string };
 
 /**
  * Evicts the victims of one preemptor. All dry runs come first. Then the workloads lose their tasks
@@ -128,14 +131,14 @@ export class Evictions {
   }
 
   async #evictBatch(batch: readonly Eviction[]): Promise<void> {
-    const { kube, clock, workloads } = this.#tools;
+    const { clock, workloads } = this.#tools;
     for (const { order } of this.#stillDue(batch)) await order.prepare?.();
     const openVictims = lazy(() => openVictimsOf(workloads.preempting()));
     const losses = this.#stillDue(batch).map((each) => this.#lossOf(each, openVictims));
     await recordLoss(this.#tools, ...losses);
-    const evict = async ({ order, task, event: { why } }: Eviction & Loss): Promise<void> => {
-      const outcome = await killTask(kube, task, {
-        intent: 'preempt',
+    const evict = async ({ order, task, why }: DueEviction): Promise<void> => {
+      const outcome = await killTask(this.#tools, task, {
+        cause: 'preemption',
         nowMs: clock.nowMs(),
         why,
         annotations: { [ANNOTATION.preemptedBy]: order.record.id },
@@ -157,10 +160,7 @@ export class Evictions {
     });
   }
 
-  #lossOf(
-    { order, task }: Eviction,
-    openVictims: Parameters<typeof stopsGang>[2],
-  ): Eviction & Loss {
+  #lossOf({ order, task }: Eviction, openVictims: Parameters<typeof stopsGang>[2]): DueEviction {
     const [tools, preemptor, { id, rule, instance }] = [this.#tools, this.#preemptor, order.record];
     const title = preemptor.titleOf?.(instance) ?? preemptor.key;
     const what = `preempted by ${title} (${rule}, record ${id})`;
@@ -181,7 +181,7 @@ export class Evictions {
         message: withGround(`for ${title}`, rules),
         ...(stopsGang(tools, task, openVictims) && { stopsGang: true }),
       },
-      event: { reason: 'TaskPreempted', why: withGround(what, rules) },
+      why: withGround(what, rules),
     };
   }
 

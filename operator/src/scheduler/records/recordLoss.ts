@@ -1,4 +1,3 @@
-import type { Reason } from '../../../../common/model/reason.ts';
 import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
 import { arePeers } from '../../sharing/rank.ts';
@@ -9,10 +8,6 @@ import { type RecordTools, type WorkloadSources, withPreempted } from './preempt
 export interface Loss {
   readonly task: TaskView;
   readonly record: Omit<Preempted, 'pod'>;
-  /**
-   * The event to emit. It goes to the victim's workload, or to the Pod of a guest or framework.
-   */
-  readonly event: { readonly reason: Reason; readonly why: string };
 }
 
 /**
@@ -20,7 +15,7 @@ export interface Loss {
  * write. If the evictions are Mezzo's own, call this function before evicting.
  */
 export async function recordLoss(
-  { workloads, recorder }: Pick<RecordTools, 'workloads' | 'recorder'>,
+  { workloads }: Pick<RecordTools, 'workloads'>,
   ...losses: readonly Loss[]
 ): Promise<void> {
   const first = losses[0]?.task;
@@ -42,17 +37,6 @@ export async function recordLoss(
   // Ignore these errors, or a workload with an unwritable status could never be preempted.
   const unwritable = ignoring('invalid', 'forbidden', 'notFound');
   if (added.length > 0) await workload?.saveRecords({ preempted }, reclaimed).catch(unwritable);
-  // A guest gets the event even if the record already exists. An earlier call may have stored the
-  // record and then failed to emit the event. Only the event shows the cause on a guest's Pod.
-  for (const loss of losses) {
-    const { task, event } = loss;
-    const [object, subject] =
-      task.pod.guest || task.jobKey === undefined
-        ? [task.pod, `Pod ${task.pod.metadata.name}`]
-        : [added.includes(loss) ? workload?.object : undefined, `instance ${task.instance}`];
-    if (object === undefined) continue;
-    recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
-  }
 }
 
 /** True if the unfinished preemptions take the gang of this victim below its minimum. */

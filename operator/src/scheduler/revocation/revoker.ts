@@ -15,9 +15,9 @@ import { Essentials } from '../../placement/preemption/essentials.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { needsActuator } from '../../tasks/borrowerShape.ts';
+import { killTask } from '../../tasks/killTask.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { killTask } from '../../tasks/taskWrites.ts';
 import { recordLoss } from '../records/recordLoss.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import { ownerTermsOf } from '../workload.ts';
@@ -223,8 +223,7 @@ export class Revoker {
 
   /** Returns why the task was not evicted; undefined if it was. */
   async #evict(task: TaskView, { by, lack, why }: Cause): Promise<string | undefined> {
-    const { kube, clock } = this.#options;
-    const nowMs = clock.nowMs();
+    const nowMs = this.#options.clock.nowMs();
     const record = {
       id: `revoked.${task.pod.metadata.uid}`,
       by,
@@ -232,14 +231,13 @@ export class Revoker {
       at: isoTime(nowMs),
       message: why,
     };
-    const event = { reason: 'TaskRevoked', why } as const;
     const { terminationGracePeriodSeconds: own = MEMORY_GRACE_SECONDS } = task.pod.spec;
-    const outcome = await killTask(kube, task, {
-      intent: 'preempt',
+    const outcome = await killTask(this.#options, task, {
+      cause: 'revocation',
       why,
       nowMs,
       ...(lack === 'memory' ? { graceSeconds: Math.min(own, MEMORY_GRACE_SECONDS) } : {}),
-      onAllowed: () => recordLoss(this.#options, { task, record, event }),
+      onAllowed: () => recordLoss(this.#options, { task, record }),
     });
     return outcome.kind === 'blocked' ? outcome.message : undefined;
   }

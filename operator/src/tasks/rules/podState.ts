@@ -169,7 +169,7 @@ const LEAVING_REASONS: Readonly<Partial<Record<TaskState, Reason>>> = {
  * disruption that Kubernetes recorded.
  */
 const stopReason = (pod: Pod): Reason =>
-  relayed(pod.metadata.annotations?.[ANNOTATION.killReason]) ??
+  relayed(pod.metadata.annotations?.[ANNOTATION.killReason] ?? pod.guest?.evictedFor) ??
   LEAVING_REASONS[intendedStateOf(pod) ?? 'KILLING'] ??
   relayed(disruptionOf(pod)?.killReason) ??
   UNEXPLAINED;

@@ -1,6 +1,6 @@
 - name: preemptionDeletes
   bug: a victim is deleted, which ignores its budget
-  file: tasks/taskWrites.ts
+  file: tasks/killTask.ts
   text: 'preempt: true,'
   replacement: 'preempt: false,'
   scenario: untidy
@@ -38,7 +38,7 @@
 
 - name: killsForeign
   bug: a kill also hits a Pod that is not Mezzo's
-  file: tasks/taskWrites.ts
+  file: tasks/killTask.ts
   text: await order.beforeDeletion?.(pod);
   replacement: for (const { metadata } of (await kube.list(PODS, {})).items) if (!metadata.ownerReferences && !metadata.finalizers) await kube.delete(PODS, metadata);
   scenario: faults
@@ -86,7 +86,7 @@
 
 - name: deletesGuests
   bug: a guest is deleted, which ignores its budget
-  file: tasks/taskWrites.ts
+  file: tasks/killTask.ts
   text: kube.evict(keyOf(pod), options)
   replacement: kube.delete(PODS, keyOf(pod), options)
   scenario: untidy-guests
@@ -102,7 +102,7 @@
 
 - name: neverEvicts
   bug: every eviction counts as refused
-  file: tasks/taskWrites.ts
+  file: tasks/killTask.ts
   text: pod.guest?.isEvictable === false
   replacement: 'true'
   scenario: everything

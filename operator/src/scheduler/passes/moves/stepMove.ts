@@ -1,6 +1,6 @@
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
+import { killTask } from '../../../tasks/killTask.ts';
 import { isLeaving, type TaskView } from '../../../tasks/taskView.ts';
-import { killTask } from '../../../tasks/taskWrites.ts';
 import { decideStep, finished } from '../../records/decideStep.ts';
 import { recordKey } from '../../records/inheritedRecords.ts';
 import { newTaskOf, type OpenMove, oldTaskOf } from '../../records/moveRecords.ts';
@@ -85,23 +85,17 @@ function isNextToStop({ world }: Tools, { records }: Workload, move: TaskMove): 
 
 /** Evicts a task as a drain does, so every budget applies. A refused eviction is tried again. */
 async function stopTask(tools: Tools, { waiter, record, move }: OpenMove, task: TaskView) {
-  const { kube, clock, workloads, recorder, protectHolds } = tools;
+  const { clock, workloads, recorder, protectHolds } = tools;
   const workload = workloads.get(move.job);
   const to = newTaskOf(tools.world, move)?.agent ?? move.to;
   const why = `moved to ${to} to make room for ${waiter.titleOf?.(record.instance) ?? waiter.key} (record ${record.id})`;
-  const [object, subject] = task.pod.guest
-    ? [task.pod, `Pod ${task.pod.metadata.name}`]
-    : [workload?.object, `instance ${task.instance}`];
   for (const agent of [record.agent, move.to]) await protectHolds?.(agent);
-  const outcome = await killTask(kube, task, {
-    intent: 'drain',
+  const outcome = await killTask(tools, task, {
+    cause: 'move',
     why,
     nowMs: clock.nowMs(),
     leavesFirst: workload?.mobilityOf?.(task)?.leavesFirst === true,
     isWithdrawn: () => openPreemptions(workloads, waiter.key).every(({ id }) => id !== record.id),
-    onAllowed: () =>
-      object &&
-      recorder.event(object, 'Normal', 'TaskMoved', `${subject} on ${task.agent} is ${why}`),
   });
   if (outcome.kind === 'blocked')
     recorder.event(

@@ -1,0 +1,93 @@
+import { keyOf } from '../../../common/model/keys.ts';
+import { within } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { EVENTS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Cache } from '../runtime/cache.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import { disruptionOf, disruptionTargetOf } from '../tasks/endCause.ts';
+import { evictedGuest } from '../tasks/killTask.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import { whyInNote } from '../tasks/rules/stopCauses.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import type { ReadTools } from './guestTools.ts';
+
+interface Tools extends ReadTools {
+  readonly revisePod: Cache<Pod>['revise'];
+}
+
+interface PodEvent extends KubeObject {
+  readonly reason?: string;
+  readonly note?: string;
+  readonly regarding?: { readonly uid?: string };
+  readonly eventTime?: string;
+  readonly series?: { readonly lastObservedTime?: string };
+}
+
+/** The new leader does not wait longer for the events, which only explain. */
+const MAX_WAIT_MS = 2_000;
+/** An older record belongs to an eviction that did not happen. This allows for a slow request and a wrong clock. */
+const EVICTION_MS = 120_000;
+const MAX_EVENTS = 5_000;
+const READS_AT_ONCE = 8;
+
+/**
+ * Finds out why a former leader has evicted the guests that are still stopping. Nothing is written
+ * for this purpose: the reason is in the Pod's event, and a preemption is also in its PodSet.
+ * Does not: find any other eviction whose event was lost. That one looks like another client's.
+ */
+export async function inheritEvictions(tools: Tools): Promise<void> {
+  const { world, clock } = tools;
+  const evicted = world.pods
+    .list()
+    .filter((pod) => pod.guest !== undefined && disruptionOf(pod)?.cause === 'drained');
+  if (evicted.length === 0) return;
+  for (const pod of evicted) explain(tools, pod, preemptionOf(tools, pod));
+  // The API server scans a whole namespace for any selector, so its Pods share one read.
+  const byNamespace = Map.groupBy(evicted, ({ metadata }) => metadata.namespace ?? '');
+  const reads = tryEach(byNamespace, (group) => readEvents(tools, ...group), READS_AT_ONCE);
+  await within(clock, MAX_WAIT_MS, reads);
+}
+
+function isOfEviction(pod: Pod, time: string | undefined): boolean {
+  const evictedMs = timeOf(disruptionTargetOf(pod)?.lastTransitionTime) ?? 0;
+  return Math.abs((timeOf(time) ?? 0) - evictedMs) <= EVICTION_MS;
+}
+
+function preemptionOf({ world }: Tools, pod: Pod): string | undefined {
+  const { key, createdAtMs } = taskViewOf(pod);
+  const set = world.podSets.get({ ...keyOf(pod), name: pod.guest?.set ?? '' });
+  // A StatefulSet reuses the names of its Pods.
+  const record = set?.status?.preempted?.findLast(
+    ({ pod: victim, at }) =>
+      victim === key && (timeOf(at) ?? 0) > createdAtMs && isOfEviction(pod, at),
+  );
+  return record && `preempted by ${record.by}`;
+}
+
+async function readEvents(tools: Tools, namespace: string, pods: readonly Pod[]): Promise<void> {
+  const options = {
+    namespace,
+    fieldSelector: 'regarding.kind=Pod,reportingController=mezzo.dev/operator',
+    limit: MAX_EVENTS,
+  };
+  const list = await tools.kube.list<PodEvent>(EVENTS, options).catch((error: unknown) => {
+    if (!isKubeError(error)) throw error;
+    return undefined;
+  });
+  const byUid = new Map(pods.map((pod) => [pod.metadata.uid, pod]));
+  for (const { reason = '', note = '', regarding, eventTime, series } of list?.items ?? []) {
+    const pod = byUid.get(regarding?.uid);
+    if (pod && isOfEviction(pod, series?.lastObservedTime ?? eventTime))
+      explain(tools, pod, whyInNote(reason, note, evictedGuest(taskViewOf(pod))));
+  }
+}
+
+function explain({ revisePod }: Tools, pod: Pod, evictedFor: string | undefined): void {
+  if (evictedFor === undefined) return;
+  revisePod(keyOf(pod), (held) =>
+    held.guest && held.metadata.uid === pod.metadata.uid
+      ? { ...held, guest: { ...held.guest, evictedFor } }
+      : held,
+  );
+}
