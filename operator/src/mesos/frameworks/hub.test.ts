@@ -757,6 +757,30 @@ describe('failover timeout', () => {
     expect(order).toEqual(['completed', 'deleted']);
   });
 
+  test('a new master stops counting the tasks of a framework that the former one tore down', async () => {
+    const who = await world.subscribe();
+    await launch(who, 't1');
+    world.run('t1');
+    world.call(who, 'TEARDOWN');
+    await clock.settle();
+    world.exit('t1', 143);
+    await clock.settle();
+    for (const { metadata } of world.pods())
+      world.api.delete(
+        PODS,
+        { namespace: 'tenants', name: metadata.name },
+        { gracePeriodSeconds: 0 },
+      );
+    await clock.settle();
+    const status = () => world.frameworkObjects()[0]?.status;
+    expect([world.pods(), Object.values(status()?.tasks ?? {})]).toEqual([[], [1]]);
+    const { subscribedAt, offers } = status() ?? {};
+    world.restart();
+    await clock.advance(10_000);
+    expect([status()?.tasks, status()?.allocated]).toEqual([{}, {}]);
+    expect(status()).toMatchObject({ completed: true, subscribedAt, offers });
+  });
+
   test('deleting the Framework object tears the framework down', async () => {
     const who = await world.subscribe({ failover_timeout: 100 });
     await launch(who, 't1');

@@ -89,7 +89,11 @@ export class Lifecycle {
     const profile = storedProfile(object);
     const registration = newRegistration(place, profile, object, { kind: 'completed' });
     registry.add(registration);
-    if (object.status?.completed === true) return;
+    if (object.status?.completed === true) {
+      // Its last Pod may have gone before the former master saved that, and no change follows.
+      if (Object.keys(object.status.tasks ?? {}).length > 0) saves.soon(place.id);
+      return;
+    }
     for (const { message = '', ...asked } of object.status?.failedOperations ?? [])
       operations.recover(place.id, asked, { state: 'OPERATION_FAILED', message });
     const delayMs = recoveryDelayMs(
