@@ -222,7 +222,7 @@ journal:
   secret: ""
   # Port of that database, which networkPolicy opens, also for the Pod of `store`, so that its journal can be copied there.
   port: 5432
-  # Days after which entries are deleted.
+  # Days after which entries are deleted. The records of each role's usage do not expire.
   days: 30
 
 agent:
