@@ -13,9 +13,11 @@ function hour(role: string, since: string) {
     details: { sinceMs, untilMs: sinceMs + 3_600_000, heldCpuHours: 4, usedCpuHours: 1 },
   };
 }
+const JANUARY = hour('web', '2026-01-10T00:00Z');
 const answering =
-  (first: object, second?: object, gaps: readonly object[] = []): Ask =>
+  (first: object, second?: object, gaps: readonly object[] = [], earlier = [JANUARY]): Ask =>
   <T>(path: string) => {
+    if (!path.includes('since=')) return Promise.resolve({ entries: earlier } as T);
     const page = path.includes('after=') ? second : first;
     return Promise.resolve((path.includes('kind=gap') ? { entries: gaps } : page) as T);
   };
@@ -27,8 +29,8 @@ test('sums all pages by role, splits an hour at the end of the period, and state
   );
   expect((await usageReport(ask, FEBRUARY, 'csv')).text.split('\n')).toEqual([
     expect.stringMatching(/^role,from,to,allocatedCpuHours,usedCpuHours,/),
-    'batch,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,4,1,0,0,0,0,0',
-    'web,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,6,1.5,0,0,0,0,0',
+    'batch,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,4,1,0,0,0,0,0,0',
+    'web,2026-02-10T00:00:00Z,2026-03-01T00:00:00Z,6,1.5,0,0,0,0,0,0',
   ]);
 });
 
@@ -44,6 +46,28 @@ test('names the whole time without usage around a gap, but no idle time and no g
   const [from, to] = ['2026-02-10T01:00:00Z', '2026-02-10T01:50:00Z'];
   expect(data).toMatchObject({ missing: [{ from, to, seconds: 3_000 }] });
   expect(text).toContain(`no usage for 3000 s, from ${from} to ${to}`);
+});
+
+const lostAt = (at: string, more = {}) => ({
+  details: { sinceMs: Date.parse(at), untilMs: Date.parse(at), ...more },
+});
+const START = ['2026-02-01T00:00:00Z', '2026-02-10T00:00:00Z'];
+const END = ['2026-02-10T01:00:00Z', '2026-03-01T00:00:00Z'];
+
+test.each([
+  { what: 'the journal begins later', gaps: [], earlier: [], holes: [START] },
+  { what: 'its start is lost', gaps: [lostAt('2026-02-05')], holes: [START] },
+  { what: 'its end is lost', gaps: [lostAt('2026-03-01T00:30Z')], holes: [END] },
+  { what: 'a gap has no usage', gaps: [lostAt('2026-02-05', { usage: 'kept' })], holes: [] },
+])('each format says what a month lacks if $what', async ({ gaps, earlier, holes }) => {
+  const ask = answering({ entries: [hour('web', '2026-02-10T00:00Z')] }, {}, gaps, earlier);
+  const [table, csv] = [
+    await usageReport(ask, FEBRUARY, {}),
+    await usageReport(ask, FEBRUARY, 'csv'),
+  ];
+  const named = [...table.text.matchAll(/no usage for (\d+) s, from (\S+) to (\S+)/g)];
+  expect(named.map((match) => match.slice(2))).toEqual(holes);
+  expect(csv.text.split(',').at(-1)).toBe(named[0]?.[1] ?? '0');
 });
 
 test('the table fits a narrow terminal', async () => {
@@ -80,10 +104,10 @@ test('splits the allocation by pool on request; an hour without pools is in the 
   });
   expect((await usageReport(ask, { ...FEBRUARY, isByPool: true }, 'csv')).text.split('\n')).toEqual(
     [
-      'role,pool,from,to,allocatedCpuHours,allocatedMemoryGibHours,allocatedGpuHours',
-      'web,default,2026-02-10T00:00:00Z,2026-02-10T01:00:00Z,5,0,0',
-      'web,gpu/T4,2026-02-10T00:00:00Z,2026-02-10T01:00:00Z,3,0,2',
+      'role,pool,from,to,allocatedCpuHours,allocatedMemoryGibHours,allocatedGpuHours,missingSeconds',
+      'web,default,2026-02-10T00:00:00Z,2026-02-10T01:00:00Z,5,0,0,0',
+      'web,gpu/T4,2026-02-10T00:00:00Z,2026-02-10T01:00:00Z,3,0,2,0',
     ],
   );
-  expect((await usageReport(ask, FEBRUARY, 'csv')).text).toMatch(/Z,8,2,0,0,0,0,2$/);
+  expect((await usageReport(ask, FEBRUARY, 'csv')).text).toMatch(/Z,8,2,0,0,0,0,2,0$/);
 });

@@ -66,15 +66,9 @@ export function periodOf({ options, now }: Pick<Call, 'options' | 'now'>): Perio
 
 async function* entriesIn(
   ask: Ask,
-  kind: 'use' | 'gap',
-  { fromMs, toMs }: Period,
+  filter: { readonly kind: 'use' | 'gap'; readonly since: string; readonly until?: string },
 ): AsyncGenerator<UseEntry> {
-  const query = new URLSearchParams({
-    kind,
-    since: iso(fromMs),
-    until: iso(toMs + LOOK_AHEAD_MS),
-    limit: '1000',
-  });
+  const query = new URLSearchParams({ ...filter, limit: '1000' });
   for (;;) {
     const { entries, next, partial } = await ask<UsePage>(`/api/journal?${query.toString()}`);
     if (partial === true)
@@ -91,8 +85,9 @@ async function* entriesIn(
 async function readUsage(ask: Ask, period: Period & { readonly isByPool?: boolean }) {
   // All roles share the times of their entries, so these are few.
   const covered = new Map<string, Period>();
+  const [since, readUntilMs] = [iso(period.fromMs), period.toMs + LOOK_AHEAD_MS];
   async function* entries(): AsyncGenerator<UseEntry> {
-    for await (const entry of entriesIn(ask, 'use', period)) {
+    for await (const entry of entriesIn(ask, { kind: 'use', since, until: iso(readUntilMs) })) {
       const time = timeCoveredBy(entry);
       covered.set(`${time.fromMs} ${time.toMs}`, time);
       yield entry;
@@ -100,8 +95,13 @@ async function readUsage(ask: Ask, period: Period & { readonly isByPool?: boolea
   }
   const usage = await sumUsage(period.isByPool ? splitByPool(entries()) : entries(), period);
   const gaps: Period[] = [];
-  for await (const gap of entriesIn(ask, 'gap', period)) gaps.push(timeCoveredBy(gap));
-  const missing = findHoles(period, [...covered.values()], gaps).map(({ fromMs, toMs }) => ({
+  // A gap is dated at its end, which may be long after the period.
+  for await (const gap of entriesIn(ask, { kind: 'gap', since }))
+    if (gap.details['usage'] !== 'kept') gaps.push(timeCoveredBy(gap));
+  const earlier = await ask<UsePage>(`/api/journal?kind=use&until=${since}&limit=1`);
+  const beginsEarlier = earlier.entries.length > 0;
+  const records = { covered: [...covered.values()], gaps, beginsEarlier, readUntilMs };
+  const missing = findHoles(period, records).map(({ fromMs, toMs }) => ({
     from: iso(fromMs),
     to: iso(toMs),
     seconds: Math.round((toMs - fromMs) / 1000),
@@ -125,22 +125,24 @@ export async function usageReport(
       'from',
       'to',
       ...layout.figures.map(({ name }) => name),
+      'missingSeconds',
     ] as const;
-    const rows = roles.map((usage) => names.map((name) => ({ ...usage, from, to })[name] ?? ''));
+    const missingSeconds = missing.reduce((sum, { seconds }) => sum + seconds, 0);
+    const shared = { from, to, missingSeconds };
+    const rows = roles.map((usage) => names.map((name) => ({ ...usage, ...shared })[name] ?? ''));
     return { data, text: formatCsv([names, ...rows]) };
   }
-  if (roles.length === 0)
-    return {
-      data,
-      text: `the journal has no usage from ${from} to ${to}; an hour is recorded when it ends`,
-    };
-  const notes = [
-    `CPU, GiB and GPU hours, recorded from ${from} to ${to}`,
-    ...missing.map(
-      (hole) =>
-        `the journal has a gap: no usage for ${hole.seconds} s, from ${hole.from} to ${hole.to}`,
-    ),
-  ].flatMap((note) => wrap(note, style.width ?? Infinity));
+  const holes = missing.map(
+    (hole) =>
+      `the report is incomplete: no usage for ${hole.seconds} s, from ${hole.from} to ${hole.to}`,
+  );
+  if (roles.length === 0) {
+    const none = `the journal has no usage from ${from} to ${to}; an hour is recorded when it ends`;
+    return { data, text: [none, ...holes].join('\n') };
+  }
+  const notes = [`CPU, GiB and GPU hours, recorded from ${from} to ${to}`, ...holes].flatMap(
+    (note) => wrap(note, style.width ?? Infinity),
+  );
   return { data, text: [formatTable(columnsOf(layout), roles, style), '', ...notes].join('\n') };
 }
 
