@@ -193,6 +193,15 @@ groups:
             The operator on {{ $labels.instance }} keeps new entries in memory until the journal stores them. They are lost
             when the operator stops, or when too many wait.
           runbook: docs/runbooks/MezzoJournalBehind.md
+      - alert: MezzoJournalLostEntries
+        expr: sum without (instance, pod, container, endpoint) (increase(mezzo_journal_lost_entries_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Mezzo's journal has lost entries.
+          description: >-
+            A part of the history is missing, and possibly usage for charging. The journal's entries of the kind gap give the cause.
+          runbook: docs/runbooks/MezzoJournalLostEntries.md
       - alert: MezzoGateFails
         expr: sum without (instance, pod, container, endpoint, result) (increase(mezzo_gate_probes_total{result="failed"}[5m])) >= 3
         labels:

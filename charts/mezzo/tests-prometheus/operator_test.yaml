@@ -115,6 +115,22 @@ tests:
               runbook: docs/runbooks/MezzoJournalBehind.md
       - {eval_time: 30m, alertname: MezzoJournalBehind, exp_alerts: []}
 
+  - name: MezzoJournalLostEntries fires at once, and ends an hour later
+    interval: 1m
+    input_series:
+      - {series: 'mezzo_journal_lost_entries_total{instance="a"}', values: '0x9 7x70'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MezzoJournalLostEntries, exp_alerts: []}
+      - eval_time: 10m
+        alertname: MezzoJournalLostEntries
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Mezzo's journal has lost entries.
+              description: A part of the history is missing, and possibly usage for charging. The journal's entries of the kind gap give the cause.
+              runbook: docs/runbooks/MezzoJournalLostEntries.md
+      - {eval_time: 75m, alertname: MezzoJournalLostEntries, exp_alerts: []}
+
   - name: MezzoNoLeader fires when nobody leads, when nobody is scraped, and not for a short election
     interval: 1m
     input_series:
