@@ -16,6 +16,9 @@ export const JOURNAL_KINDS = [
 ] as const;
 export type JournalKind = (typeof JOURNAL_KINDS)[number];
 
+/** Teams are charged by usage, so it does not expire. Neither do the gaps, which say where it is missing. */
+export const KEPT_KINDS = ['use', 'gap'] as const satisfies readonly JournalKind[];
+
 /** One recorded event. */
 export interface JournalEntry {
   /** Derived from the event, so an entry that is written twice is stored once. */
@@ -66,6 +69,11 @@ export interface JournalPage {
 export interface RefusedEntry {
   readonly id: string;
   readonly reason: string;
+  /**
+   * Set if nothing was refused, but the journal has lost this many stored entries. `id` then names
+   * the entry about the gap, which the journal has stored itself.
+   */
+  readonly lostEarlier?: number;
 }
 
 /**
@@ -75,7 +83,7 @@ export interface RefusedEntry {
 export interface Journal {
   /**
    * Stores entries, skipping ids that are already stored. Resolves with the entries that the
-   * database refused because of their content.
+   * database refused because of their content, and with the losses that it has not reported yet.
    * *Errors*: if the call fails, some entries may not be stored; repeating the call stores the
    * rest.
    */
@@ -83,6 +91,7 @@ export interface Journal {
   read(query: JournalQuery): Promise<JournalPage>;
   /**
    * Removes at most `limit` entries older than `beforeMs`, and resolves with the number removed.
+   * It removes none of `KEPT_KINDS`.
    */
   prune(beforeMs: number, limit: number): Promise<number>;
   close(): Promise<void>;

@@ -70,7 +70,7 @@ export const OPERATOR_METRICS = {
     NONE,
   ),
   mezzo_journal_lost_entries_total: counter(
-    'Journal entries lost: not written in time, or refused by the database.',
+    'Journal entries lost: not written in time, refused by the database, or gone with its file. Usage that a full volume deletes counts too.',
     NONE,
   ),
   mezzo_journal_behind_seconds: gauge(

@@ -270,7 +270,11 @@ const FLAGS = {
     variable: 'MEZZO_JOURNAL',
     help: 'Where to record the history of tasks and jobs. A SQLite file serves one replica. PostgreSQL (postgres://mezzo@db.example.com/mezzo) or "operator journal serve" (http://mezzo-journal:8080) is shared by all replicas.',
   },
-  'journal-days': { type: integer(1, 3_650), default: 30, help: 'How long entries are kept.' },
+  'journal-days': {
+    type: integer(1, 3_650),
+    default: 30,
+    help: 'How long entries are kept. Usage does not expire.',
+  },
   'journal-password-file': {
     type: PATH,
     fallback: 'the password in the URL, or $PGPASSWORD',

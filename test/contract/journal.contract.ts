@@ -130,4 +130,11 @@ export function describeJournal(create: () => JournalUnderTest | Promise<Journal
     expect(await journal.prune(3, 10)).toBe(1);
     expect(await idsOf()).toEqual(['c']);
   });
+
+  test('prunes neither usage nor gaps', async () => {
+    const kept = [entry('a', 1, { kind: 'use' }), entry('b', 2, { kind: 'gap' })];
+    await journal.append([...kept, entry('c', 3)]);
+    expect(await journal.prune(4, 1)).toBe(1);
+    expect(await idsOf()).toEqual(['b', 'a']);
+  });
 }

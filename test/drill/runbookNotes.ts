@@ -72,6 +72,9 @@ const HARMLESS: { readonly [name: string]: Notes } = {
   MezzoCertificateExpires: { commands: { [LOGS]: { findsNothing: 'no certificate expires' } } },
   MezzoGateFails: { commands: { [LOGS]: { findsNothing: 'no namespace is admitted' } } },
   MezzoJournalBehind: { commands: { [LOGS]: { findsNothing: 'the journal works' } } },
+  MezzoJournalLostEntries: {
+    commands: { 'mezzo journal list --kind gap': { findsNothing: 'the journal works' } },
+  },
   MezzoReconcileErrors: {
     values: { NAME: 'role' },
     commands: { [LOGS]: { findsNothing: 'no controller fails' } },

@@ -164,6 +164,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['ActuatorFails', agents('NoActuator')],
   ['NodeRejectsPods', agents('DevicesPaused')],
   ['JournalBehind', health({ journalBehindSeconds: 301 })],
+  ['JournalLostEntries', health({ journalLostSecondsAgo: 5 })],
   ['WatchStale', health({ watches: { pods: 421 } })],
   ['UnreadableObjects', health({ unreadable: { Role: 1 } })],
   ['EvictableDatabase', { pods: [pod({ stateSign: 'runs redis' })] }],

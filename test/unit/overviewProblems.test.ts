@@ -146,6 +146,7 @@ const SHARED: { readonly [check: string]: readonly [title: string, scene: Scene]
   CertificateExpired: ['Certificate expired', certificate(NOW_MS - 1)],
   CertificateExpires: ['Certificate expires', certificate(NOW_MS + 86_400_000)],
   JournalBehind: ['Journal is not written', ofHealth({ journalBehindSeconds: 400 })],
+  JournalLostEntries: ['Journal lost entries', ofHealth({ journalLostSecondsAgo: 5 })],
   WatchStale: ['Operator has old data', ofHealth({ watches: { Pod: 4_000 } })],
   UnreadableObjects: ['Unreadable objects', ofHealth({ unreadable: { Role: 1 } })],
   NodeAgentSilent: ['Usage not reported', ofAgent('Ready False NodeAgentSilent')],

@@ -4,6 +4,9 @@ export const HEALTH_PATH = '/api/health';
 /** A certificate that expires within this time is a problem, as in the chart's alert. */
 export const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
+/** Doctor and the console report lost entries of the journal for this long. */
+export const JOURNAL_LOSS_SHOWN_SECONDS = 86_400;
+
 /** Health of the leading operator. Times are milliseconds since 1970. */
 export interface OperatorHealth {
   readonly version?: string | undefined;
@@ -27,6 +30,8 @@ export interface OperatorHealth {
   readonly quarantineSeconds: number;
   /** How long entries have waited for the journal. Absent if there is no journal. */
   readonly journalBehindSeconds?: number | undefined;
+  /** When the journal last lost entries. Absent if this process knows of no loss. */
+  readonly journalLostSecondsAgo?: number | undefined;
   /** Absent in the sandbox. */
   readonly selfChecks?: SelfChecks | undefined;
   /** The template of `--log-url`. */

@@ -2,6 +2,7 @@ import { STALE_WATCH_SECONDS } from '../../../common/model/staleWatch.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import {
   EXPIRY_WARNING_MS,
+  JOURNAL_LOSS_SHOWN_SECONDS,
   type OperatorHealth,
 } from '../../../common/schema/http/operatorHealth.ts';
 import type { Problem } from '../../wire.ts';
@@ -23,9 +24,12 @@ const journalProblem = (behindMs: number, nowMs: number): Problem => ({
   link: ABOUT,
 });
 
-type Checks = Partial<Pick<OperatorHealth, 'unreadable' | 'selfChecks'>>;
+type Checks = Partial<Pick<OperatorHealth, 'unreadable' | 'selfChecks' | 'journalLostSecondsAgo'>>;
 
-function failedChecks({ unreadable = {}, selfChecks }: Checks, nowMs: number): readonly Problem[] {
+function failedChecks(
+  { unreadable = {}, selfChecks, journalLostSecondsAgo = Infinity }: Checks,
+  nowMs: number,
+): readonly Problem[] {
   const problem = (title: string, about: string, text: string): Problem => ({
     mark: 'failed',
     title,
@@ -35,6 +39,9 @@ function failedChecks({ unreadable = {}, selfChecks }: Checks, nowMs: number): r
     link: ABOUT,
   });
   return [
+    ...(journalLostSecondsAgo < JOURNAL_LOSS_SHOWN_SECONDS
+      ? [problem('Journal lost entries', 'mezzo', 'a part of the history is missing')]
+      : []),
     ...(selfChecks?.gate === 'failed'
       ? [problem('Gate fails', 'mezzo', 'a new Pod of a managed namespace did not get the gate')]
       : []),

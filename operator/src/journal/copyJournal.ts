@@ -1,6 +1,7 @@
 import type {
   Journal,
   JournalEntry,
+  JournalKind,
   JournalPosition,
   RefusedEntry,
 } from '../../../common/ports/journal.ts';
@@ -16,14 +17,15 @@ export interface JournalCopy {
 const PAGE = 1_000;
 
 /**
- * Yields all entries of a journal, newest first. Does not include entries written in the meantime.
+ * Yields all entries of a journal, or of one kind, newest first. Does not include entries written in the meantime.
  */
 export async function* pagesOf(
   from: Pick<Journal, 'read'>,
+  kind?: JournalKind,
 ): AsyncGenerator<readonly JournalEntry[]> {
   let after: JournalPosition | undefined;
   do {
-    const { entries, next } = await from.read({ limit: PAGE, after });
+    const { entries, next } = await from.read({ kind, limit: PAGE, after });
     yield entries;
     after = next;
   } while (after !== undefined);
@@ -39,7 +41,7 @@ export async function copyInto(
   for await (const page of pages) {
     const notTaken = await to.append(page);
     refused.push(...notTaken);
-    copied += page.length - notTaken.length;
+    copied += page.length - notTaken.filter(({ lostEarlier }) => !lostEarlier).length;
   }
   return { copied, refused };
 }

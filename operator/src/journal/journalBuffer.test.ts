@@ -130,3 +130,24 @@ describe('JournalBuffer', () => {
     expect([written(), state.lost]).toEqual([['a'], 0]);
   });
 });
+
+test('a loss that the journal reports is counted and shown, and gets no second gap', async () => {
+  const clock = new FakeClock();
+  const [written, lost]: [string[], number[]] = [[], []];
+  const append = (entries: readonly JournalEntry[]) => {
+    written.push(...entries.map(({ id }) => id));
+    return Promise.resolve([{ id: 'gap', reason: 'its file was removed', lostEarlier: 7 }]);
+  };
+  const onLost = (count: number) => void lost.push(count);
+  const buffer = new JournalBuffer({
+    clock,
+    log: silentLog,
+    scheduler: 'one',
+    onLost,
+    journal: { append },
+  });
+  buffer.record(entry('a'));
+  expect(buffer.sinceLossMs()).toBeUndefined();
+  await clock.advance(5_000);
+  expect([written, lost, buffer.sinceLossMs()]).toEqual([['a'], [7], 4_000]);
+});

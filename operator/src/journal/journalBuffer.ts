@@ -64,6 +64,7 @@ export class JournalBuffer {
   #report: Report | undefined;
   #planned: CancelTimer | undefined;
   #writing: Promise<boolean> | undefined;
+  #lostMs: number | undefined;
   #failing = false;
   #stopped = false;
 
@@ -100,6 +101,13 @@ export class JournalBuffer {
   behindMs(): number {
     if (this.#waiting.length === 0) return 0;
     return this.#options.clock.monotonicMs() - this.#waitingSinceMs;
+  }
+
+  /** The time since this process last learnt of lost entries; undefined if it never has. */
+  sinceLossMs(): number | undefined {
+    return this.#lostMs === undefined
+      ? undefined
+      : this.#options.clock.monotonicMs() - this.#lostMs;
   }
 
   /**
@@ -197,7 +205,12 @@ export class JournalBuffer {
     this.#failing = false;
     this.#waiting.splice(0, batch.length);
     this.#waitingSinceMs = this.#options.clock.monotonicMs();
-    this.#setAside(refused);
+    for (const { reason, lostEarlier } of refused) {
+      if (lostEarlier === undefined) continue;
+      log.warn('the journal has lost stored entries', { count: lostEarlier, reason });
+      this.#count(lostEarlier);
+    }
+    this.#setAside(refused.filter(({ lostEarlier }) => lostEarlier === undefined));
     this.#report = undefined;
     return true;
   }
@@ -227,7 +240,12 @@ export class JournalBuffer {
     const nowMs = this.#options.clock.nowMs();
     const gap = this.#gap ?? { sinceMs: nowMs, late: 0, refused: 0 };
     this.#gap = { ...gap, untilMs: nowMs, [why]: gap[why] + count };
-    this.#options.onLost(count);
+    this.#count(count);
+  }
+
+  #count(lost: number): void {
+    this.#lostMs = this.#options.clock.monotonicMs();
+    this.#options.onLost(lost);
   }
 
   #takeGap(): Report | undefined {

@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
 
 /** A period whose entries did not reach the journal. */
 export interface JournalGap {
@@ -42,3 +42,34 @@ export function unmeteredEntry(
     message: `up to ${seconds} s of usage may be missing: ${why}`,
   };
 }
+
+/** The name under which the database records its own losses. */
+const STORE = 'journal';
+
+/** Returns the entry about a file that was taken from the running journal. */
+export function movedFileEntry(
+  gap: Omit<JournalGap, 'scheduler'>,
+  usage: 'kept' | 'lost',
+): JournalEntry {
+  const entry = gapEntry({ ...gap, scheduler: STORE }, '');
+  const what = usage === 'kept' ? 'earlier entries, but no usage' : 'earlier entries and usage';
+  return {
+    ...entry,
+    message: `the journal may lack ${what}: its file was removed or replaced; restore a backup to get them back`,
+    details: { ...entry.details, usage },
+  };
+}
+
+/** Returns the entry about the deletion of all usage up to a time. */
+export const deletedUsageEntry = (untilMs: number, lost: number): JournalEntry => ({
+  ...gapEntry({ scheduler: STORE, sinceMs: 0, untilMs, lost }, ''),
+  message:
+    'the journal has deleted all earlier usage: its volume is full of usage; raise the chart value journal.store.size',
+});
+
+/** Returns how the database reports a gap that it has stored. A loss of unknown size counts as one entry. */
+export const lossOf = ({ id, message, details }: JournalEntry): RefusedEntry => ({
+  id,
+  reason: message,
+  lostEarlier: Math.max(1, Number(details['lost'])),
+});

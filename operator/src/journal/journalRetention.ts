@@ -15,7 +15,7 @@ const BATCH_SIZE = 5_000;
 const PAUSE_MS = 200;
 
 /**
- * Removes entries older than `keepMs` in small batches. Returns a function that stops the removal.
+ * Removes entries older than `keepMs`, except for usage, in small batches. Returns a function that stops the removal.
  */
 export function startJournalRetention(options: JournalRetentionOptions): () => void {
   const { journal, clock, log, keepMs } = options;

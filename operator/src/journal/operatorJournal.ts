@@ -18,7 +18,7 @@ import { UnwrittenNote } from './unwrittenNote.ts';
 /** Receives entries while this process leads. */
 export type JournalSink = Pick<
   JournalBuffer,
-  'record' | 'flush' | 'unwritten' | 'unconfirmed' | 'behindMs'
+  'record' | 'flush' | 'unwritten' | 'unconfirmed' | 'behindMs' | 'sinceLossMs'
 >;
 
 interface JournalSetup {

@@ -38,7 +38,7 @@ export interface ViewedParts {
   readonly queues: ControllerQueues;
   readonly hub: () => FrameworkHub | undefined;
   readonly usage: UsageBoard;
-  readonly journal: { behindMs(): number } | undefined;
+  readonly journal: { behindMs(): number; sinceLossMs(): number | undefined } | undefined;
 }
 
 /** Creates the views of one operator's state, for users and monitoring. */
@@ -84,6 +84,7 @@ export function createViews(parts: ViewedParts): Views {
 function processHealth(parts: ViewedParts): ProcessHealth {
   const { watches, election, quarantine, queues, hub } = parts;
   const byKind = Map.groupBy(watches.unreadable(), ({ raw }) => raw.kind ?? '');
+  const sinceLossMs = parts.journal?.sinceLossMs();
   return {
     leaderChanges: election.epoch(),
     quarantineSeconds: quarantine.leftMs() / 1000,
@@ -92,6 +93,7 @@ function processHealth(parts: ViewedParts): ProcessHealth {
         ?.frameworks()
         .filter((framework) => framework.connected).length ?? 0,
     journalBehindSeconds: parts.journal && parts.journal.behindMs() / 1000,
+    journalLostSecondsAgo: sinceLossMs && sinceLossMs / 1000,
     drifts: parts.controllers.audit.found(),
     unreadable: new Map([...byKind].map(([kind, { length }]) => [kind, length])),
     queues: queues.stats().map(({ controller, ready, failing, oldestReadyMs }) => ({

@@ -59,6 +59,8 @@ export interface ProcessHealth {
   readonly drifts: FoundDrifts;
   /** How long entries have waited for the journal. Absent if there is no journal. */
   readonly journalBehindSeconds?: number | undefined;
+  /** When the journal last lost entries. Absent if this process knows of no loss. */
+  readonly journalLostSecondsAgo?: number | undefined;
   /** Number of invalid objects by kind. */
   readonly unreadable: ReadonlyMap<string, number>;
   readonly queues: readonly {

@@ -21,6 +21,7 @@ async function start() {
     unwritten: () => undefined,
     unconfirmed: () => [],
     behindMs: () => 0,
+    sinceLossMs: () => undefined,
   };
   const world = await GuestWorld.start({ nodes: [4], limits: { web: 2 }, journal });
   const shop = await world.deploy('web/shop', 2, SLOW);

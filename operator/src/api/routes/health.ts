@@ -21,8 +21,14 @@ export function healthRoutes(context: RouteContext): Router {
 
 function healthOf(context: RouteContext): OperatorHealth {
   const { views, version, advertisedAddress, operatorApi } = context;
-  const { leaderChanges, drifts, unreadable, quarantineSeconds, journalBehindSeconds } =
-    views.processHealth();
+  const {
+    leaderChanges,
+    drifts,
+    unreadable,
+    quarantineSeconds,
+    journalBehindSeconds,
+    journalLostSecondsAgo,
+  } = views.processHealth();
   return {
     version,
     leader: advertisedAddress,
@@ -33,6 +39,7 @@ function healthOf(context: RouteContext): OperatorHealth {
     unreadable: Object.fromEntries(unreadable),
     quarantineSeconds,
     journalBehindSeconds,
+    journalLostSecondsAgo,
     selfChecks: context.selfChecks,
     logUrl: context.logUrl,
   };

@@ -96,7 +96,8 @@ export async function journalCommand(
     write(`${copied} entries copied\n`);
     const [first] = refused;
     if (first === undefined) return 0;
-    write(`${refused.length} refused by the database; the first: ${first.id}: ${first.reason}\n`);
+    const count = `${refused.length} refused by the database; the first: ${first.id}: `;
+    write(`${first.lostEarlier ? '' : count}${first.reason}\n`);
     return 1;
   } catch (error) {
     write(`not copied: ${errorMessage(error)}\n`);

@@ -3,7 +3,7 @@ export type JournalPlace =
   | {
       readonly kind: 'file';
       readonly path: string;
-      /** Once the data in the file exceeds this size, new entries replace the oldest. */
+      /** Once the data in the file exceeds this size, new entries replace the oldest. Usage goes last. */
       readonly maxBytes?: number | undefined;
     }
   | {

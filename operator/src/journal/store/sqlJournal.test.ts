@@ -39,6 +39,35 @@ describe('a journal in a SQLite file', () => {
     rmSync(folder, { recursive: true });
   });
 
+  test('deletes usage only when nothing else is left, in whole hours, and says so', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'journal-'));
+    const path = join(folder, 'journal.db');
+    const journal = createSqlJournal({ kind: 'file', path, maxBytes: 500_000 });
+    const write = (hour: number, kind: 'use' | 'task', count: number) =>
+      journal.append(
+        Array.from({ length: count }, (_, at) => entry(`${kind}-${hour}-${at}`, hour, { kind })),
+      );
+    const read = async (kind: 'use' | 'gap') =>
+      (await journal.read({ kind, limit: 10_000 })).entries;
+    await write(1, 'use', 70);
+    for (let hour = 2; hour < 40; hour += 1) expect(await write(hour, 'task', 100)).toEqual([]);
+    expect(await read('use')).toHaveLength(70);
+
+    let lost = 0;
+    for (let hour = 40; hour < 80; hour += 1)
+      for (const { lostEarlier = 0 } of await write(hour, 'use', hour % 2 ? 70 : 30))
+        lost += lostEarlier;
+    const [usage, gaps] = [await read('use'), await read('gap')];
+    const oldest = usage.at(-1)?.timestampMs ?? 0;
+    expect([lost > 0, usage.length + lost]).toEqual([true, 70 + 2_000]);
+    expect(usage.filter(({ timestampMs }) => timestampMs === oldest)).toHaveLength(
+      oldest % 2 ? 70 : 30,
+    );
+    expect(gaps).toMatchObject([{ details: { sinceMs: 0, untilMs: oldest - 1 } }]);
+    await journal.close();
+    rmSync(folder, { recursive: true });
+  });
+
   test.each([
     ["role = 'eng'", 'journal_by_role'],
     ["namespace = 'web'", 'journal_by_namespace'],

@@ -1,18 +1,21 @@
 import { type Dialect, Kysely, SqliteDialect, sql } from 'kysely';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
-import type {
-  Journal,
-  JournalEntry,
-  JournalKind,
-  JournalPage,
-  JournalQuery,
-  RefusedEntry,
+import {
+  type Journal,
+  type JournalEntry,
+  type JournalKind,
+  type JournalPage,
+  type JournalQuery,
+  KEPT_KINDS,
+  type RefusedEntry,
 } from '../../../../common/ports/journal.ts';
+import { deletedUsageEntry, lossOf } from '../journalGap.ts';
+import { FileJournal } from './fileJournal.ts';
 import type { SqlPlace } from './journalPlace.ts';
 import { migrate, migratePostgres } from './migrate.ts';
 import { isRefusedByPostgres, postgresDialect } from './postgresDatabase.ts';
 import { addIndexes } from './postgresIndexes.ts';
-import { isRefusedBySqlite, openSqliteFile, type SqliteFile } from './sqliteFile.ts';
+import { isRefusedBySqlite, type SqliteFile } from './sqliteFile.ts';
 import { INDEXES, indexing, type JournalRow, type JournalTables } from './tables.ts';
 
 /**
@@ -23,7 +26,9 @@ const MAX_REMOVALS = 10;
 
 /** Creates a SQL journal. With SQLite each call blocks the thread; see `threadJournal.ts`. */
 export const createSqlJournal = (place: SqlPlace): Journal =>
-  new SqlJournal(place.kind === 'file' ? sqliteAt(place) : postgresAt(place));
+  place.kind === 'file'
+    ? new FileJournal(place.path, (file) => new SqlJournal(sqliteIn(file, place.maxBytes)))
+    : new SqlJournal(postgresAt(place));
 
 /** The behaviour that differs between SQLite and PostgreSQL. */
 interface Database {
@@ -52,20 +57,15 @@ const postgresAt = (place: Extract<SqlPlace, { readonly kind: 'postgres' }>): Da
   addIndexes: () => addIndexes(place),
 });
 
-function sqliteAt({ path, maxBytes }: Extract<SqlPlace, { readonly kind: 'file' }>): Database {
-  let file: SqliteFile | undefined;
-  const open = (): SqliteFile => {
-    file ??= openSqliteFile(path);
-    return file;
-  };
-  return {
-    dialect: new SqliteDialect({ database: () => Promise.resolve().then(open) }),
-    migrate,
-    isRefused: isRefusedBySqlite,
-    runForEach: (statement, lists) => open().runForEach(statement, lists),
-    ...(maxBytes === undefined ? {} : { isFull: () => open().usedBytes() > maxBytes }),
-  };
-}
+const sqliteIn = (file: SqliteFile, maxBytes: number | undefined): Database => ({
+  dialect: new SqliteDialect({ database: file }),
+  migrate,
+  isRefused: isRefusedBySqlite,
+  runForEach: (statement, lists) => file.runForEach(statement, lists),
+  ...(maxBytes === undefined ? {} : { isFull: () => file.usedBytes() > maxBytes }),
+});
+
+const EVER = { fromMs: Number.MIN_SAFE_INTEGER, beforeMs: Number.MAX_SAFE_INTEGER };
 
 /**
  * A journal in a SQL database. It opens the database on the first call, and retries on the next
@@ -80,6 +80,8 @@ class SqlJournal implements Journal {
   readonly #addIndexes: Database['addIndexes'];
   #endIndexing: () => void = () => undefined;
   #ready: Promise<void> | undefined;
+  /** Where the search for the oldest entries goes on, so that each write need not pass years of usage. */
+  #droppedUntilMs = EVER.fromMs;
 
   constructor({
     dialect,
@@ -101,10 +103,45 @@ class SqlJournal implements Journal {
     if (entries.length === 0) return [];
     await this.#migrated();
     const refused = await this.#insert(entries.map(rowOf));
+    const losses: RefusedEntry[] = [];
     // Prune before the disk is full, because removing entries needs disk space too.
     for (let times = 0; times < MAX_REMOVALS && this.#isFull?.() === true; times += 1)
-      await this.prune(Number.MAX_SAFE_INTEGER, 2 * entries.length);
-    return refused;
+      if (!(await this.#dropHistory(2 * entries.length)))
+        losses.push(...(await this.#dropUsage(2 * entries.length)));
+    return [...refused, ...losses];
+  }
+
+  /** Returns false if only usage is left. */
+  async #dropHistory(limit: number): Promise<boolean> {
+    for (const fromMs of [this.#droppedUntilMs, EVER.fromMs]) {
+      const removal = this.#removal({ ...EVER, fromMs }, limit);
+      const rows = await removal.returning('timestamp_ms').execute();
+      if (rows.length === 0) continue;
+      this.#droppedUntilMs = Math.max(...rows.map((row) => Number(row.timestamp_ms)));
+      return true;
+    }
+    return false;
+  }
+
+  /** Deletes whole hours, so that none is left with only some of its roles. The gap is stored first. */
+  async #dropUsage(limit: number): Promise<readonly RefusedEntry[]> {
+    const usage = this.#database.selectFrom('journal').where('kind', '=', sql.lit('use'));
+    const oldest = await usage
+      .select('timestamp_ms')
+      .orderBy('timestamp_ms')
+      .limit(limit)
+      .execute();
+    if (oldest.length === 0) return [];
+    const untilMs = Number(oldest.at(-1)?.timestamp_ms);
+    const lost = await usage.select('id').where('timestamp_ms', '<=', untilMs).execute();
+    const gap = deletedUsageEntry(untilMs, lost.length);
+    await this.#insert([rowOf(gap)]);
+    await this.#database
+      .deleteFrom('journal')
+      .where('timestamp_ms', '<=', untilMs)
+      .where('id', '!=', gap.id)
+      .execute();
+    return [lossOf(gap)];
   }
 
   /**
@@ -177,18 +214,24 @@ class SqlJournal implements Journal {
 
   async prune(beforeMs: number, limit: number): Promise<number> {
     await this.#migrated();
-    const { numDeletedRows } = await this.#database
+    const removal = this.#removal({ ...EVER, beforeMs }, limit);
+    return Number((await removal.executeTakeFirstOrThrow()).numDeletedRows);
+  }
+
+  /** Builds the statement that deletes the oldest entries of a period, except for usage. */
+  #removal({ fromMs, beforeMs }: typeof EVER, limit: number) {
+    return this.#database
       .deleteFrom('journal')
       .where('id', 'in', (old) =>
         old
           .selectFrom('journal')
           .select('id')
+          .where('timestamp_ms', '>=', fromMs)
           .where('timestamp_ms', '<', beforeMs)
+          .where('kind', 'not in', KEPT_KINDS)
           .orderBy('timestamp_ms')
           .limit(limit),
-      )
-      .executeTakeFirstOrThrow();
-    return Number(numDeletedRows);
+      );
   }
 
   close(): Promise<void> {

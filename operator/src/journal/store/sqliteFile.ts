@@ -1,3 +1,4 @@
+import { rmSync, statSync } from 'node:fs';
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import type { SqliteDatabase } from 'kysely';
 
@@ -39,13 +40,32 @@ const USED = `
   FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()
 `;
 
+const SPAN = `
+  SELECT (SELECT count(*) FROM journal) AS count,
+    (SELECT min(timestamp_ms) FROM journal) AS since, (SELECT max(timestamp_ms) FROM journal) AS until
+`;
+
 export interface SqliteFile extends SqliteDatabase {
   usedBytes(): number;
+  /** The number of entries, and the times of the oldest and the newest. */
+  span(): { readonly count: number; readonly sinceMs: number; readonly untilMs: number };
+  changedMs(): number;
+  /** True if the path no longer leads to this file. */
+  isMoved(): boolean;
+  /** Removes the log of a moved file from its path, where SQLite would apply it to the next file. */
+  leavePath(): void;
   /** Prepares a statement and runs it for each list of parameters, in one transaction. */
   runForEach(sql: string, lists: readonly (readonly unknown[])[]): void;
 }
 
 const inputs = (parameters: readonly unknown[]) => parameters as readonly SQLInputValue[];
+
+/** Returns a function that tells whether the path still leads to the file that is there now. */
+function followFile(path: string): () => boolean {
+  const inodeNow = () => statSync(path, { bigint: true, throwIfNoEntry: false })?.ino;
+  const inode = inodeNow();
+  return () => inodeNow() === inode;
+}
 
 /**
  * Opens or creates the file with Node's built-in SQLite, and adapts it to the interface that Kysely
@@ -54,8 +74,25 @@ const inputs = (parameters: readonly unknown[]) => parameters as readonly SQLInp
 export function openSqliteFile(path: string): SqliteFile {
   const database = new DatabaseSync(path, { timeout: BUSY_MS });
   database.exec(SETTINGS);
+  const usedBytes = () => Number(database.prepare(USED).get()?.['bytes']);
+  // The first read creates the log.
+  usedBytes();
+  const isInPlace = followFile(path);
+  const logs = [`${path}-wal`, `${path}-shm`].map((log) => ({ log, isOwn: followFile(log) }));
   return {
-    usedBytes: () => Number(database.prepare(USED).get()?.['bytes']),
+    usedBytes,
+    span() {
+      const { count, since, until } = database.prepare(SPAN).get() ?? {};
+      return { count: Number(count), sinceMs: Number(since), untilMs: Number(until) };
+    },
+    changedMs: () => Math.floor(statSync(path).mtimeMs),
+    isMoved: () => !isInPlace(),
+    leavePath() {
+      const own = logs.filter(({ isOwn }) => isOwn());
+      for (const { log } of own) rmSync(log, { force: true });
+      // A file that was only renamed gets its latest entries.
+      if (own.length > 0) database.exec('PRAGMA wal_checkpoint');
+    },
     runForEach(sql, lists) {
       const statement = database.prepare(sql);
       database.exec('BEGIN IMMEDIATE');
