@@ -254,7 +254,7 @@ test('a workload preempts a lower tier and gets the freed capacity', async () =>
   expect(demo.pod?.spec.nodeName).toBe('node-1');
   expect(demo.records.preemptions).toMatchObject([{ phase: 'Completed' }]);
   expect(events.lines.map((line) => line.split(': ', 2).join(': '))).toEqual([
-    'draft: Warning TaskPreempted',
+    'draft-0-0: Warning TaskPreempted',
     'demo: Normal PreemptionStarted',
     'demo: Normal PreemptionCompleted',
   ]);
