@@ -55,7 +55,7 @@ spec:
           priority: 1
         - name: Missed
           type: integer
-          description: Scheduled starts that never happened.
+          description: Runs that were due and never started.
           jsonPath: .status.missed
           priority: 1
         - name: Role
@@ -269,7 +269,8 @@ spec:
                 collisionPolicy:
                   description: >-
                     What happens when a run is due and an earlier one still runs: CancelNew skips the new run,
-                    KillExisting stops the earlier one first, Allow runs both.
+                    KillExisting stops the earlier one first, Allow runs both. Only Allow lets a requested run
+                    start beside an active one.
                   type: string
                   default: CancelNew
                   enum:
@@ -2459,19 +2460,19 @@ spec:
                   type: string
                   maxLength: 64
                 missed:
-                  description: Scheduled starts that never happened.
+                  description: Runs that were due and never started, for any reason.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 skipped:
                   description: >-
-                    Scheduled starts that were skipped while the CronJob was not suspended, because they were
-                    too late or an earlier run was still active.
+                    The missed runs that no suspension caused. Such a run was too late, met an active run, or
+                    ended before any of its Pods ran.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
                 lastSkip:
-                  description: The last start of spec.schedule that is counted in skipped.
+                  description: The last run that is counted in skipped.
                   type: object
                   required:
                     - at

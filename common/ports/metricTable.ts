@@ -155,6 +155,14 @@ export const OPERATOR_METRICS = {
     'Scheduled starts of a CronJob that never happened although it was not suspended.',
     ['namespace', 'cron_job'],
   ),
+  mezzo_missed_run_age_seconds: gauge(
+    'Time since a CronJob last missed a run. A suspended CronJob has no series.',
+    ['namespace', 'cron_job'],
+  ),
+  mezzo_overdue_run_seconds: gauge(
+    'For how long the oldest scheduled run of a CronJob has been due without starting. A suspended CronJob has no series.',
+    ['namespace', 'cron_job'],
+  ),
   mezzo_held_tasks: gauge(
     'Deleted task Pods that a finalizer has held for over ten minutes.',
     NONE,

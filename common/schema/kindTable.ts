@@ -274,7 +274,7 @@ export const KIND_TABLE = [
       date('Last run', '.status.lastRunTime', 'Time since the newest run was created.'),
       text('Next run', '.status.nextScheduleTime', 'The next scheduled start.'),
       wide(date('Last success', '.status.lastSuccessfulTime', 'Time since a run last succeeded.')),
-      wide(count('Missed', '.status.missed', 'Scheduled starts that never happened.')),
+      wide(count('Missed', '.status.missed', 'Runs that were due and never started.')),
       wide(text('Role', '.spec.jobTemplate.spec.role', 'Role whose quota the runs use.')),
       condition('Ready'),
       AGE,

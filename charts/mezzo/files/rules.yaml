@@ -469,14 +469,15 @@ groups:
           runbook: docs/runbooks/EstimateViolated.md
       - alert: CronRunsMissed
         expr: >-
-          max by (namespace, cron_job) (increase(mezzo_missed_runs_total[1h]) and on (instance) (mezzo_leader == 1)) > 0
+          max by (namespace, cron_job) (mezzo_missed_run_age_seconds and on (instance) (mezzo_leader == 1)) < 3600
+          or max by (namespace, cron_job) (mezzo_overdue_run_seconds and on (instance) (mezzo_leader == 1)) > 3600
         labels:
           severity: warning
         annotations:
           summary: CronJob {{ $labels.namespace }}/{{ $labels.cron_job }} missed a run.
           description: >-
-            In the last hour a due start of CronJob {{ $labels.namespace }}/{{ $labels.cron_job }}
-            did not happen.
+            CronJob {{ $labels.namespace }}/{{ $labels.cron_job }} has missed a run in the last hour,
+            or a run has been due for an hour and has not started.
           runbook: docs/runbooks/CronRunsMissed.md
       - alert: TasksHeld
         expr: max(mezzo_held_tasks and on (instance) (mezzo_leader == 1)) > 0

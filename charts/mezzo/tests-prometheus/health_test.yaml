@@ -8,7 +8,8 @@ tests:
     input_series:
       - {series: 'mezzo_leader{instance="a"}', values: '1x130'}
       - {series: 'mezzo_leader_changes_total{instance="a"}', values: '7x60 8x70'}
-      - {series: 'mezzo_missed_runs_total{instance="a",namespace="apps",cron_job="tick"}', values: '5x130'}
+      - {series: 'mezzo_missed_run_age_seconds{instance="a",namespace="apps",cron_job="tick"}', values: '0+60x130'}
+      - {series: 'mezzo_overdue_run_seconds{instance="a",namespace="apps",cron_job="tick"}', values: '600x130'}
       - {series: 'mezzo_held_tasks{instance="a"}', values: '0x130'}
       - {series: 'mezzo_silent_agents{instance="a"}', values: '0x130'}
       - {series: 'mezzo_rejecting_agents{instance="a"}', values: '0x130'}
@@ -36,8 +37,10 @@ tests:
       # Each leader serves the current count.
       - {series: 'mezzo_leader_changes_total{instance="a"}', values: '3x60'}
       - {series: 'mezzo_leader_changes_total{instance="b"}', values: '_x60 9x140'}
-      - {series: 'mezzo_missed_runs_total{instance="a",namespace="apps",cron_job="tick"}', values: '0x10 2x190'}
-      - {series: 'mezzo_missed_runs_total{instance="b",namespace="apps",cron_job="tick"}', values: '0x10 2x190'}
+      # A process reports a missed run from its first scrape on.
+      - {series: 'mezzo_missed_run_age_seconds{instance="a",namespace="apps",cron_job="tick"}', values: '0+60x60'}
+      - {series: 'mezzo_missed_run_age_seconds{instance="b",namespace="apps",cron_job="tick"}', values: '_x60 3600+60x140'}
+      - {series: 'mezzo_overdue_run_seconds{instance="b",namespace="apps",cron_job="tick"}', values: '_x60 0+60x140'}
       - {series: 'mezzo_held_tasks{instance="a"}', values: '3x50 0x10'}
       - {series: 'mezzo_silent_agents{instance="a"}', values: '2x50 0x10'}
       # A trial runs in minute 30.
@@ -60,13 +63,14 @@ tests:
       - {eval_time: 10m, alertname: RestoredBackup, exp_alerts: []}
       - eval_time: 30m
         alertname: CronRunsMissed
-        exp_alerts:
+        exp_alerts: &missed
           - exp_labels: {severity: warning, namespace: apps, cron_job: tick}
             exp_annotations:
               summary: CronJob apps/tick missed a run.
-              description: In the last hour a due start of CronJob apps/tick did not happen.
+              description: CronJob apps/tick has missed a run in the last hour, or a run has been due for an hour and has not started.
               runbook: docs/runbooks/CronRunsMissed.md
       - {eval_time: 90m, alertname: CronRunsMissed, exp_alerts: []}
+      - {eval_time: 130m, alertname: CronRunsMissed, exp_alerts: *missed}
       - eval_time: 30m
         alertname: TasksHeld
         exp_alerts:

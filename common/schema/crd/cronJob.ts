@@ -121,7 +121,7 @@ export const CronJobSpec = z
         kube({
           description:
             'What happens when a run is due and an earlier one still runs: CancelNew skips the new run, ' +
-            'KillExisting stops the earlier one first, Allow runs both.',
+            'KillExisting stops the earlier one first, Allow runs both. Only Allow lets a requested run start beside an active one.',
           default: 'CancelNew',
         }),
       ),
@@ -253,13 +253,13 @@ export const CronJobStatus = StatusBase.extend({
     'End of the period whose missed runs are being caught up. Runs scheduled after it wait until the missed runs have started.',
   ).optional(),
   nextScheduleTime: time('The next scheduled start.').optional(),
-  missed: count('Scheduled starts that never happened.').optional(),
+  missed: count('Runs that were due and never started, for any reason.').optional(),
   skipped: count(
-    'Scheduled starts that were skipped while the CronJob was not suspended, because they were too late or an earlier run was still active.',
+    'The missed runs that no suspension caused. Such a run was too late, met an active run, or ended before any of its Pods ran.',
   ).optional(),
   lastSkip: z
     .object({ at: time('When it was skipped.'), cause: text(1024, 'Why it was skipped.') })
-    .describe('The last start of spec.schedule that is counted in skipped.')
+    .describe('The last run that is counted in skipped.')
     .optional(),
   active: z
     .array(text(253, 'Name of an AdhocJob.'))

@@ -15,6 +15,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
+import { unstartedSeries } from './unstartedSeries.ts';
 
 /** Tests of the values on which cluster alerts are based. */
 
@@ -82,6 +83,27 @@ test('reports skipped runs for every CronJob, including zero', () => {
   expect(health().missedRuns).toEqual([
     { namespace: 'apps', cronJob: 'tick', runs: 3 },
     { namespace: 'apps', cronJob: 'calm', runs: 0 },
+  ]);
+});
+
+test('reads missed and overdue runs from what is stored, unless the CronJob is suspended', async () => {
+  const spec = { schedule: '@hourly', jobTemplate: { spec: { role: 'web', template } } };
+  const at = isoTime(clock.nowMs());
+  const metadata = { annotations: { 'mezzo.dev/scheduled-at': at } };
+  make(CRON_JOBS, 'missed', spec, { lastSkip: { at, cause: 'too late' } });
+  make(CRON_JOBS, 'refused', spec, { nextScheduleTime: at });
+  make(CRON_JOBS, 'blocked', spec, { waitingScheduleTime: at });
+  make(CRON_JOBS, 'suspended', { ...spec, suspend: true }, { nextScheduleTime: at });
+  for (const [name, status] of Object.entries({ starving: {}, running: { startedAt: at } })) {
+    make(CRON_JOBS, name, spec, { active: [`${name}-1`] });
+    make(ADHOC_JOBS, `${name}-1`, spec.jobTemplate.spec, status);
+    all.api.patch(ADHOC_JOBS, { namespace: 'apps', name: `${name}-1` }, 'merge', { metadata });
+  }
+  await clock.advance(MINUTE_MS);
+  const series = unstartedSeries(health().missedRuns, 10);
+  expect(series.map(({ name, labels, seconds }) => [name, labels.cron_job, seconds])).toEqual([
+    ['mezzo_missed_run_age_seconds', 'missed', 60],
+    ...['refused', 'blocked', 'starving'].map((cron) => ['mezzo_overdue_run_seconds', cron, 60]),
   ]);
 });
 

@@ -3,11 +3,13 @@ import { parseKey } from '../../../common/model/keys.ts';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
+import type { CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { podRequests, requestsAsked } from '../../../common/schema/podRequests.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
 import type { AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
 import { liveCapacity, SILENT_REASONS } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
+import { decideUnstarted, type Unstarted } from '../jobs/cron/decideUnstarted.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import { GuaranteeTrees } from '../platform/role/guaranteeTrees.ts';
 import { atOnce } from '../runtime/inSlices.ts';
@@ -56,15 +58,12 @@ export interface ClusterHealth {
   readonly guaranteed: Resources;
   /** Allocatable capacity of the agents that back guarantees. */
   readonly liveCapacity: Resources;
-  /**
-   * Skipped runs of every CronJob. Zeros are included, because an alert cannot detect the first
-   * increase of a new series.
-   */
-  readonly missedRuns: readonly {
+  /** The runs of every CronJob that were due and have not started. */
+  readonly missedRuns: readonly (Unstarted & {
     readonly namespace: string;
     readonly cronJob: string;
     readonly runs: number;
-  }[];
+  })[];
   /**
    * Number of deleted tasks whose Pods still exist, even though the tasks can no longer be running.
    */
@@ -143,11 +142,7 @@ export function* clusterHealthSteps(
     idleReserved,
     guaranteed: new GuaranteeTrees(values, isLive).ofAll(),
     liveCapacity: capacity,
-    missedRuns: world.cronJobs.list().map(({ metadata, status }) => ({
-      namespace: metadata.namespace ?? '',
-      cronJob: metadata.name,
-      runs: status?.skipped ?? 0,
-    })),
+    missedRuns: world.cronJobs.list().map((cron) => missedRunsOf(world, cron, nowMs)),
     heldTasks: world.pods
       .byIndex(TERMINATING, TERMINATING)
       .filter(
@@ -236,4 +231,11 @@ function waitingTasks(demands: readonly Demand[], nowMs: number): readonly Waiti
     });
   }
   return [...found.values()];
+}
+
+function missedRunsOf({ adhocJobs }: World, cron: CronJobObject, nowMs: number) {
+  const { namespace = '', name: cronJob } = cron.metadata;
+  const { active = [], skipped: runs = 0 } = cron.status ?? {};
+  const live = active.flatMap((name) => adhocJobs.get({ namespace, name }) ?? []);
+  return { namespace, cronJob, runs, ...decideUnstarted(cron, live, nowMs) };
 }

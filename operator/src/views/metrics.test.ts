@@ -94,7 +94,9 @@ const views = (
     idleReserved: new Map(),
     guaranteed: { cpus: 1000, gpus: 1000 },
     liveCapacity: { cpus: 4000 },
-    missedRuns: [{ namespace: 'apps', cronJob: 'tick', runs: 3 }],
+    missedRuns: [
+      { namespace: 'apps', cronJob: 'tick', runs: 3, missedSeconds: 5, overdueSeconds: 9 },
+    ],
     heldTasks: 1,
     refusedPods: [{ namespace: 'apps', reason: 'RoleNotFound', pods: 2 }],
     unreadyQuotas: [{ quota: 'web', reason: 'RoleNotFound' }],

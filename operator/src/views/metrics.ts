@@ -16,6 +16,7 @@ import { type Labels, MetricLines } from './metricLines.ts';
 import { addPoolSeries } from './poolMetrics.ts';
 import { processFigures } from './processFigures.ts';
 import type { AgentView, JobView, Views } from './types.ts';
+import { unstartedSeries } from './unstartedSeries.ts';
 
 /**
  * Maximum number of jobs that get their own series. The limit keeps scrapes small. Jobs with the
@@ -301,6 +302,8 @@ class StateFigures {
       this.#set('mezzo_role_owed_tasks', { role }, tasks);
     for (const { namespace, cronJob, runs } of health.missedRuns.slice(0, JOB_SERIES_LIMIT))
       this.#set('mezzo_missed_runs_total', { namespace, cron_job: cronJob }, runs);
+    for (const { name, labels, seconds } of unstartedSeries(health.missedRuns, JOB_SERIES_LIMIT))
+      this.#set(name, labels, seconds);
   }
 
   #readSizing(

@@ -261,7 +261,7 @@ describe('a run that is due while another is active', () => {
     expect(events.lines.at(-1)).toBe(
       'tick: Warning CronSkippedCollision: 1 run(s) not started: an earlier run is still active (spec.collisionPolicy CancelNew)',
     );
-    expect(cron().status).toMatchObject({ missed: 0, skipped: 1 });
+    expect(cron().status).toMatchObject({ missed: 1, skipped: 1 });
   });
   test('runs concurrently with the active run under the Allow policy', async () => {
     await collide('Allow');
@@ -341,7 +341,7 @@ describe('a run that cannot start', () => {
     all.report('tick-29453765-0-0', { phase: 'Failed' });
     await reconcile();
     expect(runOf('tick-29453770').spec.template?.image).toBe('app:2');
-    expect(cron().status).toMatchObject({ active: ['tick-29453770'], missed: 0 });
+    expect(cron().status).toMatchObject({ active: ['tick-29453770'], missed: 1 });
   });
   test('stays reported in the Ready condition until the next run has started', async () => {
     await clock.advance(300_000);
@@ -366,6 +366,20 @@ test('a run waiting for capacity is not replaced by later runs until the templat
   await reconcile();
   expect(names()).toEqual(['tick-29453765', 'tick-29453775']);
   expect(runOf('tick-29453765').status?.result).toBe('Failed');
+});
+
+test('a run that KillExisting stops before it has a Pod counts as missed, once', async () => {
+  make({ collisionPolicy: 'KillExisting' });
+  for (const waitMs of [300_000, 300_000, 1_000, 1_000]) {
+    await clock.advance(waitMs);
+    await reconcile();
+  }
+  expect(cron().status).toMatchObject({
+    active: ['tick-29453770'],
+    missed: 1,
+    skipped: 1,
+    lastSkip: { cause: expect.stringContaining('run tick-29453765 never started: it had not') },
+  });
 });
 
 test('an invalid template is reported immediately, and the due run waits until it is fixed', async () => {

@@ -339,17 +339,16 @@ async function stopForNextRun(
   const state = run.object.status?.conditions?.find(
     (condition) => condition.type === 'Succeeded',
   )?.message;
-  const end: Pick<ConditionValue, 'reason' | 'message'> =
-    run.state === 'stuck'
-      ? {
-          reason: NEVER_STARTED,
-          message: `it had not started when the next run was due${state === undefined ? '' : `: ${state}`}`,
-        }
-      : {
-          reason: STOPPED,
-          message:
-            'it was still running when the next run was due (spec.collisionPolicy KillExisting)',
-        };
+  const end: Pick<ConditionValue, 'reason' | 'message'> = !run.hasStarted
+    ? {
+        reason: NEVER_STARTED,
+        message: `it had not started when the next run was due${state === undefined ? '' : `: ${state}`}`,
+      }
+    : {
+        reason: STOPPED,
+        message:
+          'it was still running when the next run was due (spec.collisionPolicy KillExisting)',
+      };
   await stopRun(kube, run, { ...end, nowMs });
   recorder.event(cron, 'Warning', 'RunStopped', `stopped run ${run.id}: ${end.message}`);
 }

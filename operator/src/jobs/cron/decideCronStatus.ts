@@ -1,4 +1,4 @@
-import { isSkipped, isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
+import { isSkipped } from '../../../../common/model/dependencies/linkedJob.ts';
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
@@ -9,10 +9,10 @@ import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type FollowerPlan } from '../dependencies/planFollower.ts';
-import { SKIP_CAUSE } from '../dependencies/rules/attempts.ts';
 import { WAITING } from '../dependencies/rules/gate.ts';
 import { newestRun } from '../dependencies/rules/lastRun.ts';
 import { type RoleReport } from '../shared/jobRole.ts';
+import { decideMissedRuns } from './decideMissedRuns.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
@@ -35,7 +35,7 @@ export interface CronFacts extends CronRuns {
 
 /** Returns the CronJob status that records a decision. */
 export function decideCronStatus(facts: CronFacts, decision: CronDecision): Status {
-  const { cron, memory, runs, vanished } = facts;
+  const { memory, runs, vanished } = facts;
   const lastMs = decision.lastScheduleMs > memory.sinceMs ? decision.lastScheduleMs : memory.lastMs;
   const [waiting, ...queued] = decision.waiting.map(isoTime);
   const lastSuccess = runs
@@ -61,45 +61,22 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
       ...(decision.madeUpUntilMs === undefined
         ? {}
         : { madeUpUntil: isoTime(decision.madeUpUntilMs) }),
-      missed: (cron.status?.missed ?? 0) + decision.missed,
-      skipped:
-        (cron.status?.skipped ?? 0) +
-        (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
-      ...lastSkip(facts, decision, active),
+      ...decideMissedRuns(facts, decision),
       active,
       ...followerFields(facts),
     },
   );
 }
 
-function lastSkip(
-  { cron, fault, nowMs }: CronFacts,
-  { missed, cancelled, waiting }: CronDecision,
-  active: readonly string[],
-): Pick<Status, 'lastSkip'> {
-  if (cron.spec.suspend === true || missed + cancelled === 0) return {};
-  const cause =
-    active.length > 0 && cancelled + waiting.length > 0
-      ? `run ${active.at(-1)} had not ended; if it hangs, stop it, and set spec.jobTemplate.spec.maxRunSeconds`
-      : 'it was too late to start; see spec.startingDeadlineSeconds and spec.catchUp';
-  return { lastSkip: { at: isoTime(nowMs), cause: (fault?.message ?? cause).slice(0, 1024) } };
-}
-
-function followerFields({ cron: { spec, status }, follower }: CronFacts): Status {
+function followerFields({ cron: { status }, follower }: CronFacts): Status {
   if (follower === undefined) return {};
-  const created = (annotation: string): readonly string[] =>
-    follower.create.flatMap(({ metadata }) => metadata.annotations?.[annotation] ?? []);
-  const lastScheduleTime = [status?.lastScheduleTime ?? '', ...created(SCHEDULED_AT)]
-    .toSorted()
-    .at(-1);
+  const created = follower.create.flatMap(
+    ({ metadata }) => metadata.annotations?.[SCHEDULED_AT] ?? [],
+  );
+  const lastScheduleTime = [status?.lastScheduleTime ?? '', ...created].toSorted().at(-1);
   return {
     following: follower.following,
     ...(follower.owedRuns.length === 0 ? {} : { owedRuns: follower.owedRuns }),
-    skipped:
-      (status?.skipped ?? 0) +
-      (spec.suspend === true
-        ? 0
-        : created(SKIP_CAUSE).filter((cause) => !isSuspension(cause)).length),
     ...(lastScheduleTime ? { lastScheduleTime } : {}),
   };
 }
