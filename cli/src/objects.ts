@@ -107,6 +107,7 @@ export interface CronObject extends KubeObject {
     readonly parameters?: readonly DeclaredParameter[];
     readonly timeZone?: string;
     readonly suspend?: boolean;
+    readonly collisionPolicy?: string;
     readonly jobTemplate: {
       readonly labels?: Amounts;
       readonly spec: Partial<JobObject['spec']> & {
@@ -120,6 +121,7 @@ export interface CronObject extends KubeObject {
     readonly nextScheduleTime?: string;
     readonly lastScheduleTime?: string;
     readonly lastRunTime?: string;
+    readonly active?: readonly string[];
     readonly activeCount?: number;
     readonly skipped?: number;
     readonly lastSkip?: { readonly at: string; readonly cause: string };

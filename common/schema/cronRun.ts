@@ -1,3 +1,4 @@
+import { OVERLAP } from '../model/dependencies/round.ts';
 import { LABEL } from '../model/labels.ts';
 import { ok, refuse } from '../model/result.ts';
 import {
@@ -25,12 +26,14 @@ interface Cron<Spec> {
   readonly spec: {
     readonly onDemand?: boolean | undefined;
     readonly suspend?: boolean | undefined;
+    readonly collisionPolicy?: string | undefined;
     readonly parameters?: readonly DeclaredParameter[] | undefined;
     readonly jobTemplate: {
       readonly labels?: { readonly [name: string]: string } | undefined;
       readonly spec: Spec;
     };
   };
+  readonly status?: { readonly active?: readonly string[] | undefined } | undefined;
 }
 
 /**
@@ -66,15 +69,24 @@ function runOf<Spec extends RunSpec>(
 export const scheduledRunOf = <Spec extends RunSpec>(cron: Cron<Spec>, dueMs: number) =>
   runOf(cron, Math.floor(dueMs / 60_000));
 
+/** Says which active run a requested run would overlap against the CronJob's policy. */
+export function describeOverlap({ spec, status }: Cron<unknown>): string | undefined {
+  const { collisionPolicy = 'CancelNew' } = spec;
+  const active = status?.active?.[0];
+  return active === undefined || collisionPolicy === 'Allow'
+    ? undefined
+    : `run ${active} is active, and spec.collisionPolicy is ${collisionPolicy}`;
+}
+
 /**
  * Builds a manually started run, or returns why it may not start. Its name ends in ten random
  * digits, so that users can start runs at the same moment.
- * Input: `random` is at least 0 and less than 1.
+ * Input: `random` is at least 0 and less than 1. `insists` lets the run overlap an active one.
  */
 export function decideManualRun<Spec extends RunSpec>(
   cron: Cron<Spec>,
   values: readonly ParameterValue[],
-  random: number,
+  { random, insists = false }: { readonly random: number; readonly insists?: boolean },
 ) {
   const { metadata, spec } = cron;
   if (metadata.deletionTimestamp !== undefined) return refuse('the CronJob is being deleted');
@@ -82,9 +94,13 @@ export function decideManualRun<Spec extends RunSpec>(
   if (spec.onDemand === true && spec.suspend === true)
     return refuse(`the CronJob is suspended; resume it first (mezzo cron resume ${metadata.name})`);
   const faults = valueFaults(spec, values);
-  return faults.length > 0
-    ? refuse(faults.join('; '))
-    : ok(runOf(cron, 1e9 + Math.floor(random * 9e9), values));
+  if (faults.length > 0) return refuse(faults.join('; '));
+  const overlap = describeOverlap(cron);
+  if (overlap !== undefined && !insists)
+    return refuse(`${overlap}; wait for its end, stop it, or add --force to run both`);
+  const run = runOf(cron, 1e9 + Math.floor(random * 9e9), values);
+  const annotations = { [OVERLAP]: 'true' };
+  return ok({ ...run, metadata: { ...run.metadata, ...(insists && { annotations }) } });
 }
 
 /** Whether the run of this name was started manually. A scheduled minute has eight digits. */

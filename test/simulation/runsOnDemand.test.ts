@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { decideManualRun } from '../../common/schema/cronRun.ts';
 import { EVENTS } from '../../common/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
@@ -20,7 +21,7 @@ const parameters = [
 async function start(spec: object = { onDemand: true }, cpus = '1') {
   const shop = new Shop({ instances: 0 });
   const { clock, api } = shop;
-  const template = { image: 'completes:1', resources: { cpus, mem: '64Mi' } };
+  const template = { image: 'completes:1', killGraceSeconds: 1, resources: { cpus, mem: '64Mi' } };
   shop.make(CRON_JOBS, KEY.name, {
     parameters,
     jobTemplate: { spec: { role: 'eng', template } },
@@ -39,8 +40,8 @@ async function start(spec: object = { onDemand: true }, cpus = '1') {
   };
 }
 
-test('runs requested at one moment run side by side, and outlast the history limit by a minute', async () => {
-  const { shop, clock, mezzo, runs } = await start();
+test('with Allow, runs requested at one moment run side by side, and outlast the history limit by a minute', async () => {
+  const { shop, clock, mezzo, runs } = await start({ onDemand: true, collisionPolicy: 'Allow' });
   expect(runs()).toEqual([]);
   for (const customer of ['a', 'b=c', '', '$(FORMAT)'])
     await mezzo(`job run report --set CUSTOMER=${customer}`);
@@ -69,6 +70,49 @@ test('runs requested at one moment run side by side, and outlast the history lim
   await clock.advance(30_000);
   expect(runs()).toHaveLength(3);
   expect(runs().map(({ spec }) => spec.parameters?.[0]?.value)).toContain('last');
+});
+
+test.each(['CancelNew', 'KillExisting'])(
+  'under %s, a request beside an active run is refused unless forced, and stops nothing',
+  async (collisionPolicy) => {
+    const { shop, clock, mezzo, runs } = await start({ onDemand: true, collisionPolicy });
+    await mezzo('job run report --set CUSTOMER=a');
+    await clock.advance(5_000);
+    await expect(mezzo('job run report --set CUSTOMER=b')).rejects.toThrow(
+      /run report-\d+ is active, and spec.collisionPolicy is \w+; wait .* --force to run both$/,
+    );
+    await mezzo('job run report --set CUSTOMER=b --force --scheduled-time 2026-01-01T00:00Z');
+    await clock.advance(5_000);
+    expect(shop.live).toHaveLength(2);
+    await clock.advance(30_000);
+    expect(runs().map(({ status }) => status?.result)).toEqual(['Succeeded', 'Succeeded']);
+  },
+);
+
+test('simultaneous requests and a retry take turns, and say how to start at once', async () => {
+  const { shop, clock, mezzo, runs } = await start();
+  const idle = shop.api.get(CRON_JOBS, KEY) as CronJobObject;
+  for (const random of [0.9, 0.5, 0.1]) {
+    const run = decideManualRun(idle, [{ name: 'CUSTOMER', value: 'a' }], { random });
+    if (run.ok) shop.api.create(ADHOC_JOBS, run.value);
+  }
+  const [first = '', second = '', third = ''] = runs().map(({ metadata }) => metadata.name);
+  const running = async (seconds: number) => {
+    await clock.advance(seconds * 1000);
+    return shop.live.map(({ metadata }) => metadata.labels?.['mezzo.dev/job']);
+  };
+  expect(await running(5)).toEqual([first]);
+  expect(await mezzo(`job why ${second}`)).toMatch(
+    new RegExp(`waits for run ${first} to end.*stop that run.*mezzo.dev/overlap=true`),
+  );
+  await mezzo(`job stop ${first}`);
+  expect(await running(10)).toEqual([second]);
+  await mezzo(`job retry ${first}`);
+  expect(await running(5)).toEqual([second]);
+  expect(await running(15)).toEqual([third]);
+  const metadata = { annotations: { 'mezzo.dev/overlap': 'true' } };
+  shop.api.patch(ADHOC_JOBS, { ...KEY, name: first }, 'merge', { metadata });
+  expect(new Set(await running(3))).toEqual(new Set([first, third]));
 });
 
 test('a faulty request is refused by name, and starts nothing', async () => {

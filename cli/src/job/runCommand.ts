@@ -1,5 +1,5 @@
 import { RUN_FOR } from '../../../common/model/dependencies/round.ts';
-import type { ParameterValue } from '../../../common/model/runParameters.ts';
+import { type ParameterValue, valueFaults } from '../../../common/model/runParameters.ts';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { decideManualRun, RESULT_KEPT_SECONDS } from '../../../common/schema/cronRun.ts';
 import { MESSAGE_OPTION, madeWithCause } from '../cause.ts';
@@ -16,8 +16,8 @@ function parseValue(pair: string): ParameterValue {
   return { name: pair.slice(0, equals), value: pair.slice(equals + 1) };
 }
 
-/** Returns the metadata that gives a manual run the time of `--scheduled-time`. */
-function timeMetadata({ options: { scheduledTime: time } }: Call): object {
+/** Returns the annotation that gives a manual run the time of `--scheduled-time`. */
+function timeAnnotation({ options: { scheduledTime: time } }: Call): object {
   if (typeof time !== 'string') return {};
   const day = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)$/.exec(time)?.[1];
   // The parser would take 30 February for a day in March.
@@ -29,7 +29,7 @@ function timeMetadata({ options: { scheduledTime: time } }: Call): object {
     throw new UsageError(
       `--scheduled-time ${time} is not a time with a zone, such as 2026-03-01T02:00:00Z`,
     );
-  return { annotations: { [RUN_FOR]: isoTime(parseTime(time)) } };
+  return { [RUN_FOR]: isoTime(parseTime(time)) };
 }
 
 type RunSpec = CronObject['spec']['jobTemplate']['spec'];
@@ -42,15 +42,15 @@ const withResultKept = (spec: RunSpec): RunSpec =>
 
 async function run(call: Call): Promise<Answer> {
   const { cluster, args, options } = call;
-  const { set, wait, timeout } = options;
+  const { set, wait, timeout, force } = options;
   const values = typeof set === 'object' ? set.map(parseValue) : [];
   if (timeout !== undefined && wait !== true) throw new UsageError('--timeout needs --wait');
-  const timed = timeMetadata(call);
+  const timed = timeAnnotation(call);
   const untilMs = deadlineOf(call);
   const cron = await findCron(cluster, args[0] ?? '');
-  const decided = decideManualRun(cron, values, Math.random());
+  const decided = decideManualRun(cron, values, { random: Math.random(), insists: force === true });
   if (!decided.ok) {
-    const table = parameterLines(cron);
+    const table = valueFaults(cron.spec, values).length === 0 ? [] : parameterLines(cron);
     const advice = table.length === 0 ? [] : [...table, '', 'set each with --set NAME=VALUE'];
     throw new Error(
       [`${cron.metadata.name} was not started: ${decided.refusal}`, ...advice].join('\n'),
@@ -59,7 +59,7 @@ async function run(call: Call): Promise<Answer> {
   const { metadata, spec } = decided.value;
   const manifest = {
     ...decided.value,
-    metadata: { ...metadata, ...timed },
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...timed } },
     spec: wait === true ? withResultKept(spec) : spec,
   };
   const created = (await cluster.create(madeWithCause(manifest, call))) as JobObject;
@@ -79,6 +79,7 @@ export const RUN_COMMAND: CommandEntry = {
       '--scheduled-time <time>',
       'MEZZO_SCHEDULED_TIME of this run and the runs that depend on it, such as 2026-03-01T02:00:00Z; defaults to now',
     ],
+    ['--force', 'starts the run beside an active one, although spec.collisionPolicy is not Allow'],
     ['--wait', 'waits for the result; exit code 1 if the run failed, is stalled or takes too long'],
     TIMEOUT_OPTION,
     MESSAGE_OPTION,

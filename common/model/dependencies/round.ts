@@ -8,6 +8,8 @@ export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
 export const ORIGIN = 'mezzo.dev/origin';
 /** On the runs of a manual round: the time that they work for, if it is not their creation. */
 export const RUN_FOR = 'mezzo.dev/run-for';
+/** On a run: `true` lets it start beside the other runs of its CronJob, whatever `collisionPolicy` says. */
+export const OVERLAP = 'mezzo.dev/overlap';
 
 /**
  * The runs of several CronJobs that belong together: the runs of one scheduled time, or one manual

@@ -70,6 +70,25 @@ test('a manual run is owned by its CronJob and can be undone', () => {
   expect(undo).toEqual({ kind: 'delete' });
 });
 
+test('a run beside an active one needs the typed name, unless the policy allows it', () => {
+  const planUnder = (collisionPolicy: string) => {
+    const job = {
+      metadata: { name: 'nightly', namespace: 'data' },
+      spec: { schedule: '@daily', collisionPolicy, jobTemplate: { spec: { role: 'data' } } },
+      status: { active: ['nightly-1'] },
+    } as unknown as CronJobObject;
+    const run = cronJobActions(job).shown.find(({ name }) => name === 'run');
+    return planOf(run, { nonce: '0.5', message: 'urgent' });
+  };
+  const annotations = { 'mezzo.dev/overlap': 'true', 'kubernetes.io/change-cause': 'urgent' };
+  expect(planUnder('CancelNew')).toMatchObject({
+    typed: 'nightly',
+    warnings: [expect.stringContaining('run nightly-1 is active')],
+    write: { body: { metadata: { annotations } } },
+  });
+  expect(planUnder('Allow')).not.toHaveProperty('typed');
+});
+
 test('replacing a task deletes its Pod by uid, so a successor with the same name is not deleted', () => {
   const task = { task: 'shop/web-1' } as TaskRow;
   const { write } = planOf(replaceAction(task, 'u1'));

@@ -1,5 +1,5 @@
 import { type DeclaredParameter, declaredParameters } from '../../../common/model/runParameters.ts';
-import { decideManualRun } from '../../../common/schema/cronRun.ts';
+import { decideManualRun, describeOverlap } from '../../../common/schema/cronRun.ts';
 import type { CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Action, Field } from './plan.ts';
 import { created, MESSAGE, NONCE, rightTo } from './writes.ts';
@@ -30,13 +30,17 @@ export function runAction(job: CronJobObject): Action {
         const value = values[fieldName(name)] ?? fallback ?? '';
         return value === '' && fallback === undefined ? [] : [{ name, value }];
       });
-      const run = decideManualRun(job, given, Number(values[NONCE]));
+      const overlap = describeOverlap(job);
+      // The user insists by typing the name of the CronJob.
+      const insists = overlap !== undefined;
+      const run = decideManualRun(job, given, { random: Number(values[NONCE]), insists });
       if (!run.ok) return run.refusal;
       const { name } = run.value.metadata;
       return {
         summary: `One run of ${cron} starts now.`,
         changes: [],
-        warnings: [],
+        warnings: insists ? [`${overlap}; both would run at the same time`] : [],
+        ...(insists && { typed: cron }),
         ...created({ kind: 'AdhocJob', namespace, name }, run.value, values[MESSAGE]),
         done: `${name} has been started`,
         undo: { kind: 'delete' },

@@ -85,17 +85,16 @@ export function deleted(target: Target): WriteParts {
 
 export function created(target: Target, content: object, message = ''): WriteParts {
   const { kind, namespace, name } = target;
-  const { metadata, ...rest } = content as { readonly metadata?: object };
-  const annotations =
-    message.trim() === '' ? {} : { annotations: { [CHANGE_CAUSE]: message.trim() } };
+  const { metadata, ...rest } = content as { readonly metadata?: { annotations?: object } };
+  const annotations = { ...metadata?.annotations, [CHANGE_CAUSE]: message.trim() };
   const body = {
     apiVersion: API_VERSION,
     kind,
     metadata: {
       name,
       ...(namespace === undefined ? {} : { namespace }),
-      ...annotations,
       ...metadata,
+      ...(message.trim() === '' ? {} : { annotations }),
     },
     ...rest,
   };

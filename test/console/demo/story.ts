@@ -212,6 +212,7 @@ function addJobs(api: Api): void {
   cron('ops/rotate-keys', '0 4 * * 1', batch('rotate:1', 'ops', 1, cpus(1)), true);
   make(api, CRON_JOBS, 'pay/statement', {
     onDemand: true,
+    collisionPolicy: 'Allow',
     parameters: [
       { name: 'ACCOUNT', description: 'Number of the account, such as 48113' },
       { name: 'FORMAT', default: 'pdf' },

@@ -47,7 +47,7 @@ describe.each([
 
   test.each([
     { policy: 'CancelNew', day: 'monday', joins: '+join -join +join -join' },
-    { policy: 'CancelNew', day: 'friday', joins: '+join +join -join -join' },
+    { policy: 'CancelNew', day: 'friday', joins: '+join -join +join -join' },
     { policy: 'Allow', day: 'monday', joins: '+join +join -join -join' },
   ])(
     'waits for a parent that runs for monday; for $day and $policy: $joins',

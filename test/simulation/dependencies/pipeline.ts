@@ -183,14 +183,11 @@ export class Pipeline {
     this.all.api.patch(ADHOC_JOBS, keyOf(name), 'merge', { metadata: { annotations } });
   }
 
-  /** Returns the name of the run. */
+  /** Creates a run as a client does that looks for no active one. Returns the name of the run. */
   runByHand(cron: string, random: number, day?: string): string {
     const values = day === undefined ? [] : [{ name: 'DAY', value: day }];
-    const run = decideManualRun(
-      this.all.api.get(CRON_JOBS, keyOf(cron)) as CronJobObject,
-      values,
-      random,
-    );
+    const stored = this.all.api.get(CRON_JOBS, keyOf(cron)) as CronJobObject;
+    const run = decideManualRun({ ...stored, status: {} }, values, { random });
     if (!run.ok) throw new Error(run.refusal);
     return this.all.api.create(ADHOC_JOBS, run.value).metadata.name;
   }

@@ -137,11 +137,9 @@ class Owner extends StoryAuthor {
 
   #runByHand(step: string): void {
     const { api } = this.#stage;
-    const run = decideManualRun(
-      api.get(CRON_JOBS, keyOf(step)) as CronJobObject,
-      [],
-      this.rng.next(),
-    );
+    // The owner does not look for active runs, so the operator has to keep the runs apart.
+    const cron = { ...(api.get(CRON_JOBS, keyOf(step)) as CronJobObject), status: {} };
+    const run = decideManualRun(cron, [], { random: this.rng.next() });
     if (!run.ok) throw new Error(run.refusal);
     this.#noteMove(`runs ${run.value.metadata.name} by hand`);
     api.create(ADHOC_JOBS, run.value, BY_USER);

@@ -106,7 +106,7 @@ const ON_PODS: KeySection = {
 const ELSEWHERE: KeySection = {
   title: 'Set on other objects',
   introduction:
-    'The command `mezzo` sets the first three for you. Set them yourself where you have only kubectl.',
+    'The command `mezzo` sets the first four for you. Set them yourself where you have only kubectl.',
   rows: [
     [
       'retry',
@@ -119,6 +119,11 @@ const ELSEWHERE: KeySection = {
       "Counts a failed job as succeeded, so that dependent jobs start. The value is the job's `status.finishedAt`.",
     ],
     ['stop', 'annotation of an AdhocJob', 'Stops the job. Any new value counts.'],
+    [
+      'overlap',
+      'annotation of a run',
+      'With `true`, the run starts beside the active runs of its CronJob, whatever `collisionPolicy` says.',
+    ],
     [
       'above-limit',
       'annotation of a single Pod',

@@ -63,7 +63,8 @@ function withStartDelay(
     plan.demand.length === 0 || hasStarted(facts) ? undefined : decideStartDelay(job, jobs);
   if (delay === undefined) return plan;
   const { message, wakeAtMs } = delay;
-  const { pending: _pending, ...status } = plan.status;
+  // A job with `perAgent` begins its limited wait for agents only after this delay.
+  const { pending: _pending, agents: _agents, ...status } = plan.status;
   const condition = {
     type: 'Succeeded',
     status: 'Unknown',

@@ -36,10 +36,7 @@ export function planFollower(
   const { nowMs } = jobs;
   const rounds = describeCycle(cron, jobs.find) === undefined ? openRounds(cron, jobs) : [];
   const colliding = runs.filter(({ object }) => !isHeldInRound(object, jobs));
-  const live = runs
-    .filter(({ state }) => state === 'active' || state === 'ending')
-    .map(({ object }) => object);
-  const decision = decideFollower({ cron, rounds, runs: [...colliding, ...vanished], live, nowMs });
+  const decision = decideFollower({ cron, rounds, runs: [...colliding, ...vanished], nowMs });
   const plain = runObject(cron, nowMs);
   return {
     create: decision.create.map((due) => followerRun({ cron, plain }, due)),

@@ -44,6 +44,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('deadline-credit', of('{"seconds":9999}')),
   ...each('own-deadline-seconds', of('1')),
   ...each('stop run-for', of(PAST)),
+  ...each('overlap', of('true')),
   ...each('intent', of('kill', 'preempt', 'restart')),
   ...each('kill-reason skip-cause parameter-fault changed-by taken-over-from', of('forged')),
   ...each('ended-first program-ended killing', of('main', 'task')),

@@ -17,8 +17,8 @@ function created(spec: object, count: number, parents: readonly RoundParent[]): 
     round: { kind: 'scheduled' as const, atMs },
     parents,
   }));
-  return decideFollower({ cron, rounds, runs: [], live: [], nowMs: 300_000 }).create.map(
-    ({ skip }) => (skip === undefined ? 'run' : 'skip'),
+  return decideFollower({ cron, rounds, runs: [], nowMs: 300_000 }).create.map(({ skip }) =>
+    skip === undefined ? 'run' : 'skip',
   );
 }
 

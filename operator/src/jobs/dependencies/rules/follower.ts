@@ -1,10 +1,9 @@
 import { isCleanUp, suspensionOf } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { roundText } from '../../../../../common/model/dependencies/round.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
-import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { type CronRun, MAX_STARTS, ON_TIME_MS } from '../../cron/rules/cron.ts';
 import type { OpenRound, RoundParent } from './rounds.ts';
-import { separateTwins } from './twinRuns.ts';
 
 /** Maximum number of rounds of one follower that keep ended runs of parents while others lag. */
 export const MAX_WAITING_ROUNDS = { scheduled: 100, manual: 1000 } as const;
@@ -14,8 +13,6 @@ export interface FollowerInput {
   readonly rounds: readonly OpenRound[];
   /** The follower's runs that may collide with a new run. */
   readonly runs: readonly CronRun[];
-  /** The follower's runs that have tasks or will get some, also those that wait for a parent. */
-  readonly live: readonly AdhocJobObject[];
   readonly nowMs: number;
 }
 
@@ -66,11 +63,10 @@ export function decideFollower(input: FollowerInput): FollowerDecision {
       })),
   );
   const outcome = resolveCollision(input, due.scheduled);
-  const manual = separateTwins(input.cron, due.manual, input.live);
   return {
     kill: outcome.kill,
-    queued: [...outcome.queued, ...manual.queued],
-    create: [...create, ...manual.start, ...overflow, ...outcome.create].slice(0, MAX_STARTS),
+    queued: outcome.queued,
+    create: [...create, ...due.manual, ...overflow, ...outcome.create].slice(0, MAX_STARTS),
     waiting,
     wakeAtMs: waiting
       .flatMap((open) => open.parents.map((parent) => deadlineMs(open, parent)))

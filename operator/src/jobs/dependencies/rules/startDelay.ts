@@ -1,5 +1,10 @@
 import { type Dependency, isCleanUp } from '../../../../../common/model/dependencies/linkedJob.ts';
-import { cronOfRun, roundOf, runNameIn } from '../../../../../common/model/dependencies/round.ts';
+import {
+  cronOfRun,
+  OVERLAP,
+  roundOf,
+  runNameIn,
+} from '../../../../../common/model/dependencies/round.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { adhocParent, isOver, recordOf } from './attempts.ts';
@@ -10,10 +15,11 @@ import type { Neighbours } from './neighbours.ts';
 import { leadsToCleanUp, owedRun, withDescendants } from './owedRuns.ts';
 import { parentRuns } from './retention.ts';
 import { isFollowedBy, isOpenRound } from './rounds.ts';
+import { runsAhead } from './runsAhead.ts';
 
 /** A job whose status cannot be written delays a step by this time, and does not block it. */
 const MAX_RECORD_WAIT_MS = 30_000;
-const CHECK_MS = { min: 100, max: 2_000 } as const;
+const CHECK_MS = { min: 100, max: 2_000, perRunAhead: 1_000 } as const;
 
 export interface StartDelay {
   readonly message: string;
@@ -26,6 +32,13 @@ export interface StartDelay {
  * a task, so the step may be deleted at any moment.
  */
 export function decideStartDelay(step: AdhocJobObject, jobs: Neighbours): StartDelay | undefined {
+  const ahead = runsAhead(step, jobs);
+  const nearest = ahead.at(-1);
+  if (nearest !== undefined)
+    return {
+      message: `waits for run ${nearest} to end, because the CronJob's spec.collisionPolicy is not Allow; stop that run, or annotate this one with ${OVERLAP}=true to start it now`,
+      wakeAtMs: jobs.nowMs + ahead.length * CHECK_MS.perRunAhead,
+    };
   const waitedMs = jobs.nowMs - dueSinceMs(step, jobs.nowMs);
   const wakeAtMs =
     jobs.nowMs + Math.min(Math.max(Math.ceil(waitedMs / 8), CHECK_MS.min), CHECK_MS.max);
