@@ -3,6 +3,9 @@ export const KUEUE_PREFIX = 'kueue.x-k8s.io/';
 /** The label by which a Pod, or its owner, names a LocalQueue of Kueue. */
 export const QUEUE_LABEL = 'kueue.x-k8s.io/queue-name';
 
+/** Kueue puts work without a queue label into the LocalQueue of this name. */
+export const DEFAULT_QUEUE = 'default';
+
 /** Kueue's settings of a Pod that Mezzo reads where its own are missing. */
 export const KUEUE_SETTING = {
   group: 'kueue.x-k8s.io/pod-group-name',

@@ -1,5 +1,5 @@
 import { NAMESPACE_ADMIT } from '../model/guest.ts';
-import { NAMESPACE_QUEUES } from '../model/queues.ts';
+import { DEFAULT_QUEUE, NAMESPACE_QUEUES, parseQueues, QUEUE_LABEL } from '../model/queues.ts';
 import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
 import { controllerOf } from './guestOwner.ts';
 import { BATCH_JOBS } from './kubeKinds.ts';
@@ -67,3 +67,13 @@ export const hasQueues = (
 ): boolean =>
   namespace?.labels?.[NAMESPACE_ADMIT] === 'true' &&
   namespace.annotations?.[NAMESPACE_QUEUES] !== undefined;
+
+/** Returns the queue in which Kueue would have an object: that of its label, or else the default one. */
+export const queueOf = (
+  { labels }: Pick<KubeObject['metadata'], 'labels'>,
+  namespace: Pick<KubeObject['metadata'], 'annotations'> | undefined,
+): string | undefined =>
+  labels?.[QUEUE_LABEL] ??
+  (parseQueues(namespace?.annotations?.[NAMESPACE_QUEUES] ?? '').has(DEFAULT_QUEUE)
+    ? DEFAULT_QUEUE
+    : undefined);

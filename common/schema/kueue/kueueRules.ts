@@ -5,6 +5,7 @@
  */
 import { GUEST_SETTING } from '../../model/guest.ts';
 import {
+  DEFAULT_QUEUE,
   KUEUE_LABEL,
   KUEUE_MIN_PARALLELISM,
   KUEUE_SETTING,
@@ -79,7 +80,7 @@ function unenforcedLimit({ kind, metadata: { labels = {} } }: KueueWork) {
 
 function outsideDefaultQueue(work: KueueWork) {
   const { queues, namespaceRole = '*' } = work.namespace;
-  const role = parseQueues(queues).get('default');
+  const role = parseQueues(queues).get(DEFAULT_QUEUE);
   if (role === undefined || names(work, QUEUE_LABEL)) return false;
   return (
     roleLabel(role) !== roleLabel(namespaceRole) &&
@@ -247,7 +248,7 @@ export const KUEUE_RULES = {
   'the default LocalQueue': {
     kind: 'default',
     inKueue: 'Work without a queue goes to the LocalQueue `default`.',
-    does: "A workload without a queue gets the role in the namespace's `mezzo.dev/role`. The import sets that to the role of the queue `default`. Reported if the two roles differ.",
+    does: "A new Job or training job gets the label of that queue if it is suspended or has `max-exec-time-seconds`. Any other workload without a queue gets the role in the namespace's `mezzo.dev/role`. The import sets that to the role of the queue `default`. Reported if the two roles differ.",
     unless: outsideDefaultQueue,
   },
   'the default WorkloadPriorityClass': {

@@ -2,11 +2,11 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { ADMISSION_GATE, OWN_DEADLINE } from '../../../common/model/guest.ts';
-import { RESUMED_FOR } from '../../../common/model/queues.ts';
+import { QUEUE_LABEL, RESUMED_FOR } from '../../../common/model/queues.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
-import { hasQueues } from '../../../common/schema/queuedKinds.ts';
+import { hasQueues, isSuspended, queueOf } from '../../../common/schema/queuedKinds.ts';
 import { hasPodLevelCpu, movedResources } from '../tasks/borrowerShape.ts';
 import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
 
@@ -24,13 +24,15 @@ const Borrower = z.object({
   spec: z.object({ resources: Resources, containers: Containers, initContainers: Containers }),
 });
 const Job = z.object({ spec: z.object({ activeDeadlineSeconds: z.int() }) });
-const Suspended = z.object({
+const Marks = z.record(z.string(), z.string()).default({});
+const Suspension = z.object({ suspend: z.boolean().default(false) });
+const Queued = z.object({
   uid: z.string(),
   namespace: z.string().regex(/^[a-z0-9-]{1,63}$/),
   options: z.object({ fieldManager: z.string().optional() }).nullish(),
   object: z.object({
-    metadata: z.object({ annotations: z.record(z.string(), z.string()).optional() }),
-    spec: z.object({ runPolicy: z.object({}).optional() }),
+    metadata: z.object({ labels: Marks, annotations: Marks }),
+    spec: Suspension.extend({ runPolicy: Suspension.exactOptional() }),
   }),
 });
 
@@ -62,7 +64,7 @@ const deadlinePatch = (job: z.infer<typeof Job>, old: z.infer<typeof Job>): read
   },
 ];
 
-const resumePatch = ({ object: { metadata, spec }, options }: z.infer<typeof Suspended>) => [
+const resumePatch = ({ object: { metadata, spec }, options }: z.infer<typeof Queued>) => [
   { op: 'add', path: spec.runPolicy ? '/spec/runPolicy/suspend' : '/spec/suspend', value: false },
   {
     op: 'add',
@@ -70,6 +72,16 @@ const resumePatch = ({ object: { metadata, spec }, options }: z.infer<typeof Sus
     value: { ...metadata.annotations, [RESUMED_FOR]: options?.fieldManager ?? '' },
   },
 ];
+
+/** Returns the JSON patch that does what Kueue does for an object in this queue. */
+function queuePatch(request: z.infer<typeof Queued>, queue: string): readonly object[] {
+  const { labels } = request.object.metadata;
+  const named = { op: 'add', path: '/metadata/labels', value: { ...labels, [QUEUE_LABEL]: queue } };
+  return [
+    ...(QUEUE_LABEL in labels ? [] : [named]),
+    ...(isSuspended(request.object) ? resumePatch(request) : []),
+  ];
+}
 
 interface Route {
   readonly subject: string;
@@ -103,10 +115,11 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
 );
 
 const resumeRoute = (kube: Pick<KubeApi, 'get'>): Route => ({
-  subject: 'a suspended object',
-  review: z.object({ request: Suspended }).transform(async ({ request }) => {
+  subject: 'a queued object',
+  review: z.object({ request: Queued }).transform(async ({ request }) => {
     const { metadata } = await kube.get(NAMESPACES, { name: request.namespace });
-    return { uid: request.uid, patch: hasQueues(metadata) ? resumePatch(request) : [] };
+    const queue = hasQueues(metadata) ? queueOf(request.object.metadata, metadata) : undefined;
+    return { uid: request.uid, patch: queue === undefined ? [] : queuePatch(request, queue) };
   }),
 });
 

@@ -1,10 +1,11 @@
 import { GUEST_SETTING } from '../../../common/model/guest.ts';
-import { NAMESPACE_QUEUES } from '../../../common/model/queues.ts';
+import { KUEUE_LABEL, NAMESPACE_QUEUES, QUEUE_LABEL } from '../../../common/model/queues.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import { evictability, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { queuedKindOf, queueOf } from '../../../common/schema/queuedKinds.ts';
 import { resumingPatchOf } from '../../../common/schema/workloadKinds.ts';
 import { limitsBorrowers } from '../capacity/agents.ts';
 import { decideMembership } from '../guests/decideMembership.ts';
@@ -47,7 +48,7 @@ export async function imagineOwner(
   question: ImaginedOwner,
 ): Promise<ImaginedGuests> {
   const { world } = options;
-  const { object } = question;
+  const object = withDefaultQueue(world, question.object);
   const { name, namespace = '' } = object.metadata;
   const idle = { name, namespace, tasks: [], claims: [], isDeferred: false, shrinks: false };
   const unanswered = (unjudged: string): ImaginedGuests => ({
@@ -199,6 +200,17 @@ function omissionsOf(
       'which agents can mount its volume claims, because you may not get persistentvolumeclaims',
     replicatedJobs.length > parts.length && 'the jobs that start after others have completed',
   ].filter((text) => text !== false);
+}
+
+/** Admission names the default queue in a new job that is suspended or has a limit on run time. */
+function withDefaultQueue({ namespaces }: World, object: WrittenOwner): WrittenOwner {
+  const { metadata, spec } = object;
+  const { namespace: name = '', labels = {} } = metadata;
+  const queue = queuedKindOf(object) && queueOf(metadata, namespaces.get({ name })?.metadata);
+  const reliesOnIt = KUEUE_LABEL.maxRunSeconds in labels || resumingPatchOf(spec) !== undefined;
+  return queue === undefined || !reliesOnIt
+    ? object
+    : { ...object, metadata: { ...metadata, labels: { ...labels, [QUEUE_LABEL]: queue } } };
 }
 
 /** Admission resumes a workload with a queue label, if its namespace has queues. */

@@ -76,6 +76,9 @@ beforeAll(async () => {
   await all.cluster.apply(await renderChart([...helmFlags, ...parts]));
   const [labels, annotations] = [{ 'mezzo.dev/admit': 'true' }, { 'mezzo.dev/queues': 'main=*' }];
   await all.kube.create(NAMESPACES, { metadata: { name: namespace, labels, annotations } });
+  await all.kube.create(NAMESPACES, {
+    metadata: { name: 'defaulted', labels, annotations: { 'mezzo.dev/queues': 'a=*, default=*' } },
+  });
   await all.kube.create(NAMESPACES, { metadata: { name: 'admitted', labels } });
   await all.kube.create(NAMESPACES, { metadata: { name: 'counted', annotations } });
 }, TIMEOUT_MS);
@@ -150,6 +153,23 @@ function resumeSuite(gate: string): void {
   ])('a new Job with %j has suspend: %s', async (metadata, expected) => {
     expect(isSuspended(await tryCreate(BATCH_JOBS, metadata))).toBe(expected);
   });
+
+  test.each([BATCH_JOBS, ...CUSTOM])(
+    'a $kind that needs a queue joins the default one',
+    async (ref) => {
+      const created = async (metadata: object, suspend: boolean) => {
+        const written = manifest(ref, 'trial', { namespace: 'defaulted', ...metadata }, suspend);
+        const object = await all.kube.create<QueuedObject>(ref, written, { dryRun: true });
+        return [object.metadata.labels?.['kueue.x-k8s.io/queue-name'], isSuspended(object)];
+      };
+      const limited = { labels: { 'kueue.x-k8s.io/max-exec-time-seconds': '3' } };
+      expect(await created({ labels: undefined }, true)).toEqual(['default', false]);
+      expect(await created(limited, false)).toEqual(['default', false]);
+      expect(await created({}, true)).toEqual(['main', false]);
+      expect(await created({ labels: undefined }, false)).toEqual([undefined, false]);
+      expect(await created({ ...limited, namespace }, true)).toEqual([undefined, true]);
+    },
+  );
 }
 
 (hasKubernetes(34) ? describe : describe.skip)('the policy, while no operator runs', () => {
@@ -258,6 +278,7 @@ describe('the webhook and the operator', () => {
   test('without an operator, a new suspended Job is refused, and a person can suspend one', async () => {
     await all.kill(operator);
     await expect(tryCreate(BATCH_JOBS)).rejects.toThrow('resume.mezzo.dev');
+    expect(isSuspended(await tryCreate(BATCH_JOBS, { labels: {} }))).toBe(true);
     const key = { namespace, name: 'webhook-helm' };
     await all.kube.patch(BATCH_JOBS, key, 'merge', suspendPatch(BATCH_JOBS, true));
   });

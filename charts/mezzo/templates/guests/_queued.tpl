@@ -24,6 +24,11 @@
 (dyn({{ . }}).?spec.?suspend.orValue(false) || dyn({{ . }}).?spec.?runPolicy.?suspend.orValue(false))
 {{- end -}}
 
+{{/* CEL: the object has the label of Kueue that the argument names. */}}
+{{- define "mezzo.queued.hasLabel" -}}
+('kueue.x-k8s.io/{{ . }}' in object.metadata.?labels.orValue({}))
+{{- end -}}
+
 {{/* CEL: the request records the run time of an object. */}}
 {{- define "mezzo.queued.recordsRunTime" -}}
 (object.metadata.?annotations[?'mezzo.dev/run-time'] != oldObject.metadata.?annotations[?'mezzo.dev/run-time'])
@@ -33,23 +38,26 @@
 Which requests lose their `suspend: true`, if the namespace also has the annotation mezzo.dev/queues, which no condition can read.
 Admission leaves the field to its manager, so a second apply meets no conflict. That apply must not suspend the object either:
 mezzo.dev/resumed-for names the manager that created it. Any other client, such as `kubectl patch` or Kueue, can suspend it.
+
+A new object without a queue label matches too, if it is suspended or has a limit on run time. If the namespace has the queue `default`, the
+object gets the label of that queue, as under Kueue. Every later step then needs no rule for the default queue.
 */}}
 {{- define "mezzo.resume.match" -}}
 rules: {{ include "mezzo.queued.rules" (list . (list "CREATE" "UPDATE")) }}
-selectors:
-  namespaceSelector: {{ toJson (include "mezzo.guests.match" . | fromYaml).selectors.namespaceSelector }}
-  objectSelector:
-    matchExpressions:
-      - {key: kueue.x-k8s.io/queue-name, operator: Exists}
+namespaceSelector: {{ toJson (include "mezzo.guests.match" . | fromYaml).selectors.namespaceSelector }}
 conditions:
   - name: not-suspended-by-its-owner
     expression: >-
       !object.metadata.?ownerReferences.orValue([]).exists(o, o.kind in ['JobSet', 'TrainJob', 'MPIJob', 'RayJob', 'RayService'])
-  - name: suspended-by-its-author
+  - name: relies-on-its-queue
     expression: >-
-      {{ include "mezzo.queued.isSuspended" "object" }} && !request.namespace.startsWith('kube-') &&
+      !request.namespace.startsWith('kube-') &&
+      (!{{ include "mezzo.queued.hasLabel" "queue-name" }} ?
+      request.operation == 'CREATE' &&
+      ({{ include "mezzo.queued.isSuspended" "object" }} || {{ include "mezzo.queued.hasLabel" "max-exec-time-seconds" }}) :
+      {{ include "mezzo.queued.isSuspended" "object" }} &&
       (request.operation == 'CREATE' || !{{ include "mezzo.queued.isSuspended" "oldObject" }} &&
       'mezzo.dev/resumed-for' in oldObject.metadata.?annotations.orValue({}) && has(request.options.fieldManager) &&
-      request.options.fieldManager in [string(oldObject.metadata.annotations['mezzo.dev/resumed-for']), 'kubectl-client-side-apply']) &&
+      request.options.fieldManager in [string(oldObject.metadata.annotations['mezzo.dev/resumed-for']), 'kubectl-client-side-apply'])) &&
       {{ include "mezzo.isInstalled" . }}
 {{- end -}}

@@ -94,7 +94,7 @@ spec:
   reinvocationPolicy: Never
   matchConstraints:
     resourceRules: {{ toJson $resume.rules }}
-    {{- toYaml $resume.selectors | nindent 4 }}
+    namespaceSelector: {{ toJson $resume.namespaceSelector }}
   matchConditions:
     {{- toYaml $resume.conditions | nindent 4 }}
   mutations:
@@ -102,9 +102,15 @@ spec:
       jsonPatch:
         expression: >-
           !('mezzo.dev/queues' in namespaceObject.metadata.?annotations.orValue({})) ? [] :
+          !{{ include "mezzo.queued.hasLabel" "queue-name" }} &&
+          !namespaceObject.metadata.annotations['mezzo.dev/queues'].matches(r'(^|,)\s*default\s*=\s*[^\s,=]') ? [] :
+          (has(object.metadata.labels) ? [] : [JSONPatch{op: 'add', path: '/metadata/labels', value: {}}]) +
+          ({{ include "mezzo.queued.hasLabel" "queue-name" }} ? [] :
+          [JSONPatch{op: 'add', path: '/metadata/labels/kueue.x-k8s.io~1queue-name', value: 'default'}]) +
+          (!{{ include "mezzo.queued.isSuspended" "object" }} ? [] :
           (has(object.metadata.annotations) ? [] : [JSONPatch{op: 'add', path: '/metadata/annotations', value: {}}]) +
           [JSONPatch{op: 'add', path: '/metadata/annotations/mezzo.dev~1resumed-for', value: request.?options.?fieldManager.orValue('')},
-          JSONPatch{op: 'add', path: has(object.spec.runPolicy) ? '/spec/runPolicy/suspend' : '/spec/suspend', value: false}]
+          JSONPatch{op: 'add', path: has(object.spec.runPolicy) ? '/spec/runPolicy/suspend' : '/spec/suspend', value: false}])
 ---
 apiVersion: {{ $apiVersion }}
 kind: MutatingAdmissionPolicyBinding

@@ -155,22 +155,28 @@ metadata:
   annotations:
     {{- toYaml $annotations | nindent 4 }}
 webhooks:
-  - name: resume.mezzo.dev
+  # An object with a queue label that missed the webhook would never start. Kueue's webhook refuses it too. An object without the
+  # label is not refused, because its namespace may have no queues at all. `mezzo doctor` lists it if it has missed the default queue.
+  {{- range $webhook, $hasLabel := dict "resume.mezzo.dev" true "default-queue.mezzo.dev" false }}
+  - name: {{ $webhook }}
     admissionReviewVersions: [v1]
     sideEffects: None
     timeoutSeconds: 10
-    # An object that missed the webhook would never start. Kueue's webhook refuses it too.
-    failurePolicy: Fail
+    failurePolicy: {{ ternary "Fail" "Ignore" $hasLabel }}
     reinvocationPolicy: Never
     clientConfig:
-      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /resume}
+      service: {namespace: {{ $.Release.Namespace | quote }}, name: {{ $name }}, path: /resume}
       {{- with $caBundle }}
       caBundle: {{ . }}
       {{- end }}
     rules: {{ toJson $resume.rules }}
-    {{- toYaml $resume.selectors | nindent 4 }}
+    namespaceSelector: {{ toJson $resume.namespaceSelector }}
+    objectSelector:
+      matchExpressions:
+        - {key: kueue.x-k8s.io/queue-name, operator: {{ ternary "Exists" "DoesNotExist" $hasLabel }}}
     matchConditions:
       {{- toYaml $resume.conditions | nindent 6 }}
+  {{- end }}
 {{- if .Values.admissionPolicy.enabled }}
 ---
 # The API server ignores a failed webhook silently. A Pod that still meets the webhook's conditions after it has missed its gate.

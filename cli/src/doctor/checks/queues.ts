@@ -28,7 +28,7 @@ export const QUEUE_CHECKS: readonly Check[] = [
     name: 'SuspendedInQueue',
     severity: 'warning',
     problem:
-      'Objects with a queue label are suspended, and will not start. Mezzo resumes only Jobs and the kinds in `guests.gangsOf`, and only as they are created.',
+      'Objects with a queue label, or in the default queue, are suspended, and will not start. Mezzo resumes only Jobs and the kinds in `guests.gangsOf`, and only as they are created.',
     remedy: 'Once Kueue is stopped, resume those that should run.',
     needs: ['suspended'],
     find: ({ suspended }) =>

@@ -1,10 +1,10 @@
-import { QUEUE_LABEL } from '../../../../common/model/queues.ts';
 import {
   hasQueues,
   needsResuming,
   QUEUED_KINDS,
   type QueuedKind,
   type QueuedObject,
+  queueOf,
 } from '../../../../common/schema/queuedKinds.ts';
 import type { Facts } from '../facts.ts';
 import { readIgnoredSettings } from './gatherKueueSettings.ts';
@@ -22,11 +22,14 @@ export function readQueues(
     const names = new Set((await namespaces).filter(hasQueues).map(({ name }) => name));
     return names.size === 0 ? [] : (await read()).filter(({ namespace }) => names.has(namespace));
   }
-  const suspendedOf = (ref: QueuedKind) =>
-    list(ref, { labelSelector: QUEUE_LABEL }, (object: QueuedObject) => {
+  async function suspendedOf(ref: QueuedKind) {
+    const homes = new Map((await namespaces).map((home) => [home.name, home]));
+    return await list(ref, undefined, (object: QueuedObject) => {
       const { namespace = '', name } = object.metadata;
-      return needsResuming(object) ? { ref, namespace, name } : undefined;
+      const isQueued = queueOf(object.metadata, homes.get(namespace)) !== undefined;
+      return isQueued && needsResuming(object) ? { ref, namespace, name } : undefined;
     });
+  }
   return {
     suspended: within(async () => (await Promise.all(QUEUED_KINDS.map(suspendedOf))).flat()),
     ignoredSettings: namespaces.then((all) => readIgnoredSettings(list, all)),

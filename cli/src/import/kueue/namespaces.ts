@@ -2,6 +2,7 @@ import { groupBy } from '../../../../common/model/groupBy.ts';
 import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import type { LabelRequirement } from '../../../../common/model/podPlacement.ts';
+import { DEFAULT_QUEUE } from '../../../../common/model/queues.ts';
 import { allowsNamespace } from '../../../../common/model/stages/names.ts';
 import { namedRoleOf } from '../../../../common/schema/givenRoles.ts';
 import { isObject } from '../fields.ts';
@@ -18,8 +19,6 @@ export interface Tenant {
 }
 
 const NAME_LABEL = 'kubernetes.io/metadata.name';
-/** Kueue puts workloads without a queue label into the LocalQueue of this name. */
-const DEFAULT_QUEUE = 'default';
 
 export function decideTenants(input: Input, members: readonly Member[]): readonly Tenant[] {
   const queues = new Map(
