@@ -19,6 +19,16 @@ test('reports other syntax errors with line and column', () => {
   expect(() => parseJson('{\n  "a" 1}', 'app.json')).toThrow(/^app\.json:2:7: invalid JSON/);
 });
 
+test.each([
+  ['{"id": "NaN",\n "cpus": NaN,\n "mem": 1}', "a.json:2:10: invalid JSON: Unexpected token 'N'"],
+  ['{\n"mem": Infinity}', "a.json:2:8: invalid JSON: Unexpected token 'I'"],
+  ['\n```json\n{}\n```', "a.json:2:1: invalid JSON: Unexpected token '`'"],
+  ['{"a":\n [1,,2]}', "a.json:2:5: invalid JSON: Unexpected token ','"],
+  ['{"a":\n [', 'a.json:2:3: invalid JSON: Unexpected end of JSON input'],
+])('finds the line of the unexpected token in %j', (text, said) => {
+  expect(() => parseJson(text, 'a.json')).toThrow(said);
+});
+
 test('refuses files beyond the limits of size and depth', () => {
   expect(() => readUserFile('/dev/zero')).toThrow('/dev/zero: it is larger than 32 MiB');
   const deep = '['.repeat(5000) + ']'.repeat(5000);

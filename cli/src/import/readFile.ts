@@ -17,12 +17,39 @@ export function parseJson(text: string, file: string): unknown {
     if (!(error instanceof SyntaxError)) throw error;
     const mistake = commonMistake(text);
     const { message } = error;
-    const position = mistake?.position ?? /at position (\d+)/.exec(message)?.[1];
-    const where = position === undefined ? '' : placeOf(text, Number(position));
-    const what = message.replace(/ in JSON at position.*| \(line \d+ column \d+\)$/, '');
+    const stated = /at position (\d+)/.exec(message)?.[1];
+    const position = mistake?.position ?? (stated ? Number(stated) : firstUnexpected(text));
+    const where = placeOf(text, position);
+    const what = message.replace(
+      / in JSON at position.*| \(line \d+ column \d+\)$|(?<=^Unexpected token '.'),.*/s,
+      '',
+    );
     throw new Error(`${file}${where}: ${mistake?.advice ?? `invalid JSON: ${what}`}`, {
       cause: error,
     });
+  }
+}
+
+/**
+ * Finds the unexpected token for which `JSON.parse` gives no position, such as `NaN`: it ends the
+ * shortest beginning of the text that has this error. Returns the text's end if there is none.
+ */
+function firstUnexpected(text: string): number {
+  let [low, high] = [0, text.length];
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (hasUnexpectedToken(text.slice(0, middle + 1))) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+function hasUnexpectedToken(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return false;
+  } catch (error) {
+    return String(error).endsWith('is not valid JSON');
   }
 }
 
