@@ -1,4 +1,4 @@
-import { ALERTS, noteRest, type UnsupportedFields } from './advice.ts';
+import { ALERTS, forAll, noteRest, type UnsupportedFields } from './advice.ts';
 import { afterParents, onDemand, type Parent, type Trigger } from './chronosParents.ts';
 import { dependencyOrder } from './dependencyOrder.ts';
 import { urisOf } from './fetched.ts';
@@ -34,12 +34,16 @@ const KNOWN: UnsupportedFields = {
     async: 'a run ends when its program ends',
     owner: ALERTS,
     highPriority: 'set spec.priority',
-    executor: 'programs start without an executor',
+    ...forAll('executor executorFlags taskInfoData', 'programs start without an executor'),
+    ...forAll(
+      'networkInfos networkName',
+      "each task has its own IP address, in the cluster's network",
+    ),
   },
   quiet: `
     description ownerName successCount errorCount errorsSinceLastSuccess lastSuccess lastError
-    dataProcessingJobType executorFlags taskInfoData epsilon concurrent schedule softError disabled
-    scheduleTimeZone container.type networkInfos networkName
+    dataProcessingJobType epsilon concurrent schedule softError disabled
+    scheduleTimeZone container.type
   `,
 };
 

@@ -209,3 +209,33 @@ test('--namespace applies to the jobs that have no namespace', () => {
   expect(jobs.map(({ object }) => object?.metadata.namespace)).toEqual(['shop', 'own']);
   expect(jobs[1]?.notes.join()).toContain('stays in namespace own');
 });
+
+describe("Kueue's keys", () => {
+  const keys = (all: object) =>
+    Object.fromEntries(Object.entries(all).map(([key, value]) => [`kueue.x-k8s.io/${key}`, value]));
+  const labels = keys({ 'priority-class': 'low', 'max-exec-time-seconds': '7200' });
+  const marked = { ...template, metadata: { annotations: keys({ 'podset-slice-size': '2' }) } };
+  const job = (spec = {}) => ({
+    metadata: { name: 'a', labels },
+    spec: { template: marked, ...spec },
+  });
+  const cron = { metadata: { name: 'a' }, spec: { schedule: '0 1 * * *', jobTemplate: job() } };
+
+  test.each([
+    ['Job', job(), 7200],
+    ['Job', job({ activeDeadlineSeconds: 60 }), 60],
+    ['CronJob', cron, 7200],
+    ['Deployment', job(), undefined],
+  ])('of a %s are converted, or named and left out', (kind, object, seconds) => {
+    const { object: written, notes = [] } =
+      importKubernetes([{ kind, ...object }], { role: '*' })[0] ?? {};
+    const text = JSON.stringify(written);
+    expect(text).not.toContain('kueue');
+    expect(/"maxRunSeconds":(\d+)/.exec(text)?.[1]).toBe(seconds?.toString());
+    expect(notes.flatMap((note) => /^kueue\S+\/(\S+) is left out/.exec(note)?.[1] ?? [])).toEqual([
+      'priority-class',
+      ...(seconds === undefined ? ['max-exec-time-seconds'] : []),
+      'podset-slice-size',
+    ]);
+  });
+});

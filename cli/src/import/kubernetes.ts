@@ -1,5 +1,6 @@
 import { noteRest, type UnsupportedFields } from './advice.ts';
 import { Fields, isObject } from './fields.ts';
+import { takeKueueKeys } from './kueueKeys.ts';
 import { podTemplateOf } from './podTemplate.ts';
 import { batchSizeOf, maxSurgeOf } from './rollingUpdate.ts';
 import { cronLineOf, timeZoneOf } from './schedule.ts';
@@ -8,11 +9,9 @@ import { type Choices, type Converted, compact, Findings, type JobManifest } fro
 import { jobNameOf } from './values.ts';
 
 type Spec = JobManifest['spec'];
-type Convert = (
-  spec: Fields,
-  choices: Choices & { readonly name: string },
-  findings: Findings,
-) => Spec;
+/** The user's choices, and what the object's metadata adds to them. */
+type Given = Choices & { readonly name: string; readonly maxRunSeconds: number | undefined };
+type Convert = (spec: Fields, given: Given, findings: Findings) => Spec;
 
 /** Kinds that become jobs; every other object stays as it is. */
 const CONVERT = {
@@ -64,8 +63,10 @@ export function importKubernetes(
 const sourceOf = (object: Fields): string =>
   `${object.text('kind')} ${object.at('metadata').text('name')}`;
 
-function convert(object: Fields, choices: Choices): Converted {
+function convert(written: Fields, choices: Choices): Converted {
   const findings = new Findings();
+  const { rest, maxRunSeconds } = takeKueueKeys(written.all(), findings);
+  const object = new Fields(rest);
   const old = object.text('kind') as keyof typeof CONVERT;
   const { kind, specOf } = CONVERT[old];
   const metadata = object.at('metadata');
@@ -81,7 +82,7 @@ function convert(object: Fields, choices: Choices): Converted {
   const annotations = Object.keys(metadata.at('annotations').all());
   const others = annotations.filter((annotation) => !SYSTEM_ANNOTATION.test(annotation));
   if (others.length > 0) findings.note(`annotations are left out: ${others.join(', ')}`);
-  const spec = compact(specOf(object.at('spec'), { ...choices, name }, findings));
+  const spec = compact(specOf(object.at('spec'), { ...choices, name, maxRunSeconds }, findings));
   const labels = ownLabels(metadata);
   noteRest([object], KNOWN, findings);
   const jobName = jobNameOf(name, kind, findings);
@@ -139,7 +140,10 @@ function strategyOf(strategy: Fields, instances: number, findings: Findings): ob
   return { batchSize: batchSizeOf(rolling, instances), maxSurge: maxSurgeOf(rolling, instances) };
 }
 
-function adhocSpec(spec: Fields, { role }: Choices, findings: Findings): Spec {
+/** The `backoffLimit` that Kubernetes fills in beside `backoffLimitPerIndex`. */
+const MAX_INT32 = 2 ** 31 - 1;
+
+function adhocSpec(spec: Fields, { role, maxRunSeconds }: Given, findings: Findings): Spec {
   if (spec.isTrue('suspend'))
     findings.note('it was suspended; the new job starts when it is applied');
   if (spec.text('completionMode') === 'Indexed')
@@ -159,13 +163,18 @@ function adhocSpec(spec: Fields, { role }: Choices, findings: Findings): Spec {
     findings.note(
       'maxRetries counts for each instance; backoffLimit counted for all Pods together',
     );
+  if (perIndexLimit !== undefined && (totalLimit ?? MAX_INT32) < MAX_INT32)
+    findings.note(
+      'backoffLimit is left out: maxRetries is backoffLimitPerIndex, for each instance',
+    );
+  const limits = [spec.number('activeDeadlineSeconds'), maxRunSeconds].flatMap((one) => one ?? []);
   return {
     role,
     instances,
     // By default a Job runs one Pod at a time, and an AdhocJob all its instances.
     parallelism: parallelism ?? (hasSeveral ? 1 : undefined),
     maxRetries: perIndexLimit ?? totalLimit ?? 6,
-    maxRunSeconds: spec.number('activeDeadlineSeconds'),
+    maxRunSeconds: limits.length === 0 ? undefined : Math.min(...limits),
     ttlSecondsAfterFinished: spec.number('ttlSecondsAfterFinished'),
     podTemplate: podTemplateOf(spec.at('template'), findings),
   };
@@ -177,7 +186,7 @@ const COLLISION: { readonly [policy: string]: string } = {
   Replace: 'KillExisting',
 };
 
-function cronSpec(spec: Fields, choices: Choices, findings: Findings): Spec {
+function cronSpec(spec: Fields, choices: Given, findings: Findings): Spec {
   const [, zone, schedule] =
     /^\s*(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/.exec(spec.text('schedule') ?? '') ?? [];
   const timeZone = timeZoneOf(spec.text('timeZone') ?? zone, findings);

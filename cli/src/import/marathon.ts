@@ -17,7 +17,13 @@ const KNOWN: UnsupportedFields = {
     readinessChecks: 'the health check also decides when an instance is ready',
     check: 'the health check is the only check',
     args: 'ignored, because the app also has a cmd',
-    ipAddress: 'each task has its own IP address',
+    ...forAll(
+      'ipAddress networkNames networks.name networks.labels',
+      "each task has its own IP address, in the cluster's network",
+    ),
+    maximumOverCapacity: 'set the number of extra instances in spec.update.maxSurge',
+    ignoreHttp1xx: 'a status from 200 to 399 is healthy, any other is not',
+    ipProtocol: "the check uses the task's own IP address",
     acceptedResourceRoles: 'the role of the job decides what it may use',
     tty: 'tasks run without a terminal',
     residency:
@@ -40,10 +46,11 @@ const KNOWN: UnsupportedFields = {
   quiet: `
     version versionInfo deployments tasks tasksRunning tasksStaged tasksHealthy tasksUnhealthy
     taskStats lastTaskFailure secrets enforceRole requirePorts ports portDefinitions
-    networkNames networks.name networks.labels container.type maximumOverCapacity startupSeconds
-    ignoreHttp1xx ipProtocol healthChecks.path healthChecks.port healthChecks.portIndex
+    container.type startupSeconds healthChecks.path healthChecks.port healthChecks.portIndex
   `,
   defaults: {
+    maximumOverCapacity: [1],
+    ipProtocol: ['IPv4'],
     backoffSeconds: [1],
     backoffFactor: [1.15],
     maxLaunchDelaySeconds: [300, 3600],

@@ -158,6 +158,7 @@ test.each([
       kind: 'CronJob',
       spec: {
         onDemand: true,
+        collisionPolicy: 'Allow',
         jobTemplate: { spec: { template: { command: ['/bin/sh', '-c', line] } } },
       },
     });
@@ -174,4 +175,9 @@ test.each([
 ])('the paused request %j does not start', (fields, spec) => {
   expect(jobOf(fields, 'PAUSED')?.object?.spec).toMatchObject(spec);
   expect(jobOf(fields, 'PAUSED')?.notes.join()).toContain('it was PAUSED');
+});
+
+test('names the settings that would have changed how a task runs', () => {
+  const notes = jobOf({ requestType: 'WORKER', bounceAfterScale: true })?.notes;
+  expect(notes).toContainEqual(expect.stringContaining('bounceAfterScale: scaling restarts no'));
 });

@@ -51,14 +51,28 @@ const KNOWN: UnsupportedFields = {
     successfulExitCodes: 'only exit code 0 counts as success',
     taskEnv: 'an instance finds its number in MEZZO_INSTANCE',
     customExecutorCmd: 'programs start without an executor',
+    ...forAll('maxTaskThreads maxOpenFiles', "the node's kubelet and runtime set such limits"),
+    ...forAll(
+      'loggingTag loggingExtraFields taskLogErrorRegex taskLogErrorRegexCaseSensitive',
+      'program output goes to the container log, and Mezzo does not read it',
+    ),
+    ...forAll(
+      'startupIntervalSeconds healthcheckMaxTotalTimeoutSeconds',
+      'set the times in template.health',
+    ),
+    ...forAll(
+      'allowBounceToSameHost maxTasksPerOffer',
+      'limit the instances on one node in spec.constraints',
+    ),
+    bounceAfterScale: 'scaling restarts no instance',
+    runImmediately: 'start a run with mezzo job run',
+    mesosLabels: 'use template.labels',
   },
   quiet: `
     id requestId version timestamp metadata daemon schedule scheduleType user agentPlacement
-    mesosLabels containerInfo.type protocol containerPort hostPortType hostPort portIndex
+    containerInfo.type protocol containerPort hostPortType hostPort portIndex
     deployInstanceCountPerStep deployHealthTimeoutSeconds autoAdvanceDeploySteps
-    bounceAfterScale allowBounceToSameHost hideEvenNumberAcrossRacksHint maxTasksPerOffer
-    taskLogErrorRegex taskLogErrorRegexCaseSensitive runImmediately startupIntervalSeconds
-    healthcheckMaxTotalTimeoutSeconds loggingTag loggingExtraFields maxTaskThreads maxOpenFiles
+    hideEvenNumberAcrossRacksHint
   `,
   defaults: {
     successfulExitCodes: [[0]],
@@ -221,16 +235,17 @@ function once(draft: Draft): Job {
 /** A run of an ON_DEMAND request is one task. Its `instances` limit the concurrent runs. */
 function onDemand(draft: Draft): Job {
   const { instances, ...run } = draft.run;
+  if (instances === 1) return stored({ ...draft, run });
   if (instances !== undefined)
     draft.findings.note(
       `instances: concurrent runs are no longer limited to ${instances}, only by the quota of the role`,
     );
-  return stored({ ...draft, run });
+  return stored({ ...draft, run }, 'Allow');
 }
 
-function stored(draft: Draft): Job {
+function stored(draft: Draft, collisionPolicy?: 'Allow'): Job {
   draft.findings.note('applying it starts nothing: start each run with mezzo job run');
-  return cronJob(draft, { onDemand: true, parameters: draft.parameters });
+  return cronJob(draft, { onDemand: true, collisionPolicy, parameters: draft.parameters });
 }
 
 function cronJob(draft: Draft, trigger: object): Job {

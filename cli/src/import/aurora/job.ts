@@ -18,12 +18,13 @@ const KNOWN: UnsupportedFields = {
     image_id: 'App Container images do not run on Kubernetes, so the image of --image is used',
     executor_config: 'programs start without an executor',
     metadata: 'use template.labels',
+    enable_hooks: 'the command mezzo runs no hooks',
     logger: 'program output goes to the container log',
     min_consecutive_successes: 'one successful check marks a task healthy',
     expected_response_code: 'a status from 200 to 399 is healthy, any other is not',
   },
   quiet: `
-    type name cluster enable_hooks production processes.resources primary_port portmap
+    type name cluster production processes.resources primary_port portmap
     update_config sla_policy duration_secs
   `,
   defaults: {

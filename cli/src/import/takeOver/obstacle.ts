@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isKueueKey } from '../../../../common/model/queues.ts';
 import type { JobObject } from '../../objects.ts';
 import type { JobManifest } from '../types.ts';
 import type { DeploymentObject, Neighbour, Template } from './decide.ts';
@@ -68,9 +69,11 @@ export function isOfSameOrigin({ metadata, spec }: JobObject, written: JobManife
 
 /**
  * Lists the template's images and labels. Other objects depend on them: Services and policies
- * select by label.
+ * select by label. The import leaves out Kueue's labels.
  */
 const marksOf = ({ metadata, spec }: Template): readonly string[] => [
   ...(spec?.containers ?? []).map(({ name, image }) => `image ${image} in container ${name}`),
-  ...Object.entries(metadata?.labels ?? {}).map(([name, value]) => `label ${name}: ${value}`),
+  ...Object.entries(metadata?.labels ?? {})
+    .filter(([name]) => !isKueueKey(name))
+    .map(([name, value]) => `label ${name}: ${value}`),
 ];
