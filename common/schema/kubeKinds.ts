@@ -48,6 +48,12 @@ export const RESOURCE_CLAIM_TEMPLATES = grouped(
 );
 export const DEVICE_CLASSES = grouped('resource.k8s.io', 'deviceclasses', 'DeviceClass', false);
 export const RESOURCE_SLICES = grouped('resource.k8s.io', 'resourceslices', 'ResourceSlice', false);
+export const DEVICE_TAINT_RULES = grouped(
+  'resource.k8s.io',
+  'devicetaintrules',
+  'DeviceTaintRule',
+  false,
+);
 export const SERVICES = core('services', 'Service', true);
 export const RESOURCE_QUOTAS = core('resourcequotas', 'ResourceQuota', true);
 export const SECRETS = core('secrets', 'Secret', true);

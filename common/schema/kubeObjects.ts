@@ -5,7 +5,7 @@ import type { LabelSelector, NodeSelectorTerm } from '../model/podPlacement.ts';
 import type { PodRules } from '../model/podRules.ts';
 import type { Pool } from '../model/pools.ts';
 import type { Resources } from '../model/resources.ts';
-import type { Taint } from '../model/taints.ts';
+import type { Taint, Toleration } from '../model/taints.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
 
 /**
@@ -353,6 +353,7 @@ export interface DeviceChoice {
   readonly deviceClassName: string;
   readonly selectors?: readonly DeviceSelector[];
   readonly allocationMode?: string;
+  readonly tolerations?: readonly Toleration[];
   readonly count?: number;
 }
 
@@ -410,7 +411,18 @@ export interface ResourceSlice extends KubeObject {
     readonly devices?: readonly (DevicePlace & {
       readonly name: string;
       readonly allowMultipleAllocations?: boolean;
+      readonly taints?: readonly DeviceTaint[];
     })[];
+  };
+}
+
+export type DeviceTaint = Pick<Taint, 'key' | 'value'> & { readonly effect: string };
+
+/** Taints the devices that match all fields of its selector. Without a selector, it taints none. */
+export interface DeviceTaintRule extends KubeObject {
+  readonly spec: {
+    readonly deviceSelector?: { readonly [field in 'driver' | 'pool' | 'device']?: string };
+    readonly taint: DeviceTaint;
   };
 }
 

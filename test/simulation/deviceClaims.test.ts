@@ -1,5 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { DEVICE_CLASSES, RESOURCE_CLAIMS } from '../../common/schema/kubeKinds.ts';
+import {
+  DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+} from '../../common/schema/kubeKinds.ts';
 import { PretendDevices } from '../support/pretendDevices.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
 import { driver, makeClaimTemplate, publishDevices, selectors } from './deviceFixtures.ts';
@@ -64,6 +69,44 @@ test('a device of a foreign claim is not offered until the claim is gone', async
   expect(world.agentsOf('training')).toEqual(['gpu-1']);
   world.api.delete(RESOURCE_CLAIMS, { name: 'foreign', namespace: 'apps' });
   await world.untilStarts(2, 1_000);
+});
+
+const taint = { key: 'unhealthy', effect: 'NoSchedule' };
+
+test.each(['gpu', 'unmapped'])(
+  'a tainted device goes only to a claim that tolerates it (mapped class: %s)',
+  async (mapped) => {
+    const world = await withDevices(mapped);
+    world.make(DEVICE_TAINT_RULES, 'y', { deviceSelector: { driver, device: 'y' }, taint });
+    world.make(DEVICE_TAINT_RULES, 'of-none', { taint });
+    world.make(DEVICE_TAINT_RULES, 'note', {
+      deviceSelector: {},
+      taint: { ...taint, effect: 'None' },
+    });
+    world.batch('training', 'a', 2, claiming());
+    await world.clock.advance(5_000);
+    expect(world.agentsOf('training')).toEqual(['gpu-1']);
+    expect(world.pendingOf('training')?.summary).toMatch(
+      /unhealthy:NoSchedule: remove it, or tolerate/,
+    );
+    makeClaimTemplate(world, 'tolerant', {
+      tolerations: [{ key: 'unhealthy', operator: 'Exists' }],
+    });
+    world.batch('repair', 'b', 1, claiming('tolerant'));
+    await world.clock.advance(5_000);
+    expect(world.agentsOf('repair')).toEqual(['gpu-1']);
+  },
+);
+
+test('production preempts on a healthy node, and takes no tainted device for a free one', async () => {
+  const world = await withDevices();
+  world.batch('training', 'a', 2, claiming());
+  await world.untilStarts(2, 2_000);
+  const [pool, devices] = [{ name: 'cpu-1', generation: 1 }, [{ name: 'x', taints: [taint] }]];
+  world.make(RESOURCE_SLICES, 'cpu-1', { driver, pool, nodeName: 'cpu-1', devices });
+  world.service('serving', 'b', 1, { ...claiming(), tier: 'production' });
+  await world.clock.advance(8_000);
+  expect(world.agentsOf('serving')).toEqual(['gpu-1']);
 });
 
 test('tasks without a claim keep off the node, even if they request gpus', async () => {

@@ -6,6 +6,7 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import {
   DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
   DISRUPTION_BUDGETS,
   NAMESPACES,
   NODES,
@@ -17,6 +18,7 @@ import {
 } from '../../../common/schema/kubeKinds.ts';
 import type {
   DeviceClass,
+  DeviceTaintRule,
   DisruptionBudget,
   Node,
   Pod,
@@ -255,6 +257,7 @@ export class Watches {
       classes: this.#cache<DeviceClass>(DEVICE_CLASSES),
       slices: this.#cache<ResourceSlice>(RESOURCE_SLICES, { indexers: SLICE_INDEXERS }),
       claims: this.#cache<ResourceClaim>(RESOURCE_CLAIMS, { indexers: CLAIM_INDEXERS }),
+      taintRules: this.#cache<DeviceTaintRule>(DEVICE_TAINT_RULES),
     });
     return { nodes, pools, pods, keptPods, devices };
   }
@@ -323,6 +326,7 @@ export class Watches {
 /** The kinds that a cluster may lack. */
 const OPTIONAL_KINDS: ReadonlySet<ResourceRef> = new Set([
   DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
 ]);

@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type {
+  DeviceTaintRule,
   DisruptionBudget,
   Node,
   Pod,
@@ -92,6 +93,7 @@ export interface CountedDevices {
   readonly byDriver: ReadonlyMap<string, string>;
   readonly slices: CacheReader<ResourceSlice>;
   readonly claims: CacheReader<ResourceClaim>;
+  readonly taintRules: CacheReader<DeviceTaintRule>;
 }
 
 /** The caches of the kinds of Mezzo that users write. */

@@ -96,12 +96,12 @@ rules:
     verbs: [list]
   # For which devices are free, for jobs that claim some.
   - apiGroups: [resource.k8s.io]
-    resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses]
+    resources: [resourceclaims, resourceclaimtemplates, resourceslices, deviceclasses, devicetaintrules]
     verbs: [get, list]
   {{- if .Values.operator.deviceResources }}
   # To count devices as resources of agents and tasks.
   - apiGroups: [resource.k8s.io]
-    resources: [resourceclaims, resourceslices, deviceclasses]
+    resources: [resourceclaims, resourceslices, deviceclasses, devicetaintrules]
     verbs: [watch]
   {{- end }}
   # To detect another Mezzo in the cluster by its lease.

@@ -51,6 +51,7 @@ export class DeviceBook implements CountedDevices {
   readonly byDriver = new Map<string, string>();
   readonly slices: CountedDevices['slices'];
   readonly claims: CountedDevices['claims'];
+  readonly taintRules: CountedDevices['taintRules'];
   readonly #sources: DeviceSources;
 
   constructor(sources: DeviceSources) {
@@ -59,6 +60,7 @@ export class DeviceBook implements CountedDevices {
     this.byClass = byClass;
     this.slices = slices;
     this.claims = claims;
+    this.taintRules = sources.taintRules;
     classes.subscribe(({ object }) => {
       if (!Object.hasOwn(byClass, object.metadata.name)) return;
       this.#readDrivers();

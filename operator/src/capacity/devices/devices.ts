@@ -1,6 +1,9 @@
+import type { Taint } from '../../../../common/model/taints.ts';
 import type {
   DeviceChoice,
   DevicePlace,
+  DeviceTaint,
+  DeviceTaintRule,
   ResourceClaim,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
@@ -12,10 +15,26 @@ export interface Device {
   readonly place: DevicePlace;
   /** True if any number of claims may use the device. */
   readonly isShared: boolean;
+  /** The taints that a request must tolerate to get the device. */
+  readonly taints: readonly Taint[];
 }
 
+/** Kubernetes says that every other effect, known or not, is only informative. */
+const isBlocking = (taint: DeviceTaint): taint is Taint =>
+  taint.effect === 'NoSchedule' || taint.effect === 'NoExecute';
+
+const ruledTaints = (rules: readonly DeviceTaintRule[], ...id: readonly string[]) =>
+  rules.flatMap(({ spec: { deviceSelector: by, taint } }) =>
+    by && [by.driver, by.pool, by.device].every((part, at) => (part ?? id[at]) === id[at])
+      ? taint
+      : [],
+  );
+
 /** Returns the devices of the newest generation of each pool. */
-export function devicesOf(slices: readonly ResourceSlice[]): readonly Device[] {
+export function devicesOf(
+  slices: readonly ResourceSlice[],
+  rules: readonly DeviceTaintRule[] = [],
+): readonly Device[] {
   const newest = new Map<string, number>();
   const poolOf = ({ spec: { driver, pool } }: ResourceSlice): string => `${driver}/${pool.name}`;
   for (const slice of slices) {
@@ -25,12 +44,16 @@ export function devicesOf(slices: readonly ResourceSlice[]): readonly Device[] {
   return slices
     .filter((slice) => slice.spec.pool.generation === newest.get(poolOf(slice)))
     .flatMap((slice) => {
-      const { driver, devices = [], perDeviceNodeSelection } = slice.spec;
+      const { driver, pool, devices = [], perDeviceNodeSelection } = slice.spec;
       return devices.map((device) => ({
         id: `${poolOf(slice)}/${device.name}`,
         driver,
         place: perDeviceNodeSelection === true ? device : slice.spec,
         isShared: device.allowMultipleAllocations === true,
+        taints: [
+          ...(device.taints ?? []),
+          ...ruledTaints(rules, driver, pool.name, device.name),
+        ].filter(isBlocking),
       }));
     });
 }

@@ -44,6 +44,8 @@ export interface ClaimsVerdict {
    * freed their claims. Defaults to `constraints`.
    */
   readonly onceFreed?: readonly PlacementConstraint[];
+  /** The hosts in `onceFreed` on which a taint keeps some devices from the task. */
+  readonly tainted?: readonly string[];
 }
 
 /**

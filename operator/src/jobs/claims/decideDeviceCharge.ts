@@ -45,6 +45,21 @@ export function decideDeviceCharge(
     (exactly.selectors ?? []).length === 0;
   if (own.length < asked.length || charges.some(isEmpty) || !requests.every(isPlain))
     return { ...verdict, devices };
+  return { ...waitingByAmount(verdict), devices };
+}
+
+/**
+ * Lets the amounts decide where the task fits. A tainted device counts in its node's capacity, so a
+ * node with 4 devices, 3 taken and 1 tainted, seems to have one left. Such a node needs a free device.
+ */
+function waitingByAmount(verdict: ClaimsVerdict): ClaimsVerdict {
   const { busy: _busy, most: _most, ...rest } = verdict;
-  return { ...rest, devices, constraints: verdict.onceFreed ?? verdict.constraints };
+  const { constraints, onceFreed = constraints, tainted = [] } = verdict;
+  if (tainted.length === 0) return { ...rest, constraints: onceFreed };
+  const hostsOf = (some: ClaimsVerdict['constraints']) => some.flatMap(({ values = [] }) => values);
+  const isTainted = new Set(tainted);
+  const clean = hostsOf(onceFreed).filter((host) => !isTainted.has(host));
+  if (clean.length === 0) return verdict;
+  const values = [...new Set([...clean, ...hostsOf(constraints)])];
+  return { ...rest, constraints: onceFreed.map((hosts) => ({ ...hosts, values })) };
 }

@@ -1,10 +1,13 @@
 import type { PlacementConstraint } from '../../../../common/model/job.ts';
+import { taintText } from '../../../../common/model/taints.ts';
 import type {
   DeviceClass,
   DeviceRequest,
+  DeviceTaintRule,
   ResourceClaim,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
+import { devicesOf } from '../../capacity/devices/devices.ts';
 import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import { type DeviceNode, DeviceRoom } from './deviceRoom.ts';
@@ -28,6 +31,7 @@ export interface DeviceFacts {
   readonly asked: readonly RequestedDevices[];
   readonly classes: ReadonlyMap<string, DeviceClass>;
   readonly slices: readonly ResourceSlice[];
+  readonly taintRules?: readonly DeviceTaintRule[];
   /** All claims of the cluster. */
   readonly claims: readonly ResourceClaim[];
   readonly nodes: readonly (DeviceNode & { readonly hostname: string })[];
@@ -48,10 +52,10 @@ const MAX_PODS_PER_CLAIM = 256;
  * Source: Kubernetes `pkg/scheduler/framework/plugins/dynamicresources`.
  */
 export function decideDevices(facts: DeviceFacts): ClaimsVerdict {
-  const { asked, classes, slices, claims, nodes, waiting } = facts;
+  const { asked, classes, slices, taintRules, claims, nodes, waiting } = facts;
   const open = asked.filter((claim) => allocationOf(claim) === undefined);
   const requests = open.flatMap((claim) => claim.requests);
-  const room = new DeviceRoom(slices, claims, requests, classes);
+  const room = new DeviceRoom(devicesOf(slices, taintRules), claims, requests, classes);
   const reached = nodes.filter((node) => asked.every((claim) => isReached(claim, node)));
   const able = reached.filter((node) => room.tasksOn(node, false) > 0);
   const free = reached.map((node) => room.tasksOn(node, true));
@@ -65,13 +69,18 @@ export function decideDevices(facts: DeviceFacts): ClaimsVerdict {
       devices: what,
     },
   ];
+  const taint = room.taintOn(undefined);
+  const tainted = taint
+    ? `; some devices have the taint ${taintText(taint)}: remove it, or tolerate it in the claim's request`
+    : '';
   const busy =
-    asked.map(busyWith).find((message) => message !== undefined) ?? whyNoneFree(what, most);
+    asked.map(busyWith).find((message) => message !== undefined) ??
+    whyNoneFree(what, most, tainted);
   return {
     ...(able.length > 0
       ? {}
       : {
-          fault: `no agent has the devices that ${what} asks for; list the available devices with kubectl get resourceslices`,
+          fault: `no agent has the devices that ${what} asks for; list the available devices with kubectl get resourceslices${tainted}`,
         }),
     // A device driver offers no devices while it restarts, so do not kill the tasks that are
     // already waiting.
@@ -82,6 +91,9 @@ export function decideDevices(facts: DeviceFacts): ClaimsVerdict {
     oneByOne: open.some((claim) => claim.shared !== undefined),
     constraints: on(reached.filter((_, index) => (free[index] ?? 0) > 0)),
     onceFreed: on(able),
+    ...(taint && {
+      tainted: able.filter((node) => room.taintOn(node)).map((node) => node.hostname),
+    }),
   };
 }
 
@@ -105,9 +117,9 @@ function busyWith({ name, shared, waiting }: RequestedDevices): string | undefin
     : `ResourceClaim ${name} is used by ${MAX_PODS_PER_CLAIM} Pods, the maximum; use a ResourceClaimTemplate, or another claim`;
 }
 
-const whyNoneFree = (what: string, most: number): string | undefined =>
+const whyNoneFree = (what: string, most: number, tainted: string): string | undefined =>
   most > 0
     ? undefined
-    : `no devices are free for ${what}; stop the Pods that use them, or add agents with such devices`;
+    : `no devices are free for ${what}; stop the Pods that use them, or add agents with such devices${tainted}`;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0);

@@ -1,12 +1,17 @@
+import {
+  type Taint,
+  type Toleration,
+  tolerates,
+  untolerated,
+} from '../../../../common/model/taints.ts';
 import type {
   DeviceChoice,
   DeviceClass,
   DevicePlace,
   DeviceRequest,
   ResourceClaim,
-  ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
-import { type Device, devicesOf, driverOf, takenBy } from '../../capacity/devices/devices.ts';
+import { type Device, driverOf, takenBy } from '../../capacity/devices/devices.ts';
 import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 
 /** A node's name and labels. They determine which devices the node can use. */
@@ -19,7 +24,11 @@ interface Choice {
   /** Undefined if the device class does not select a single driver. */
   readonly driver: string | undefined;
   readonly count: number;
+  readonly tolerations: readonly Toleration[];
 }
+
+const isOfDriver = ({ driver }: Choice, device: Device): boolean =>
+  driver === undefined || device.driver === driver;
 
 /**
  * Estimates how many tasks could get their devices, counting devices by driver. The other
@@ -38,12 +47,12 @@ export class DeviceRoom {
    * `requests` are the device requests of one task. `claims` are all ResourceClaims in the cluster.
    */
   constructor(
-    slices: readonly ResourceSlice[],
+    devices: readonly Device[],
     claims: readonly ResourceClaim[],
     requests: readonly DeviceRequest[],
     classes: ReadonlyMap<string, DeviceClass>,
   ) {
-    this.#devices = devicesOf(slices);
+    this.#devices = devices;
     this.#byNode = Map.groupBy(this.#devices, (device) => device.place.nodeName);
     this.#taken = new Set(claims.flatMap(takenBy));
     this.#needs = requests.flatMap((request) => needOf(request, classes));
@@ -57,19 +66,33 @@ export class DeviceRoom {
     const here = (node === undefined ? this.#devices : this.#devicesOn(node)).filter(
       (device) => !isFree || device.isShared || !this.#taken.has(device.id),
     );
-    const found = ({ driver }: Pick<Choice, 'driver'>): number =>
-      here.filter((device) => driver === undefined || device.driver === driver).length;
-    const sums = new Map<string | undefined, number>();
-    for (const [only, ...others] of this.#needs)
-      if (only !== undefined && others.length === 0)
-        sums.set(only.driver, (sums.get(only.driver) ?? 0) + only.count);
-    const ofChoices = this.#needs
-      .filter((choices) => choices.length > 1)
-      .map((choices) =>
-        Math.max(...choices.map((choice) => Math.floor(found(choice) / choice.count))),
+    const tasksBy = (choice: Choice): number => {
+      const found = here.filter(
+        (device) => isOfDriver(choice, device) && tolerates(choice.tolerations, device.taints),
       );
-    const ofSums = [...sums].map(([driver, count]) => Math.floor(found({ driver }) / count));
-    return Math.min(...ofSums, ...ofChoices);
+      return Math.floor(found.length / choice.count);
+    };
+    const fixed = this.#needs.filter((choices) => choices.length === 1).flat();
+    const ofSums = [...Map.groupBy(fixed, ({ driver }) => driver)].map(([driver, choices]) =>
+      tasksBy({
+        driver,
+        count: choices.reduce((sum, { count }) => sum + count, 0),
+        tolerations: choices.flatMap(({ tolerations }) => tolerations),
+      }),
+    );
+    return Math.min(...ofSums, ...this.#needs.map((choices) => Math.max(...choices.map(tasksBy))));
+  }
+
+  /** Returns a taint that keeps a device from the task: on the node, or anywhere if `node` is undefined. */
+  taintOn(node: DeviceNode | undefined): Taint | undefined {
+    const choices = this.#needs.flat();
+    return (node === undefined ? this.#devices : this.#devicesOn(node))
+      .filter(({ taints }) => taints.length > 0)
+      .flatMap((device) =>
+        choices
+          .filter((choice) => isOfDriver(choice, device))
+          .flatMap(({ tolerations }) => untolerated(tolerations, device.taints) ?? []),
+      )[0];
   }
 
   #devicesOn(node: DeviceNode): readonly Device[] {
@@ -97,7 +120,7 @@ export function needOf(
 }
 
 function choiceOf(choice: DeviceChoice, classes: ReadonlyMap<string, DeviceClass>): Choice {
-  const { deviceClassName, selectors, allocationMode, count = 1 } = choice;
+  const { deviceClassName, selectors, allocationMode, count = 1, tolerations = [] } = choice;
   const driver = driverOf(classes.get(deviceClassName)?.spec.selectors) ?? driverOf(selectors);
-  return { driver, count: allocationMode === 'All' ? 1 : count };
+  return { driver, count: allocationMode === 'All' ? 1 : count, tolerations };
 }

@@ -1,13 +1,15 @@
 import { amountOf } from '../../../../common/model/resources.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import {
   DEVICE_CLASSES,
+  DEVICE_TAINT_RULES,
   RESOURCE_CLAIM_TEMPLATES,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
 } from '../../../../common/schema/kubeKinds.ts';
 import type {
   DeviceClass,
+  DeviceTaintRule,
   Pod,
   PodResourceClaim,
   ResourceClaim,
@@ -112,11 +114,17 @@ async function readDevices(
     classes.set(name, known);
   }
   const { devices } = world;
-  const [slices, claims] = devices
-    ? [{ items: devices.slices.list() }, { items: devices.claims.list() }]
+  const [slices, claims, rules] = devices
+    ? [
+        { items: devices.slices.list() },
+        { items: devices.claims.list() },
+        { items: devices.taintRules.list() },
+      ]
     : await Promise.all([
         kube.list<ResourceSlice>(RESOURCE_SLICES, {}),
         kube.list<ResourceClaim>(RESOURCE_CLAIMS, {}),
+        // Kubernetes serves this version from 1.37 on.
+        kube.list<DeviceTaintRule>(DEVICE_TAINT_RULES, {}).catch(ignoring('notFound', 'forbidden')),
       ]);
   const nodes = world.nodes.list().map(({ metadata: { name, labels = {} } }) => ({
     name,
@@ -127,6 +135,7 @@ async function readDevices(
     asked,
     classes,
     slices: slices.items,
+    taintRules: rules?.items ?? [],
     claims: claims.items,
     nodes,
     // A task that was created during the reads will take a device that they show as free.
