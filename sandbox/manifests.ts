@@ -6,10 +6,12 @@ import { NAMESPACES, NODES } from '../common/schema/kubeKinds.ts';
 import { laterSettingsOf } from '../common/schema/laterSettings.ts';
 import { API_VERSION, FRAMEWORKS } from '../common/schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../common/schema/schemaFault.ts';
+import { structuralSchemaOf } from '../common/schema/structuralSchema.ts';
 import { isMap, valueAt } from './fakeApi/json.ts';
 import { BUILT_IN_KINDS } from './fakeApi/kinds.ts';
 import { type MemoryApiServer, tolerant } from './fakeApi/memoryApiServer.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
+import { quoteFractions } from './quoteFractions.ts';
 import { Refusal } from './refusal.ts';
 
 /** The kinds that the sandbox stores. */
@@ -83,7 +85,9 @@ function asWritten(ref: ResourceRef, object: KubeObject): KubeObject {
   const { namespace, name, ...others } = object.metadata;
   const kept = Object.entries(others).filter(([field]) => !OF_A_SERVER.has(field));
   const scope = ref.namespaced && { namespace: namespace || 'default' };
-  return { ...object, metadata: { ...Object.fromEntries(kept), name, ...scope } };
+  const entry = kindEntryOf(ref);
+  const quoted = quoteFractions(entry && structuralSchemaOf(entry.schema), object) as KubeObject;
+  return { ...quoted, metadata: { ...Object.fromEntries(kept), name, ...scope } };
 }
 
 /** Applies all objects, or throws a `Refusal` and applies none. Returns them as `Kind/name`. */

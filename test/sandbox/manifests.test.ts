@@ -25,6 +25,18 @@ test('fields without a value are unset, and scalars mean what they mean for kube
   });
 });
 
+test('an amount may be a fraction without quotes', async () => {
+  const spec =
+    '{role: a, limits: {cpus: 0.5}, tierLimits: [{tier: production, limits: {cpus: 0.25}}]}';
+  await sandbox.call(
+    'POST apply',
+    `{apiVersion: mezzo.dev/v1alpha1, kind: Quota, metadata: {name: half}, spec: ${spec}}`,
+  );
+  expect(await read('/apis/mezzo.dev/v1alpha1/quotas/half')).toMatchObject({
+    spec: { limits: { cpus: '0.5' }, tierLimits: [{ limits: { cpus: '0.25' } }] },
+  });
+});
+
 test('an exported object creates a new one, and changes an existing one', async () => {
   const exported = 'uid: u, resourceVersion: "7", generation: 4, managedFields: [{manager: m}]';
   for (const weight of [2, 3]) {
