@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -123,6 +123,23 @@ describe('chart', () => {
     expect(result.stderr).toContain(message);
   });
 
+  test('is a dependency that a parent chart switches on and off', async () => {
+    const parent = await mkdtemp(join(tmpdir(), 'parent-chart-'));
+    const dependencies = [{ name: 'mezzo', version: '*', condition: 'mezzo.enabled' }];
+    const chart = { apiVersion: 'v2', name: 'platform', version: '1.0.0', dependencies };
+    try {
+      await cp(CHART, join(parent, 'charts', 'mezzo'), { recursive: true });
+      await writeFile(join(parent, 'Chart.yaml'), JSON.stringify(chart));
+      for (const isOn of [true, false]) {
+        const set = `--set=mezzo.enabled=${isOn},mezzo.image.repository=mezzo`;
+        const text = await exec(binaries.helm, ['template', 'platform', parent, set]);
+        expect(text.includes('kind: Deployment')).toBe(isOn);
+      }
+    } finally {
+      await rm(parent, { recursive: true });
+    }
+  });
+
   test('documents every value', async () => {
     const schema = JSON.parse(await readFile(join(CHART, 'values.schema.json'), 'utf8')) as Schema;
     const values = load(await readFile(join(CHART, 'values.yaml'), 'utf8'));
@@ -241,7 +258,8 @@ function missing(schema: Schema, value: unknown, path: string): string[] {
   if (schema.properties === undefined) return [];
   if (/Probe$|\.resources$/.test(path)) return [];
   return Object.entries(schema.properties).flatMap(([name, inner]) => {
-    if (path === 'values' && name === 'global') return [];
+    // Only a parent chart sets these.
+    if (path === 'values' && ['global', 'enabled'].includes(name)) return [];
     const there = typeof value === 'object' && value !== null && name in value;
     const innerPath = `${path}.${name}`;
     if (!there) return [innerPath];
