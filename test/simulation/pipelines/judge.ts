@@ -57,6 +57,9 @@ const WRONG_STARTS: Record<string, (run: Run, book: RunBook, pod: Pod) => boolea
     ),
   'a step starts beside a task of its parent': ({ step, round }, { graph }) =>
     (graph[step] ?? []).some((parent) => isLive(round.runs.get(parent))),
+  'a run starts beside another of its CronJob': (run, { runs, overlapping }) =>
+    !overlapping.has(run.step) &&
+    [...runs.values()].some((other) => other !== run && other.step === run.step && isLive(other)),
   'a clean-up starts beside an earlier step': ({ step, round }, book) =>
     step === CLEAN_UP && runsBefore(book, round, step).some(isLive),
   'a step starts beside its clean-up': ({ step, round }, book) =>

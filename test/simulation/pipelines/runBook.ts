@@ -43,6 +43,8 @@ export class RunBook {
   readonly runs = new Map<string, Run>();
   readonly rounds = new Map<string, Round>();
   readonly suspended = new Set<string>();
+  /** The steps with `collisionPolicy: Allow`. */
+  readonly overlapping = new Set<string>();
   readonly #tasks = new Map<string | undefined, Task>();
   #moment = 0;
 

@@ -111,9 +111,10 @@ class Owner extends StoryAuthor {
         notify: [{ name: 'owner', url: NOTICE_URL, events: ['RunFailed'] }],
         ...(shortLived.includes(step) && { ttlSecondsAfterFinished: 0 }),
       };
+      if (step !== CLEAN_UP && trigger === 'schedule') this.#book.overlapping.add(step);
       const cron = {
         ...(step === ROOT ? first : { after }),
-        ...(step !== CLEAN_UP && trigger === 'schedule' && { collisionPolicy: 'Allow' }),
+        ...(this.#book.overlapping.has(step) && { collisionPolicy: 'Allow' }),
         jobTemplate: { spec: run },
       };
       const [ref, spec] = trigger === 'apply' ? [ADHOC_JOBS, { ...run, after }] : [CRON_JOBS, cron];

@@ -285,12 +285,13 @@
   text: 'failures + 1 > input.maxPerInstanceFailures'
   replacement: 'failures > input.maxPerInstanceFailures'
   scenario: faults
-- name: cronOverlapsEndingRun
-  bug: a cron job starts its next run while the run that it stopped still has running tasks
-  file: jobs/cron/rules/cron.ts
-  text: 'idsOf(''active'', ''stuck'', ''ending'')'
-  replacement: 'idsOf(''active'', ''stuck'')'
-  scenario: swarm
+- name: runsOverlap
+  bug: a run starts beside another run of a CronJob that forbids overlap
+  file: jobs/dependencies/rules/startDelay.ts
+  text: ahead.at(-1)
+  replacement: undefined
+  scenario: pipelines
+  seed: 5
 
 - name: scaleDownStopsReadyFirst
   bug: a scale-down stops a ready instance, and keeps one that has no task

@@ -3,7 +3,9 @@ import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts'
 import { isOver } from './attempts.ts';
 import type { Neighbours } from './neighbours.ts';
 
-const isDue = ({ metadata, spec, status = {} }: AdhocJobObject): boolean =>
+/** A run from a backup has lost its owner, and waits for a user. */
+const isDue = ({ metadata, spec, status = {} }: AdhocJobObject, cronUid?: string): boolean =>
+  metadata.ownerReferences?.some(({ uid }) => uid === cronUid) === true &&
   metadata.deletionTimestamp === undefined &&
   status.result === undefined &&
   (status.after ? status.after.state === 'Met' : (spec.after ?? []).length === 0);
@@ -30,7 +32,7 @@ export function runsAhead(run: AdhocJobObject, jobs: Neighbours): readonly strin
     status?.placedAt !== undefined || jobs.hasLiveTasks(metadata.name) ? 'begun' : 'fresh',
   );
   const line = fresh
-    .filter((each) => each.metadata.name === name || isDue(each))
+    .filter((each) => each.metadata.name === name || isDue(each, cron.metadata.uid))
     .toSorted((left, right) => dueSince(left).localeCompare(dueSince(right)));
   const deleted = (cron.status?.active ?? []).filter(
     (each) => jobs.run(each) === undefined && jobs.hasLiveTasks(each),
