@@ -13,8 +13,11 @@ export const FAILS_TO_START = 'sim.mezzo.dev/fails-to-start';
 export const REJECTED_WITH = 'sim.mezzo.dev/rejected-with';
 const DAY_MS = 86_400_000;
 
-/** A Ready node lets each new program exit with 1 after 5 s, or rejects each Pod with GPUs. */
-export type NodeDefect = 'failsPrograms' | 'rejectsPods';
+/** A Ready node lets each new program, or each with GPUs, exit with 1 after 5 s. Or it rejects each Pod with GPUs. */
+export type NodeDefect = 'failsPrograms' | 'failsGpuPrograms' | 'rejectsPods';
+
+const usesGpus = ({ spec }: Pod): boolean =>
+  Boolean(spec.containers[0]?.resources?.requests?.['nvidia.com/gpu']);
 
 export const hasMetDefect = ({ status }: Pod): boolean =>
   status?.reason === 'UnexpectedAdmissionError' ||
@@ -81,8 +84,7 @@ const seededWorkloads = (rng: Rng, machines: ReadonlyMap<string, Machine>): Work
     afterMs: () => 20 + rng.int(200),
     refusal(pod, admitted) {
       const { allocatable = NOTHING, defect } = machines.get(pod.spec.nodeName ?? '') ?? {};
-      const isLost =
-        defect === 'rejectsPods' && pod.spec.containers[0]?.resources?.requests?.['nvidia.com/gpu'];
+      const isLost = defect === 'rejectsPods' && usesGpus(pod);
       const cause = isLost ? 'nvml: GPU is lost' : pod.metadata.annotations?.[REJECTED_WITH];
       if (cause)
         return {
@@ -98,10 +100,11 @@ const seededWorkloads = (rng: Rng, machines: ReadonlyMap<string, Machine>): Work
     },
   },
   startMs: (pod) => (pod.metadata.annotations?.[FAILS_TO_START] ? DAY_MS : 200 + rng.int(2500)),
-  lifeOf: (pod) =>
-    machines.get(pod.spec.nodeName ?? '')?.defect === 'failsPrograms'
-      ? [{ afterMs: 5000, exitCode: 1 }]
-      : stepsOf(pod),
+  lifeOf(pod) {
+    const { defect } = machines.get(pod.spec.nodeName ?? '') ?? {};
+    const fails = defect === 'failsPrograms' || (defect === 'failsGpuPrograms' && usesGpus(pod));
+    return fails ? [{ afterMs: 5000, exitCode: 1 }] : stepsOf(pod);
+  },
   // Containers stop within the grace period, and occasionally at its very end.
   stopMs(pod, isAdmitted) {
     if (isAdmitted && pod.metadata.annotations?.[NEVER_STOPS] !== undefined) return undefined;

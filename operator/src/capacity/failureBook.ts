@@ -13,6 +13,7 @@ export const MEMORY_MS = 3_600_000;
 /** The members of a gang crash within this time after the first one. */
 const AFTERMATH_MS = 60_000;
 const MAX_WORKLOADS = 10_000;
+const MAX_AGENTS = 10_000;
 const MAX_FAILURES = 64;
 
 /** The ends for which a node may be to blame. A task that exceeds its own limits does so anywhere. */
@@ -21,41 +22,58 @@ const FAILURES: ReadonlySet<EndCause | undefined> = new Set<EndCause>([
   'launchFailed',
   'unstartable',
   'unhealthy',
-  'refused',
   'evicted',
   'vanished',
   'vanishedDuringLaunch',
 ]);
 
-interface Failure extends RetriedFailure {
+interface Failure extends Omit<RetriedFailure, 'isAvoided'> {
   readonly podUid: string | undefined;
   readonly ownerUid: string | undefined;
   readonly atMs: number;
   /** False if the task ran when another one failed, and followed it closely. */
   readonly isFirst: boolean;
   readonly isRetried: boolean;
+  /** True if the same job has had another retried failure on the agent, within an hour of this one. */
+  readonly isRepeated: boolean;
+}
+
+/** A Pod that has succeeded, or has failed after the kubelet accepted it. */
+interface End {
+  readonly podUid: string | undefined;
+  readonly atMs: number;
+  readonly isFailure: boolean;
 }
 
 const NONE: ReadonlyMap<string, number> = new Map();
 
 /**
  * Remembers for an hour where the tasks of each workload have failed, even if their Pods are deleted.
- * A new process knows only the failed Pods that still exist.
+ * A new process knows only the ended Pods that still exist.
+ *
+ * One failure says little about an agent, so a retry only prefers the others. It avoids the agent if
+ * the last two Pods there have both failed, whatever their jobs. That misses an agent whose GPUs are
+ * broken while other Pods succeed, so a retry also avoids an agent on which its job has failed twice.
  */
 export class FailureBook {
   readonly #pods: CacheReader<Pod>;
   readonly #clock: Clock;
   readonly #byJob = new BoundedMap<string, readonly Failure[]>(MAX_WORKLOADS);
+  /** The last two ends on each agent, the older one first. */
+  readonly #byAgent = new BoundedMap<string, readonly End[]>(MAX_AGENTS);
 
   constructor(pods: CacheReader<Pod>, clock: Clock) {
     this.#pods = pods;
     this.#clock = clock;
     pods.track((before, after) => {
       const pod = after ?? before;
-      if (!pod?.spec.nodeName || !hasFailed(pod, after === undefined)) return;
-      const task = before && hasFailed(before) ? undefined : chargedTaskOf(pod);
-      const endedMs = before ? undefined : task?.terminalAtMs;
-      if (task) this.#add(task, Math.min(clock.nowMs(), endedMs ?? Infinity));
+      const outcome = pod?.spec.nodeName ? outcomeOf(pod, after === undefined) : undefined;
+      if (!pod || !outcome || (before && outcomeOf(before) === outcome)) return;
+      const task = chargedTaskOf(pod);
+      if (task === undefined) return;
+      const atMs = Math.min(clock.nowMs(), (before ? undefined : task.terminalAtMs) ?? Infinity);
+      if (outcome !== 'succeeded') this.#add(task, atMs);
+      if (outcome !== 'refused') this.#addEnd(task, atMs, outcome === 'failed');
     });
   }
 
@@ -73,8 +91,26 @@ export class FailureBook {
     const retried = this.#recent(jobUid).filter((failure) => failure.isRetried);
     const guests = retried.length === 0 ? [] : this.#pods.byIndex('podSet', jobUid);
     const next = guests.find(({ spec, metadata }) => !spec.nodeName && !metadata.deletionTimestamp);
-    return retried.filter(({ ownerUid }) => !next || ownerUid === controllerOf(next)?.uid);
+    const succeeded = guests.filter((pod) => pod.status?.phase === 'Succeeded');
+    return retried
+      .filter(({ ownerUid }) => !next || ownerUid === controllerOf(next)?.uid)
+      .filter((failure) => !isOvercome(failure, succeeded))
+      .map((failure) => ({
+        ...failure,
+        isAvoided: failure.isRepeated || this.#failsEveryPod(failure.agent),
+      }));
   };
+
+  #failsEveryPod(agent: string): boolean {
+    const [older, newer] = this.#byAgent.get(agent) ?? [];
+    return Boolean(older?.isFailure && newer?.isFailure && newer.atMs - older.atMs < MEMORY_MS);
+  }
+
+  #addEnd({ agent, pod }: TaskView, atMs: number, isFailure: boolean): void {
+    const podUid = pod.metadata.uid;
+    const others = this.#byAgent.get(agent)?.filter((end) => end.podUid !== podUid) ?? [];
+    this.#byAgent.set(agent, [...others, { podUid, atMs, isFailure }].sort(byTime).slice(-2));
+  }
 
   #recent(jobUid: string): readonly Failure[] {
     const nowMs = this.#clock.nowMs();
@@ -90,10 +126,14 @@ export class FailureBook {
     // A creation time is rounded down to seconds.
     const fromMs = Math.max(createdAtMs + 1000, atMs - AFTERMATH_MS);
     const isFirst = !known.some((other) => other.atMs >= fromMs && other.atMs <= atMs);
-    const added = { podUid, instance, agent, atMs, untilMs, isFirst, isRetried: isRetried(task) };
-    const all = [...known, { ...added, ownerUid: controllerOf(pod)?.uid }].sort(
-      (left, right) => left.atMs - right.atMs,
-    );
+    const ownerUid = controllerOf(pod)?.uid;
+    const added = { podUid, ownerUid, instance, agent, atMs, untilMs, isFirst };
+    const isAlike = (other: Failure): boolean =>
+      other.agent === agent && other.ownerUid === ownerUid && other.isRetried && isRetried(task);
+    const all = [
+      ...known.map((other) => (isAlike(other) ? { ...other, isRepeated: true } : other)),
+      { ...added, isRetried: isRetried(task), isRepeated: known.some(isAlike) },
+    ].sort(byTime);
     // The many members of a gang must not displace the one that failed first.
     const follower = all.findIndex((failure) => !failure.isFirst);
     if (all.length > MAX_FAILURES) all.splice(Math.max(0, follower), 1);
@@ -106,7 +146,27 @@ const isRetried = ({ pod, jobKey = '' }: TaskView): boolean =>
   (pod.guest ? controllerOf(pod)?.kind === BATCH_JOBS.kind : jobKey.startsWith('AdhocJob/')) &&
   endOfPod(pod) !== 'refused';
 
+/**
+ * The Pods of a Kubernetes Job share their retries, and a new Pod takes the number of one that has
+ * ended. If the retry's success freed that number, a broken agent would fail one Pod for each Pod
+ * that succeeds, and so the Job. So a later Pod of the Job must have succeeded on the agent too.
+ */
+function isOvercome({ instance, agent, atMs }: Failure, succeeded: readonly Pod[]): boolean {
+  // The time of an admission is rounded down to seconds.
+  const later = succeeded.filter(({ guest }) => (guest?.releasedAtMs ?? 0) + 1000 > atMs);
+  return (
+    later.some(({ guest }) => guest?.instance === instance) &&
+    later.some(({ spec }) => spec.nodeName === agent)
+  );
+}
+
 /** A Pod that is stopped while a container waits with an error has failed too. */
-const hasFailed = (pod: Pod, isGone = false): boolean =>
-  FAILURES.has(endOfPod(pod)) ||
-  ((isGone || pod.metadata.deletionTimestamp !== undefined) && waitingErrorOf(pod) !== undefined);
+function outcomeOf(pod: Pod, isGone = false): 'succeeded' | 'failed' | 'refused' | undefined {
+  const cause = endOfPod(pod);
+  if (cause === 'finished') return 'succeeded';
+  if (cause === 'refused') return cause;
+  const isStopped = isGone || pod.metadata.deletionTimestamp !== undefined;
+  return FAILURES.has(cause) || (isStopped && waitingErrorOf(pod)) ? 'failed' : undefined;
+}
+
+const byTime = (left: { atMs: number }, right: { atMs: number }): number => left.atMs - right.atMs;

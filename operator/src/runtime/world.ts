@@ -83,6 +83,8 @@ export interface RetriedFailure {
   readonly agent: AgentId;
   /** When the failure is forgotten. */
   readonly untilMs: number;
+  /** True if the agent seems to be at fault, so that the workload's retries wait for another. */
+  readonly isAvoided: boolean;
 }
 
 /** The devices by claim that count as resources. */

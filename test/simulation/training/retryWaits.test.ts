@@ -19,7 +19,10 @@ afterEach(() => void trial.close([]));
 const LONG_LEASE = { ...leaseOf(600_000), retryPeriodMs: 100_000 };
 const FAILS = { runSeconds: 2, annotations: { 'sim.mezzo.dev/exit-code': '1' } };
 
-/** Adds nodes of 8 GPUs. A service of role b fills each but the first `free`. */
+/**
+ * Adds nodes of 8 GPUs. A service of role b fills each but the first `free`. One Pod has failed on
+ * the broken node already, so the next failure there is the second in a row.
+ */
 async function start(count: number, free: number, config: ConfigChanges = LONG_LEASE) {
   trial = new Trial({ ...reclaiming('FairShare'), ...config }, true);
   trial.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
@@ -28,7 +31,13 @@ async function start(count: number, free: number, config: ConfigChanges = LONG_L
     const { nodeSelector } = onHost(`node-${free + at + 1}`);
     return job(`filler${at}`, 1, { role: 'b', gpus: 8, nodeSelector });
   });
-  await trial.play([breaks('failsPrograms'), ...fillers]);
+  const earlier = job('earlier', 1, {
+    role: 'b',
+    isAdhoc: true,
+    spec: { maxRetries: 0 },
+    ...onHost(BROKEN),
+  });
+  await trial.play([breaks('failsPrograms'), earlier, ...fillers]);
   return { ...cluster, nodesOf: (app: string) => cluster.podsOf(app).map(nodeOf) };
 }
 
@@ -63,23 +72,23 @@ describe('a retry on a full cluster', () => {
     const { summary = '', heldBack } = statusOf()?.pending ?? {};
     const until = /until (\S+) at the latest/.exec(summary)?.[1] ?? '';
     expect(summary).toMatch(
-      /1 agent is avoided, because a task of the job failed there; .*the retry waits for an agent on which the job has not failed, until \S+ at the latest, and evicts nothing meanwhile$/,
+      /1 agent is avoided, because a task of the job failed there; .*the retry waits for a node without repeated failures, until \S+ at the latest, and evicts nothing meanwhile; to start sooner, free capacity on another node, or create the job again$/,
     );
     expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
     expect(showsPassedRoom({ object: { status: statusOf() } })).toBe(true);
     const leftSeconds = (Date.parse(until) - trial.clock.nowMs()) / 1000;
     expect(Math.round((leftSeconds + 70) / 60)).toBe(60);
     await trial.play([], leftSeconds - 1);
-    expect(tries()).toBe(1);
+    expect(tries('build')).toBe(1);
     await trial.play([], 3);
-    expect(tries()).toBe(2);
+    expect(tries('build')).toBe(2);
   });
 
   test('avoids two broken nodes', async () => {
     const { nodesOf } = await start(3, 2);
-    await trial.play([breaks('failsPrograms', 'node-2'), build()], 180);
+    await trial.play([breaks('failsPrograms', 'node-2'), build({ spec: { maxRetries: 3 } })], 600);
     await trial.play([FREE_A_NODE]);
-    expect(nodesOf('build').toSorted()).toEqual([BROKEN, 'node-2', 'node-3']);
+    expect(nodesOf('build').toSorted()).toEqual([BROKEN, 'node-2', 'node-2', 'node-3']);
   });
 
   test('waits on under a new leader', async () => {
@@ -89,7 +98,16 @@ describe('a retry on a full cluster', () => {
     const before = until();
     trial.killOperator();
     await trial.play([], 120);
-    expect([tries(), trial.victims.size, until()]).toEqual([1, 0, before ?? 'a time']);
+    expect([tries('build'), trial.victims.size, until()]).toEqual([1, 0, before ?? 'a time']);
+  });
+
+  test('returns to the node as soon as another Pod has succeeded there', async () => {
+    const { tries } = await start(2, 1);
+    await trial.play([build()], 60);
+    await trial.play([REPAIR, job('b', 1, { runSeconds: 30, ...onHost(BROKEN) })], 29);
+    expect(tries('build')).toBe(1);
+    await trial.play([], 6);
+    expect([tries('build'), trial.running('build')]).toEqual([2, 1]);
   });
 
   test('does not keep a first try of its job from the node', async () => {
@@ -142,7 +160,7 @@ describe('a retry that no other node could hold does not wait', () => {
     const { tries } = await start(2, 1);
     await trial.play([build()], 60);
     await trial.play([{ kind: 'nodeLeaves', name: 'node-2' }], 3);
-    expect(tries()).toBe(2);
+    expect(tries('build')).toBe(2);
   });
 });
 
@@ -177,7 +195,7 @@ describe('the wait of a retry', () => {
     await trial.play([REPAIR], 60);
     trial.killOperator();
     await trial.play([], 120);
-    expect(statusOf()?.pending?.summary).toMatch(/the retry waits .* at the latest$/);
+    expect(statusOf()?.pending?.summary).toMatch(/the retry waits .* at the latest; to start/);
     expect(nodesOf('build')).toEqual([BROKEN]);
   });
 
@@ -234,7 +252,7 @@ describe('a Job with two retries that fails on every node', () => {
 
   test.each([
     ['an idle cluster', 0, 3],
-    ['a cluster whose other nodes never have room', 120, 1],
+    ['a cluster whose other nodes never have room', 60, 1],
   ])('ends on %s after %i minutes', async (_where, minutes, free) => {
     const { batch } = await start(3, free);
     await trial.play([REPAIR]);

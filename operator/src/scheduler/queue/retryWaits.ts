@@ -1,13 +1,13 @@
 /**
- * Keeps a retry of batch work off the agents on which its workload has failed. A low rank for those
- * agents is not enough: on a full cluster a broken one alone has room, and uses up every retry.
+ * Keeps a retry of batch work off the agents that `FailureBook` blames for its failures. A low rank for
+ * those agents is not enough: on a full cluster a broken one alone has room, and uses up every retry.
  *
  * The retry waits only if another agent could hold it, and only while its failure is remembered.
  * The wait must cost no other task its room. So a retry that has passed over free room takes nothing
  * but free room from then on, even if another job has filled the agent since.
  *
- * Example: a production task fails on A at 10:00, and preemptible tasks fill B. If A has room when
- * the back-off ends, the retry waits for B, and may use A again at 11:00. If A is full by then, the
+ * Example: a production task fails twice on A at 10:00, and preemptible tasks fill B. If A has room
+ * when the back-off ends, the retry waits for B, and may use A again at 11:00. If A is full by then, the
  * retry would have preempted anyway, and does so on B.
  */
 
@@ -108,11 +108,15 @@ export class RetryWaits {
     const failures = (pending[0] && world.retriedOf?.(pending[0].task.group.jobUid)) ?? [];
     const forgottenMs = new Map(failures.map(({ instance, untilMs }) => [instance, untilMs]));
     const retries = pending.filter(({ task }) => forgottenMs.has(task.instance) && mayWait(task));
-    const failedOn = [...new Set(failures.map(({ agent }) => agent))].sort();
+    const blamed = failures.filter(({ isAvoided }) => isAvoided);
+    const failedOn = [...new Set(blamed.map(({ agent }) => agent))].sort();
     const dueMs = Math.min(...failures.map(({ untilMs }) => untilMs));
-    const entry: Entry = { pending, waits: new Map(), watched: [...failedOn], dueMs };
+    // The end of any Pod on one of these agents may begin or end a wait.
+    const watched = failures.map(({ agent }) => agent);
+    const entry: Entry = { pending, waits: new Map(), watched, dueMs };
     if (retries.length === 0) this.#entries.delete(key);
     else this.#entries.set(key, entry);
+    if (failedOn.length === 0) return entry.waits;
     for (const [group, alike] of Map.groupBy(retries, ({ task }) => task.group)) {
       const other = findOtherAgent(allocation, group, failedOn);
       if (other === undefined) continue;
@@ -206,4 +210,4 @@ export function showsPassedRoom(workload: { readonly object: object } | undefine
 }
 
 export const describeRetryWait = ({ untilMs, state }: RetryWait): string =>
-  `the retry waits for an agent on which the job has not failed, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? PASSED_ROOM : ''}`;
+  `the retry waits for a node without repeated failures, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? PASSED_ROOM : ''}; to start sooner, free capacity on another node, or create the job again`;

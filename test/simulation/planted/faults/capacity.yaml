@@ -125,6 +125,14 @@
   scenario: training
   caughtBy: 'placement: a retry returns'
 
+- name: oneFailureIsAvoided
+  bug: a retry waits beside a free node on which only one Pod has failed
+  file: capacity/failureBook.ts
+  text: 'isAvoided: failure.isRepeated ||'
+  replacement: 'isAvoided: true ||'
+  scenario: training
+  caughtBy: 'due: a task does not get free room'
+
 - name: rejectionsPauseNothing
   bug: a node that rejects every Pod stays in use
   file: capacity/devices/pauseBook.ts

@@ -182,7 +182,7 @@
   scenario: pools
 
 - name: retryDoesNotWait
-  bug: a retry returns to the node on which it has failed as soon as no other one has room
+  bug: a retry returns to the node on which it has failed twice as soon as no other one has room
   file: scheduler/queue/retryWaits.ts
   text: 'avoided: failedOn.filter((agent) => agent !== heldOn),'
   replacement: 'avoided: [],'

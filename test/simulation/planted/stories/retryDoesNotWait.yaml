@@ -8,6 +8,6 @@ actions:
   - {kind: wait, seconds: 20}
   - {kind: nodeBreaks, name: node-1, defect: failsPrograms}
   - {kind: job, name: build, role: a, instances: 1, cpus: 4, isAdhoc: true, spec: {maxRetries: 3}}
-  - {kind: wait, seconds: 60}
+  - {kind: wait, seconds: 120}
   - {kind: nodeIsRepaired, name: node-1}
   - {kind: rest}

@@ -8,7 +8,7 @@ import { fits } from '../../untidy/reference.ts';
 import type { JudgeOf, Run } from '../run.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { workloads } from './restScene.ts';
-import { hasFailed, otherAgents } from './retries.ts';
+import { failuresAt, hasFailed, otherAgents } from './retries.ts';
 
 /** A Pod may be placed this long after its node was chosen, for example in held room. */
 const CHOICE_MS = 4000;
@@ -18,6 +18,12 @@ const MEMORY_MS = 3_000_000;
 
 const isNewLeader = ({ leader }: Facts, { endedMs = 0 }: PodRecord) =>
   (leader?.sinceMs ?? 0) > endedMs && 'the leader has changed';
+
+const isAnyHeld = (facts: Facts): boolean =>
+  workloads(facts).some(
+    ({ status = {} }) =>
+      status.gathering ?? (status.preemptions?.some(isOpen) || 'successors' in status),
+  );
 
 /** After three rejections of one amount of GPUs, the node gets no such Pod for five minutes by the leader's clock. */
 function judgePause(
@@ -71,10 +77,6 @@ function judgeRetry(
       ({ name }) =>
         !failed.some((other) => other.node === name) && facts.rejections.on(name).length === 0,
     );
-  const isAnyHeld = workloads(facts).some(
-    ({ status = {} }) =>
-      status.gathering ?? (status.preemptions?.some(isOpen) || 'successors' in status),
-  );
   return {
     subject: `${pod.metadata.name} on ${node}, although ${better?.name} has room`,
     fault: here && better && 'a retry returns to the node on which it has failed',
@@ -83,12 +85,12 @@ function judgeRetry(
       (readGang(facts, record) &&
         facts.podsOf(owner).length > failed.length + 1 &&
         'its gang may need both nodes') ||
-      ((isAnyHeld || cluster.jobs.some(({ update }) => update)) && 'the room may be held') ||
+      ((isAnyHeld(facts) || cluster.jobs.some(({ update }) => update)) && 'the room may be held') ||
       (facts.frameworks.size > 0 && 'the room may be on offer'),
   };
 }
 
-/** A retry outside a gang does not return to such a node at all while another one could hold it. */
+/** A retry outside a gang does not return to a node with repeated failures while another one could hold it. */
 function judgeWait(
   { stage: { facts, api }, observer: { cluster } }: Run,
   record: PodRecord,
@@ -106,7 +108,13 @@ function judgeWait(
   if (!isRetry || former.node !== node || (former.endedMs ?? 0) < facts.nowMs - MEMORY_MS)
     return undefined;
   const sinceMs = (former.endedMs ?? 0) - facts.lagMs - CHOICE_MS;
-  const other = otherAgents(cluster, job, own.filter(hasFailed)).find(
+  const blamedAt = (atMs: number) => failuresAt(facts, own, atMs).blamed;
+  const isAvoidedAt = (atMs: number) => blamedAt(atMs).some((failure) => failure.node === node);
+  // The node was chosen at some moment since `chosenMs`, and only the end of a Pod changes the rule's answer.
+  const chosenMs = Math.max(former.endedMs ?? 0, facts.nowMs - facts.lagMs - CHOICE_MS);
+  const moments = [chosenMs, ...facts.aliveSince(chosenMs).flatMap(({ endedMs }) => endedMs ?? [])];
+  if (!moments.every(isAvoidedAt)) return undefined;
+  const other = otherAgents(cluster, job, moments.flatMap(blamedAt)).find(
     ({ name }) =>
       facts.isOpen(name, sinceMs) &&
       !facts.hasChanged(name, sinceMs) &&
@@ -115,7 +123,11 @@ function judgeWait(
   return {
     subject: `${pod.metadata.name} on ${node}, although ${other?.name} could hold it`,
     fault: other && 'a retry does not wait for another node',
-    excuse: isNewLeader(facts, former),
+    excuse:
+      isNewLeader(facts, own.find(hasFailed) ?? former) ||
+      (!isAvoidedAt(former.endedMs ?? 0) &&
+        isAnyHeld(facts) &&
+        'its room may have been held before the second failure'),
   };
 }
 

@@ -1,6 +1,12 @@
+import { instanceOf as numberOf } from '../../guests/guestJobs.ts';
 import { copiesIn, perResource, sum } from '../../safety/facts/amounts.ts';
 import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
-import { instanceOf, type PodRecord, showsError } from '../../safety/facts/podRecord.ts';
+import {
+  hasFinished,
+  instanceOf,
+  type PodRecord,
+  showsError,
+} from '../../safety/facts/podRecord.ts';
 import { type Agent, type Cluster, type Job, waitingCount } from '../../untidy/cluster.ts';
 import { fits } from '../../untidy/reference.ts';
 import { historyOf, type Rest } from './restScene.ts';
@@ -15,7 +21,52 @@ export const hasFailed = ({ pod, stopped }: PodRecord): boolean =>
     ? showsError(pod)
     : pod.status?.phase === 'Failed' && !pod.status.message?.startsWith('Pod was rejected');
 
-/** Returns the agents without a failure that could hold the task if no role used room or quota. */
+/** Whether the last two Pods that succeeded or failed on the node until `atMs` both failed, within an hour. */
+function failsEveryPod(facts: Facts, node: string, atMs: number): boolean {
+  const [newer, older] = facts.pods
+    .filter((record) => record.node === node && record.kind !== 'foreign')
+    .filter((record) => (hasFailed(record) || hasFinished(record)) && endOf(record) <= atMs)
+    .sort((left, right) => endOf(left) - endOf(right))
+    .reverse();
+  return Boolean(newer && older && [newer, older].every(hasFailed) && isClose(newer, older));
+}
+
+/** A Pod that is stopped with an error has failed from then on. */
+const endOf = ({ stopped, endedMs = Infinity }: PodRecord): number => stopped?.atMs ?? endedMs;
+
+const isClose = (left: PodRecord, right: PodRecord): boolean =>
+  Math.abs(endOf(left) - endOf(right)) < RETRY_WAIT_MS;
+
+/** Whether a Job's retry has succeeded, and so has a later Pod of the Job on the node of the failure. */
+function isOvercome(failure: PodRecord, history: readonly PodRecord[], atMs: number): boolean {
+  const later = history.filter(
+    (record) =>
+      hasFinished(record) && endOf(record) <= atMs && (record.placed?.atMs ?? 0) >= endOf(failure),
+  );
+  return (
+    failure.kind === 'guest' &&
+    later.some(({ pod }) => numberOf(pod) === numberOf(failure.pod)) &&
+    later.some(({ node }) => node === failure.node)
+  );
+}
+
+/** Returns the failures among a job's Pods that count at `atMs`, and those whose nodes its retries avoid. */
+export function failuresAt(facts: Facts, history: readonly PodRecord[], atMs: number) {
+  const all = history.filter((record) => hasFailed(record) && endOf(record) <= atMs);
+  const failures = all.filter(
+    (record) =>
+      atMs - endOf(record) < RETRY_WAIT_MS + REACTION_MS && !isOvercome(record, history, atMs),
+  );
+  const blamed = failures.filter(
+    (failure) =>
+      all.some(
+        (other) => other !== failure && other.node === failure.node && isClose(other, failure),
+      ) || failsEveryPod(facts, failure.node, atMs),
+  );
+  return { failures, blamed };
+}
+
+/** Returns the agents without one of these failures that could hold the task if no role used room or quota. */
 export function otherAgents(
   cluster: Cluster,
   job: Job,
@@ -54,22 +105,26 @@ export function retryWaitOf(rest: Rest, job: Job) {
   const history = historyOf(facts, job).filter(
     (record, _at, all) => !job.isGuest || ownerOf(record) === ownerOf(all.at(-1)),
   );
-  const failures = history.filter(
-    (record) =>
-      hasFailed(record) && facts.nowMs - (record.endedMs ?? 0) < RETRY_WAIT_MS + REACTION_MS,
-  );
+  const { failures, blamed } = failuresAt(facts, history, facts.nowMs);
+  if (blamed.length === 0) return undefined;
   const latest = new Map(history.map((record) => [instanceOf(record), record]));
   const retried = [...new Set(failures.map(instanceOf))].filter(
     (instance) => latest.get(instance)?.endedMs !== undefined,
   );
   // A guest does not say which Pod it replaces.
   const retries = job.isGuest ? failures.length : retried.length;
-  if (retries < waitingCount(scene, job) || otherAgents(scene, job, failures).length === 0)
+  if (retries < waitingCount(scene, job) || otherAgents(scene, job, blamed).length === 0)
     return undefined;
-  const avoided = scene.agents.filter(({ name }) => failures.some(({ node }) => node === name));
+  const avoided = scene.agents.filter(({ name }) => blamed.some(({ node }) => node === name));
   // The clock of a node can shorten a job's back-off to nothing.
   const gated = history.find(({ node, endedMs }) => node === '' && endedMs === undefined);
-  const dueMs = gated?.createdMs ?? failures[0]?.endedMs ?? 0;
+  // The wait begins with the first end after which a node is avoided.
+  const beganMs = facts.pods
+    .map(endOf)
+    .filter((atMs) => atMs >= Math.min(...blamed.map(endOf)) && atMs <= facts.nowMs)
+    .sort((left, right) => left - right)
+    .find((atMs) => failuresAt(facts, history, atMs).blamed.length > 0);
+  const dueMs = Math.max(gated?.createdMs ?? 0, beganMs ?? 0);
   return {
     avoided: avoided.map(({ name }) => name),
     hasPassedRoom: avoided.some((agent) => hasHadRoom(facts, agent, job, dueMs)),

@@ -10,4 +10,4 @@ actions:
   - {kind: wait, seconds: 6}
   - {kind: node, name: node-2, cpus: 1}
   - {kind: nodeBreaks, name: node-2, defect: failsPrograms}
-  - {kind: wait, seconds: 12}
+  - {kind: wait, seconds: 25}
