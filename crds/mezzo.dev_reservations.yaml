@@ -414,7 +414,9 @@ spec:
                     maxLength: 253
                   x-kubernetes-list-type: atomic
                 missing:
-                  description: Bound nodes that have disappeared. The reservation waits ten minutes for each of them.
+                  description: >-
+                    Bound nodes that have disappeared. Each gets the reservation back if it returns within ten
+                    minutes.
                   type: array
                   maxItems: 1000
                   items:
@@ -431,6 +433,10 @@ spec:
                         description: When the node disappeared.
                         type: string
                         maxLength: 64
+                      substitute:
+                        description: Node that has the reservation in its place.
+                        type: string
+                        maxLength: 253
                   x-kubernetes-list-type: atomic
                 resources:
                   description: >-

@@ -67,7 +67,8 @@ export const PLATFORM_REASONS = [
       AgentsClosed:
         'The matching nodes are unschedulable, for example because they are cordoned. Mezzo binds the Reservation when one of them is schedulable and has enough free resources.',
       AgentNotReady: 'A bound node is not ready. Repair the node.',
-      AgentAway: 'A bound node has disappeared. After ten minutes, Mezzo chooses another node.',
+      AgentAway:
+        'A bound node has disappeared, and no other matching node has enough free resources.',
       ParentMissing:
         '`spec.parent` does not refer to a Reservation from which this one can take a part. Create the parent, or remove the field.',
       ParentNotAbove:

@@ -152,6 +152,7 @@ export const ReservationStatus = StatusBase.extend({
       z.object({
         name: text(253, 'Name of the node.'),
         since: time('When the node disappeared.'),
+        substitute: text(253, 'Node that has the reservation in its place.').optional(),
       }),
     )
     .max(1000)
@@ -159,7 +160,7 @@ export const ReservationStatus = StatusBase.extend({
     .meta(
       kube({
         description:
-          'Bound nodes that have disappeared. The reservation waits ten minutes for each of them.',
+          'Bound nodes that have disappeared. Each gets the reservation back if it returns within ten minutes.',
         list: 'atomic',
       }),
     ),

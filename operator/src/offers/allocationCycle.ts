@@ -71,6 +71,11 @@ export class AllocationCycle {
     this.#parts.suspensions.review();
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
     yield* updater.update(changes);
+    // Only now, because the ledger may have read an agent again after a pause.
+    if (options.bindReservations?.()) {
+      agentCache.updateReservations();
+      atOnce(updater.updateAgents(agentCache.takeChanged(), changes));
+    }
     const holds = this.#enterHoldsSince(firstHolds, changes);
     updater.setPromised(promises.lastLedger());
     const unavailable = options.unavailable();

@@ -117,6 +117,7 @@ export class CycleParts {
   }
 
   snapshot(): GatheredSnapshot {
+    this.options.bindReservations?.();
     return this.#snapshots.now(this.roles(), this.members(this.connected.ids()));
   }
 

@@ -29,6 +29,8 @@ export interface SchedulingOptions {
   /** The instances to which quota is promised apart from their holds, by source. Defaults to none. */
   readonly promisedStarts?: () => readonly (readonly PromisedStart[])[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
+  /** Binds Reservations that lack capacity to what is free now. Returns true if a binding has changed. */
+  readonly bindReservations?: () => boolean;
   /** Executes the reservation operations of frameworks. */
   readonly frameworkReservations: FrameworkReservations;
   readonly inMaintenance: () => ReadonlySet<string>;

@@ -109,13 +109,13 @@ describe('the reason why a reservation is not bound', () => {
       'no agent is that large',
       { selector: {}, resources: { cpus: '9' } },
       'LargerThanAgents',
-      'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 2500m cpus (has 6500m free and unreserved of 8)',
+      'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 2500m cpus (has 6500m free and unreserved of 8); reserve less, or add a larger node',
     ],
     [
       'no agent has enough free resources',
       { selector: {}, resources: { cpus: '7' } },
       'NotEnoughFree',
-      'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 500m cpus (has 6500m free and unreserved of 8)',
+      'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 500m cpus (has 6500m free and unreserved of 8); reserve less, add a matching node, or drain and uncordon one',
     ],
   ])('%s', (_why, spec, reason, message) => {
     const agents = [agent('a', 4000), agent('b', 8000, 1500)];
@@ -125,25 +125,50 @@ describe('the reason why a reservation is not bound', () => {
 
 describe('a reservation whose agent is missing', () => {
   const spec = { selector: {}, count: 1 };
-  test('stays on that agent for a while, so no other agent is chosen', () => {
+  const since = '2026-01-01T12:00:00Z';
+  const moved = (on = ['a'], count = 1) =>
+    reservation(
+      'r',
+      { ...spec, count },
+      { on, status: { missing: [{ name: 'b', since, substitute: 'a' }] } },
+    );
+  const agents = (...names: string[]) => names.map((name) => agent(name, 4000));
+
+  test('keeps that agent while no other has room', () => {
     const bound = reservation('r', spec, { on: ['b'] });
-    expect(bind([bound], [agent('a', 4000)]).get('r')).toMatchObject({
+    expect(bind([bound], [agent('a', 4000, 4000)]).get('r')).toMatchObject({
       agents: ['b'],
       missing: [{ name: 'b', sinceMs: NOW_MS }],
       reason: 'AgentAway',
-      message: 'agent b is gone; if it does not return within 10 minutes, another agent is chosen',
+      message:
+        'agent b is gone; the reservation takes effect again when that node returns, or when another matching node has enough free capacity',
     });
   });
-  test('is removed from that agent ten minutes after the agent first went missing', () => {
-    const missing = [{ name: 'b', since: '2026-01-01T12:00:00Z' }];
-    const bound = reservation('r', spec, { on: ['b'], status: { missing } });
-    const agents = [agent('a', 4000)];
-    expect(bind([bound], agents, NOW_MS + 599_000).get('r')?.agents).toEqual(['b']);
-    expect(bind([bound], agents, NOW_MS + 600_000).get('r')).toMatchObject({
+  test('takes a substitute at once', () => {
+    expect(bind([reservation('r', spec, { on: ['b'] })], agents('a')).get('r')).toMatchObject({
       agents: ['a'],
-      missing: [],
+      missing: [{ name: 'b', sinceMs: NOW_MS, substitute: 'a' }],
       reason: 'Bound',
+      message:
+        'bound on a; it goes back to b if that node returns within 10 minutes of its deletion',
     });
+  });
+  test.each([
+    [599, ['b', 'c']],
+    [600, ['a', 'c']],
+  ])('is bound, if that agent returns after %i s, on %s', (seconds, expected) => {
+    const binding = bind([moved(['a', 'c'], 2)], agents('a', 'b', 'c'), NOW_MS + seconds * 1000);
+    expect(binding.get('r')).toMatchObject({ agents: expected, missing: [] });
+  });
+  test('still waits for that agent if its substitute disappears too', () => {
+    expect(bind([moved()], agents('c'), NOW_MS + 60_000).get('r')).toMatchObject({
+      agents: ['c'],
+      missing: [{ name: 'b', sinceMs: NOW_MS, substitute: 'c' }],
+    });
+  });
+  test('fills a place that it never had before it gives that agent up', () => {
+    const bound = reservation('r', { ...spec, count: 2 }, { on: ['b'] });
+    expect(bind([bound], agents('a')).get('r')?.agents).toEqual(['a', 'b']);
   });
 });
 
@@ -167,7 +192,7 @@ describe("changes to a reservation's amounts", () => {
       reason: 'NotEnoughFree',
       message:
         'spec.resources does not fit, so the previous amounts stay in effect: bound on 0 of 1 agents; 1 match; the closest ' +
-        'match, a, lacks 500m cpus (has 2500m free and unreserved of 4)',
+        'match, a, lacks 500m cpus (has 2500m free and unreserved of 4); reserve less, add a matching node, or drain and uncordon one',
     });
   });
 });

@@ -23,10 +23,17 @@ import {
   type Binding,
   type BindReason,
   isDown,
-  KEEP_MISSING_MS,
+  selects,
+  wantedBy,
 } from './binding.ts';
 import { ClaimedRoom } from './claimedRoom.ts';
 import { type Explanation, explainBinding, type NearestFit, nearer } from './explainBinding.ts';
+import {
+  formerAgents,
+  substitutedIn,
+  withReturnedAgents,
+  withSubstitutes,
+} from './missingAgents.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { type Share, whyRefused, withShare } from './poolQuota.ts';
 import { reservedIn } from './reservedByAgent.ts';
@@ -65,11 +72,15 @@ interface Board {
  * never exceed their parent. A new or larger binding keeps to the quotas of its agent's pool, and
  * takes no promised quota.
  */
-export function bindReservations(input: BindInput): ReadonlyMap<string, Binding> {
+export function bindReservations(given: BindInput): ReadonlyMap<string, Binding> {
+  const agents = new Map(given.agents.map((agent) => [agent.name, agent]));
+  const cluster = { agents, nowMs: given.nowMs };
+  const reservations = given.reservations.map((each) => withReturnedAgents(each, cluster));
+  const input = { ...given, reservations };
   const board: Board = {
     input,
     quota: input.quota,
-    agents: new Map(input.agents.map((agent) => [agent.name, agent])),
+    agents,
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
     claimed: new ClaimedRoom(input.reservations),
     bindings: new Map(),
@@ -97,7 +108,7 @@ export function bindReservations(input: BindInput): ReadonlyMap<string, Binding>
 function bindOne(board: Board, reservation: ReservationObject): Binding {
   const { spec, status } = reservation;
   const asked = parseResources(spec.resources);
-  const wanted = spec.agent === undefined ? (spec.count ?? 1) : 1;
+  const wanted = wantedBy(reservation);
   const fault = faultOf(board, reservation);
   if (fault !== undefined) return { agents: [], missing: [], resources: asked, wanted, ...fault };
   const matching = matchingAgents(board, reservation);
@@ -156,7 +167,8 @@ interface BindRequest {
 
 function tryBind(board: Board, reservation: ReservationObject, request: BindRequest): Binding {
   const { needed, wanted, matching } = request;
-  const former = formerAgents(board, reservation);
+  const { nowMs } = board.input;
+  const former = formerAgents(reservation, { agents: board.agents, nowMs });
   const byPreference = (left: BindAgent, right: BindAgent): number =>
     Number(isDown(left)) - Number(isDown(right)) ||
     Number(left.isTainted === true) - Number(right.isTainted === true) ||
@@ -186,9 +198,13 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
     quota &&= withShare(quota, share);
   };
   for (const agent of ordered) if (former.present.has(agent.name)) consider(agent, true);
-  const missing = former.missing.slice(0, wanted - agents.length);
-  agents.push(...missing.map((absent) => absent.name));
+  const kept = [...agents];
   for (const agent of ordered) if (!former.present.has(agent.name)) consider(agent, false);
+  const missing = [
+    ...substitutedIn(reservation, nowMs).filter(({ substitute }) => kept.includes(substitute)),
+    ...withSubstitutes(former.missing, wanted - agents.length, agents.slice(kept.length)),
+  ];
+  agents.push(...missing.flatMap(({ name, substitute }) => (substitute ? [] : name)));
   const base = { agents: agents.toSorted(), missing, wanted };
   const search = { ...base, ...request, spec: reservation.spec, closed, nearest, refusal };
   return { ...base, resources: needed, ...explainBinding(search) };
@@ -206,45 +222,21 @@ const ownerOf = (
  * True for a volume, whose data are on its agent, and for a reservation that a Mesos call has
  * already confirmed. Both are bound even on a closed agent.
  */
-const isPromised = (reservation: ReservationObject): boolean =>
+export const isPromised = (reservation: ReservationObject): boolean =>
   isVolume(reservation) ||
   isMadeByOperation(reservation) ||
   (reservation.spec.agent !== undefined && reservation.spec.principal !== undefined);
 
-/**
- * Splits the agents of the previous binding into present agents and missing agents that may come
- * back.
- */
-function formerAgents(
-  { input, agents }: Board,
-  { spec, status }: ReservationObject,
-): { readonly present: ReadonlySet<string>; readonly missing: Binding['missing'] } {
-  const present = new Set<string>();
-  const missing: Binding['missing'][number][] = [];
-  for (const name of status?.agents ?? []) {
-    if (spec.agent !== undefined && spec.agent !== name) continue;
-    if (agents.has(name)) {
-      present.add(name);
-      continue;
-    }
-    const since = status?.missing?.find((entry) => entry.name === name)?.since;
-    const sinceMs = since === undefined ? input.nowMs : parseTime(since);
-    if (input.nowMs - sinceMs < KEEP_MISSING_MS) missing.push({ name, sinceMs });
-  }
-  return { present, missing };
-}
-
 function matchingAgents(
   { input, bindings }: Board,
-  { spec }: ReservationObject,
+  reservation: ReservationObject,
 ): readonly BindAgent[] {
+  const { spec } = reservation;
   const parent =
     spec.parent === undefined || spec.volume !== undefined ? undefined : bindings.get(spec.parent);
-  return input.agents.filter((agent) => {
-    if (parent !== undefined && !parent.agents.includes(agent.name)) return false;
-    if (spec.agent !== undefined) return spec.agent === agent.name;
-    return Object.entries(spec.selector ?? {}).every(([key, value]) => agent.labels[key] === value);
-  });
+  return input.agents.filter(
+    (agent) => (parent?.agents.includes(agent.name) ?? true) && selects(reservation, agent),
+  );
 }
 
 /**

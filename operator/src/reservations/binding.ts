@@ -1,4 +1,5 @@
 import type { Resources } from '../../../common/model/resources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 
 /** Why a reservation is not fully bound; `Bound` when it is. */
 export type BindReason =
@@ -22,11 +23,18 @@ export interface Binding {
   readonly agents: readonly string[];
   /** Resources bound on each of these agents. */
   readonly resources: Resources;
-  /** The agents in `agents` that are gone but may come back. */
-  readonly missing: readonly { readonly name: string; readonly sinceMs: number }[];
+  readonly missing: readonly MissingAgent[];
   readonly wanted: number;
   readonly reason: BindReason;
   readonly message: string;
+}
+
+/** A bound agent that is gone but may come back. It stays in `Binding.agents` unless it has a substitute. */
+export interface MissingAgent {
+  readonly name: string;
+  readonly sinceMs: number;
+  /** The agent that has the reservation until this one returns. */
+  readonly substitute?: string;
 }
 
 export interface BindAgent {
@@ -43,8 +51,16 @@ export interface BindAgent {
   readonly reservedUse?: readonly { readonly role: string; readonly resources: Resources }[];
 }
 
-/** How long a reservation stays bound to a missing agent, which may come back. */
+/** How long a missing agent gets its reservation back if it returns. */
 export const KEEP_MISSING_MS = 10 * 60_000;
+
+export const wantedBy = ({ spec }: ReservationObject): number =>
+  spec.agent === undefined ? (spec.count ?? 1) : 1;
+
+export const selects = ({ spec }: ReservationObject, { name, labels }: BindAgent): boolean =>
+  spec.agent === undefined
+    ? Object.entries(spec.selector ?? {}).every(([key, value]) => labels[key] === value)
+    : spec.agent === name;
 
 /** True if the agent's node is not ready. */
 export const isDown = (agent: BindAgent): boolean => agent.closed === 'NodeNotReady';

@@ -24,9 +24,15 @@ const MAX_NAMED = 5;
 export function explainBinding(search: AgentSearch): Explanation {
   const { spec, agents, missing, wanted, matching } = search;
   if (agents.length < wanted) return shortfallMessage(search);
-  if (missing.length > 0) return missingAgentMessage(missing);
+  const away = missing.flatMap(({ name, substitute }) => (substitute ? [] : name));
+  if (away.length > 0) return missingAgentMessage(spec, away);
   const down = matching.filter((agent) => isDown(agent) && agents.includes(agent.name));
-  if (down.length === 0) return { reason: 'Bound', message: `bound on ${agents.join(', ')}` };
+  const back =
+    missing.length === 0
+      ? ''
+      : `; it goes back to ${listed(missing.map(({ name }) => name))} if that node returns within ${KEEP_MISSING_MS / 60_000} minutes of its deletion`;
+  if (down.length === 0)
+    return { reason: 'Bound', message: `bound on ${agents.join(', ')}${back}` };
   const advice =
     spec.agent === undefined ? ', or delete the Node to have another agent chosen' : '';
   return {
@@ -69,11 +75,12 @@ export function nearer(
   return best === undefined || lacking(next) < lacking(best) ? next : best;
 }
 
-function missingAgentMessage(missing: Binding['missing']): Explanation {
-  const names = missing.map((agent) => agent.name).join(', ');
+function missingAgentMessage(spec: AgentSearch['spec'], names: readonly string[]): Explanation {
+  const other =
+    spec.agent === undefined ? ', or when another matching node has enough free capacity' : '';
   return {
     reason: 'AgentAway',
-    message: `agent ${names} is gone; if it does not return within ${KEEP_MISSING_MS / 60_000} minutes, another agent is chosen`,
+    message: `agent ${listed(names)} is gone; the reservation takes effect again when that node returns${other}`,
   };
 }
 
@@ -112,8 +119,11 @@ function shortfallMessage(search: AgentSearch): Explanation {
         `${formatQuantity(name, amountOf(lack, name))} ${name} (has ${formatQuantity(name, amountOf(available, name))} free and unreserved of ${formatQuantity(name, amountOf(agent.total, name))})`,
     )
     .join(', ');
+  const remedy = isTooLarge
+    ? 'reserve less, or add a larger node'
+    : 'reserve less, add a matching node, or drain and uncordon one';
   return {
     reason: isTooLarge ? 'LargerThanAgents' : 'NotEnoughFree',
-    message: `${soFar}; the closest match, ${agent.name}, lacks ${gap}`,
+    message: `${soFar}; the closest match, ${agent.name}, lacks ${gap}; ${remedy}`,
   };
 }

@@ -302,7 +302,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         binding.KEEP_MISSING_MS,
-        'How long a Reservation stays bound to a node that has disappeared.',
+        'A node that has disappeared gets its Reservation back from another node if it returns within this time.',
       ],
       [
         askingOrder.ASKING_MINUTES * MINUTE_MS,
