@@ -96,6 +96,8 @@ export interface LauncherOptions {
   readonly observe: (pod: Pod) => void;
   /** True if other Pods were bound in the room of a placed guest. */
   readonly hasLostRoom?: (placed: Pod) => boolean;
+  /** Asked before each write, because the Pod's agent may close while the launch waits. */
+  readonly whyClosed?: (placed: Pod) => LaunchFailure | undefined;
   /** Returns the cached Pod with the same name. */
   readonly cached: (pod: Pod) => Pod | undefined;
   /**
@@ -362,6 +364,9 @@ async function createOrFind(
   // before the next attempt, and that attempt would create it again.
   const seen = options.cached(launch.pod);
   if (seen !== undefined && isSameSlot(seen, launch.pod)) return { kind: 'created', pod: seen };
+  // A request without a reply may still create the Pod, so only a repeat can settle that launch.
+  const failure = inDoubt ? undefined : options.whyClosed?.(launch.pod);
+  if (failure !== undefined) return { kind: 'failed', failure };
   const tried = await tryOnce(options, launch);
   // A refusal after a lost reply does not prove that the first attempt failed, because the API
   // server checks quotas before name conflicts.

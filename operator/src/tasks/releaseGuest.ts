@@ -24,6 +24,7 @@ interface ReleaseOptions {
   readonly observe: (pod: Pod) => void;
   readonly cached: (pod: Pod) => Pod | undefined;
   readonly hasLostRoom?: ((placed: Pod) => boolean) | undefined;
+  readonly whyClosed?: ((placed: Pod) => LaunchFailure | undefined) | undefined;
   readonly standIns?: HandOver | undefined;
 }
 
@@ -73,10 +74,12 @@ export async function releaseGuest(
     if (hasAdmissionGate(placed) && !hasAdmissionGate(pod)) return CHANGED;
     if (!isAsPlaced(pod, placed)) return CHANGED;
     if (!isRetry && standIns?.mustYield(placed)) return ROOM_LOST;
-    if (isRetry && hasAdmissionGate(pod) && options.hasLostRoom?.(placed)) {
+    const closure = options.whyClosed?.(placed);
+    if (!isRetry && closure) return closure;
+    if (isRetry && hasAdmissionGate(pod) && (closure || options.hasLostRoom?.(placed))) {
       // This write also outdates a release that is still on its way.
       await nominate(kube, pod, undefined);
-      return ROOM_LOST;
+      return closure ?? ROOM_LOST;
     }
     // A Pod without a gate would count twice if it got its node before it is recorded.
     if (hasAdmissionGate(pod)) await record(await nominateAgent(pod));

@@ -1,7 +1,11 @@
+import { daemonNodeOf } from '../../../../common/schema/guestOwner.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 
 export type Phase = 'Scheduled' | 'Active' | 'Done';
 
@@ -14,19 +18,32 @@ export function phaseOf(window: MaintenanceWindowObject, nowMs: number): Phase {
   return nowMs < endOf(window) ? 'Active' : 'Done';
 }
 
+function covers(world: World, { spec }: MaintenanceWindowObject, node: Node): boolean {
+  const { agents, selector } = spec;
+  if (agents?.includes(node.metadata.name)) return true;
+  if (selector === undefined || Object.keys(selector).length === 0) return false;
+  const labels = attributesOf(node, world.agents.get({ name: node.metadata.name }));
+  return Object.entries(selector).every(([key, value]) => labels[key] === value);
+}
+
 /** Returns the sorted names of a window's agents. */
-export function agentsOf(world: World, window: MaintenanceWindowObject): readonly string[] {
-  const { agents, selector } = window.spec;
-  return world.nodes
+export const agentsOf = (world: World, window: MaintenanceWindowObject): readonly string[] =>
+  world.nodes
     .list()
-    .filter((node) => {
-      if (agents?.includes(node.metadata.name)) return true;
-      if (selector === undefined || Object.keys(selector).length === 0) return false;
-      const labels = attributesOf(node, world.agents.get({ name: node.metadata.name }));
-      return Object.entries(selector).every(([key, value]) => labels[key] === value);
-    })
+    .filter((node) => covers(world, window, node))
     .map((node) => node.metadata.name)
     .toSorted();
+
+/** Refuses a placed Pod if a window has closed its agent. A DaemonSet's Pod starts there all the same. */
+export function refusalByWindow(world: World, pod: Pod, nowMs: number): LaunchFailure | undefined {
+  const active = world.maintenanceWindows
+    .list()
+    .filter((each) => phaseOf(each, nowMs) === 'Active');
+  if (active.length === 0 || daemonNodeOf(pod) !== undefined) return undefined;
+  const node = world.nodes.get({ name: agentOfPod(pod) ?? '' });
+  const window = node && active.find((each) => covers(world, each, node));
+  const message = `maintenance window ${window?.metadata.name} has begun on ${node?.metadata.name}, so the Pod needs another node`;
+  return window && { reason: 'Unavailable', message };
 }
 
 /** Agents on which an active window blocks new tasks. */
