@@ -4,12 +4,10 @@ import { ignoring, isKubeError, type KubeObject } from '../../../common/ports/ku
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseJson } from '../../../common/schema/parseJson.ts';
+import { CHECKED_MAP } from '../runtime/leaderNote.ts';
 import type { GuestTools } from './guestTools.ts';
 import { createdMsOf } from './rules/members.ts';
 import { boundMsOf, isUnadmitted } from './rules/unchecked.ts';
-
-/** The ConfigMap in Mezzo's namespace, where no tenant can write. The chart grants access by this name. */
-export const CHECKED_MAP = 'mezzo-checked';
 
 /**
  * By the uid of a managed namespace: when a leader first saw its label, and up to which time the Pods

@@ -180,6 +180,7 @@ function startLeader(sliceMs?: number) {
     watches: [],
     coming: () => launcher.coming(),
     delayMs: 0,
+    ownNamespace: 'mezzo-system',
     sliceMs,
   });
   const explain = (waiting: WaitingGroup) =>

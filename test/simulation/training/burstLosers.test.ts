@@ -115,6 +115,22 @@ test('a newcomer that takes gathered room ends the burst, so the rest does not s
   );
 });
 
+test.each<[string, Change]>([
+  ['a newcomer has ended', notebook('c', LONG)],
+  ['was deleted with its job', { kind: 'delete', of: 'adhoc', name: 'wide' }],
+])('a new leader keeps the pause after a burst that %s', async (_how, end) => {
+  await submit(wideGang('wide', 4, LONG), [job('a', 1, { gpus: 8, ...LONG }), ...backlog(2, 60)]);
+  await trial.play([], 120);
+  await trial.play([end], 0);
+  await trial.until(() => end.kind === 'delete' || burst() === undefined);
+  await trial.play([wideGang('next', 4, LONG)], 20);
+  const pause = () => /it gets no burst before .* for one/.exec(why('next') ?? '')?.[0];
+  const before = pause();
+  trial.killOperator();
+  await trial.play([], 90);
+  expect([pause(), burst('next')]).toEqual([before ?? 'a pause', undefined]);
+});
+
 test('each role ends the burst of a gang only once, and the gang then finishes', async () => {
   await startWholeGang({ runSeconds: 900 });
   const lostMinutes: number[] = [];

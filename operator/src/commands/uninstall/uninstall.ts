@@ -22,9 +22,9 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { CHECKED_MAP } from '../../guests/checkedTimes.ts';
 import { SIZING_MAPS } from '../../jobs/sizing/guestRecords.ts';
 import { PAST_USE_MAP } from '../../platform/pastUse/levelRecords.ts';
+import { CHECKED_MAP } from '../../runtime/leaderNote.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
 import { isMarkedAsTask } from '../../tasks/jobOfPod.ts';

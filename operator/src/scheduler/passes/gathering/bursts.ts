@@ -31,14 +31,13 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { frameworkKeyOf, type Workload } from '../../workload.ts';
 import type { PlanTools } from '../planTools.ts';
+import { BurstHistories } from './burstHistories.ts';
 import {
-  type BurstHistory,
   type BurstStep,
   type BurstWork,
   decideBurstStep,
   describePause,
   describeTaker,
-  NO_HISTORY,
   type StepFacts,
   startBurst,
   withBurst,
@@ -86,8 +85,7 @@ export interface BurstOffer extends Outlook {
  */
 export class Bursts {
   readonly #tools: PlanTools;
-  /** By pool and the highest branch whose share the burst exceeds. */
-  readonly #histories = new BoundedMap<string, BurstHistory>(MAX_REMEMBERED);
+  readonly #histories: BurstHistories;
   /** By the uid of the workload. */
   readonly #memories = new BoundedMap<string, Memory>(MAX_REMEMBERED);
   /** The roles, with their weights, for which running work was last judged. */
@@ -95,6 +93,7 @@ export class Bursts {
 
   constructor(tools: PlanTools) {
     this.#tools = tools;
+    this.#histories = new BurstHistories(tools);
   }
 
   /** Returns the bursts in a pool and a branch. Default: in all. */
@@ -117,7 +116,7 @@ export class Bursts {
     const facts = this.#factsOf(workOf(group, pool));
     const path = excessesOf(facts).at(-1)?.path;
     if (path === undefined) return undefined;
-    const history = this.#histories.get(`${pool} ${path}`) ?? NO_HISTORY;
+    const history = this.#histories.get(pool, path);
     const { last, pausedUntilMs, missedAtMs, usualEndMs } = history;
     const nowMs = clock.nowMs();
     const hasRest = history.hasRest && last?.role === role && nowMs < usualEndMs;
@@ -187,6 +186,8 @@ export class Bursts {
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(): Promise<void> {
+    const { allocation, clock } = this.#tools;
+    if (hasFairShare(allocation.roles())) await this.#histories.inherit();
     const all = this.within();
     if (all.length > 0) this.#tools.shares.refresh();
     const cover = new BurstCover(this.#tools.workloads.keepingRoom(), this.#tools);
@@ -194,8 +195,13 @@ export class Bursts {
       ...each,
       step: this.#stepOf(each.workload, each.record, cover),
     }));
+    // A step may remove the record from which the pause follows, so the pause is saved first.
+    await this.#histories.save(
+      steps.some(({ step }) => step),
+      clock.nowMs(),
+    );
     await tryEach(steps, async ({ workload, step }) => step && (await this.#apply(workload, step)));
-    if (this.#tools.allocation.pastUse().hasHalfLives) await this.#coverRunningWork();
+    if (allocation.pastUse().hasHalfLives) await this.#coverRunningWork();
   }
 
   /** Decides the next step of a burst, and remembers what later bursts must know of it. */
@@ -223,9 +229,9 @@ export class Bursts {
     };
     const step = decideBurstStep(record, facts);
     memory.path = excessesOf(shares).at(-1)?.path ?? memory.path;
-    const key = `${record.pool} ${memory.path}`;
-    const history = this.#histories.get(key) ?? NO_HISTORY;
-    this.#histories.set(key, withBurst(history, step?.records.burst ?? record, facts));
+    const history = this.#histories.get(record.pool, memory.path);
+    const next = withBurst(history, step?.records.burst ?? record, facts);
+    this.#histories.set(record.pool, memory.path, next);
     if (takenBy !== undefined) memory.takers = [...new Set(memory.takers).add(takenBy)];
     else if (isRunning && step && !step.records.burst) this.#memories.delete(workload.uid);
     return step;

@@ -83,7 +83,10 @@ const PAUSE_FACTOR = 3;
 
 /** What the bursts of a branch mean for its next one, even if their workloads are deleted. */
 export interface BurstHistory {
+  /** Unset if a former leader saw it. */
   readonly last?: Burst;
+  /** False if the last burst ended while it gathered. */
+  readonly hasRun: boolean;
   readonly gatheredMs: number;
   readonly pausedUntilMs: number;
   /** When room last failed to come in time. Work counts its waiting time from then. */
@@ -95,6 +98,7 @@ export interface BurstHistory {
 }
 
 export const NO_HISTORY: BurstHistory = {
+  hasRun: false,
   gatheredMs: 0,
   pausedUntilMs: 0,
   missedAtMs: 0,
@@ -117,6 +121,7 @@ export function withBurst(history: BurstHistory, burst: Burst, facts: StepFacts)
     return {
       ...history,
       last: burst,
+      hasRun: false,
       gatheredMs: nowMs - sinceMs,
       pausedUntilMs: nowMs + PAUSE_FACTOR * (nowMs - sinceMs),
       missedAtMs: nowMs >= untilMs ? nowMs : history.missedAtMs,
@@ -133,8 +138,8 @@ export function withBurst(history: BurstHistory, burst: Burst, facts: StepFacts)
       ? nowMs + PAUSE_FACTOR * history.gatheredMs + longerMs
       : history.pausedUntilMs;
   const hasRest = takenBy === undefined && !facts.hasCaughtUp();
-  return { ...history, last: burst, usualEndMs, pausedUntilMs, hasRest };
+  return { ...history, last: burst, hasRun: true, usualEndMs, pausedUntilMs, hasRest };
 }
 
-export const describePause = ({ last, pausedUntilMs }: BurstHistory, path: string): string =>
-  `it gets no burst before ${isoTime(pausedUntilMs)}, because ${roleAt(path)} has just ${last?.phase === 'Running' ? 'had' : 'gathered room for'} one`;
+export const describePause = ({ hasRun, pausedUntilMs }: BurstHistory, path: string): string =>
+  `it gets no burst before ${isoTime(pausedUntilMs)}, because ${roleAt(path)} has just ${hasRun ? 'had' : 'gathered room for'} one`;
