@@ -20,12 +20,19 @@ export class Repayment {
   readonly #options: RepaymentOptions;
   /** What the Pod did, as a predicate. */
   readonly #cause: string;
+  /** Stand for the Pods that former leaders have evicted. */
+  readonly #inherited: readonly TaskView[];
   #repaid: TaskView[] = [];
   #isReported = false;
 
-  constructor(options: RepaymentOptions, cause: string) {
+  constructor(options: RepaymentOptions, cause: string, inherited: readonly TaskView[] = []) {
     this.#options = options;
     this.#cause = cause;
+    this.#inherited = inherited;
+  }
+
+  get repaid(): readonly TaskView[] {
+    return [...this.#inherited, ...this.#repaid];
   }
 
   /**
@@ -37,7 +44,7 @@ export class Repayment {
     const { after } = growth;
     const consumption = this.#options.consumption();
     const debtsAfter = decideDebts(consumption, growth);
-    const debtsWithout = (leaving: readonly TaskView[]) => debtsAfter(this.#repaid, leaving);
+    const debtsWithout = (leaving: readonly TaskView[]) => debtsAfter(this.repaid, leaving);
     // A victim that still runs is chosen again: its eviction may have failed without an answer.
     this.#repaid = this.#repaid.filter((task) => !this.#stillRuns(task));
     if (debtsWithout([]).length === 0) return true;

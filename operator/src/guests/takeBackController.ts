@@ -4,6 +4,7 @@ import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
+import { LeaderNote } from '../runtime/leaderNote.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -30,6 +31,7 @@ import {
   isRelabelled,
   isUnadmitted,
 } from './rules/unchecked.ts';
+import { chargedAs, firstDebts, StoredDebt, useOf } from './storedDebts.ts';
 
 interface Options extends RepaymentOptions, RoleTaskSources {
   readonly ownNamespace: string;
@@ -91,6 +93,7 @@ export class TakeBackController implements Controller {
   readonly #options: Options;
   readonly #refusals: Refusals;
   readonly #checked: CheckedTimes;
+  readonly #debts: LeaderNote<StoredDebt>;
   /** By Pod uid, in the order of their changes. */
   readonly #suspects = new Map<string, Suspect>();
   /** The Pods that have a node but no admission, until `#checked` has said whether they are news. */
@@ -104,6 +107,7 @@ export class TakeBackController implements Controller {
     this.#options = options;
     this.#refusals = new Refusals(options);
     this.#checked = new CheckedTimes(options);
+    this.#debts = new LeaderNote(options, 'debts', StoredDebt);
     this.watches = [
       watch(pods, ({ kind, object }) => (kind === 'added' ? this.#seeUnadmitted(object) : [])),
       watch({ subscribe: (handler) => pods.subscribeToChanges(handler) }, this.#seeChange),
@@ -115,6 +119,7 @@ export class TakeBackController implements Controller {
   async reconcile(): Promise<WorkResult> {
     this.#leadsSinceMs ??= this.#options.clock.nowMs();
     await this.#checked.refresh();
+    for (const debt of await this.#debts.inherit()) this.#inherit(debt);
     for (const pod of this.#checked.isLoaded ? this.#unadmitted.values() : []) {
       const isNews = this.#checked.note(pod);
       const isLetThrough = this.#letThrough.delete(pod.metadata.uid);
@@ -122,13 +127,40 @@ export class TakeBackController implements Controller {
         this.#suspect({ pod, cause: avoidsGate(pod) ? OWN_NODE : MISSED_GATE });
       this.#unadmitted.delete(pod.metadata.uid);
     }
-    await this.#judge();
+    try {
+      await this.#judge();
+    } finally {
+      await this.#saveDebts();
+    }
     await this.#refusals.lift();
     const open = Array.from(this.#suspects.values(), ({ pod }) => pod);
     await this.#checked.save([...open, ...this.#unadmitted.values()]);
-    return this.#suspects.size + this.#refusals.size === 0 && this.#checked.isSaved
+    const isSaved = this.#checked.isSaved && this.#debts.isSaved;
+    return this.#suspects.size + this.#refusals.size === 0 && isSaved
       ? { kind: 'awaitChange', restMs: REST_MS }
       : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
+  }
+
+  #inherit({ pod: metadata, cause, before, repaid }: StoredDebt): void {
+    const task = this.#taskOf({ metadata });
+    if (task === undefined) return;
+    const inherited = repaid.map((use) => chargedAs(task, use));
+    this.#suspects.set(metadata.uid, {
+      pod: task.pod,
+      cause,
+      ...(before && { before: chargedAs(task, before) }),
+      repayment: new Repayment(this.#options, cause, inherited),
+    });
+  }
+
+  #saveDebts(): Promise<void> {
+    const debts = [...this.#suspects].flatMap(([uid, { pod, cause, before, repayment }]) => {
+      if (repayment === undefined) return [];
+      const { namespace = '', name } = pod.metadata;
+      const repaid = repayment.repaid.map(useOf);
+      return { pod: { namespace, name, uid }, cause, before: before && useOf(before), repaid };
+    });
+    return this.#debts.save(firstDebts(debts));
   }
 
   async #judge(): Promise<void> {
@@ -208,7 +240,7 @@ export class TakeBackController implements Controller {
   }
 
   /** Returns the current task of a Pod; undefined if it has ended, or if limits do not stop it. */
-  #taskOf({ metadata }: Pod): TaskView | undefined {
+  #taskOf({ metadata }: Pick<Pod, 'metadata'>): TaskView | undefined {
     const { world, ownNamespace } = this.#options;
     const pod = world.pods.get(metadata);
     if (pod === undefined || pod.metadata.uid !== metadata.uid) return undefined;

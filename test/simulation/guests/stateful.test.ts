@@ -193,6 +193,23 @@ test('a budget delays the return of the room, and the database says so', async (
   expect([db.created, app.running.length]).toEqual([1, 2]);
 });
 
+test.each([
+  { when: 'at its limit', limit: 4 },
+  { when: 'above its limit before', limit: 2 },
+])('a new leader evicts what a role that was $when still owes, and no more', async ({ limit }) => {
+  const { world, db, app } = await limitedTo(limit);
+  world.budget('web/app', { minAvailable: 2 });
+  await world.pass(5);
+  resize(world.api, db.running[0], '3');
+  await world.pass(30);
+  expect(app.running).toHaveLength(2);
+  world.leader.clock.kill();
+  world.api.delete(DISRUPTION_BUDGETS, { name: 'app', namespace: 'web' });
+  world.startOperator();
+  await world.pass(60);
+  expect([db.created, app.running.length]).toEqual([1, 1]);
+});
+
 test('other Pods make up for a database that was pending before the label, and is bound past the limit', async () => {
   const world = await GuestWorld.start({ nodes: [2] });
   world.namespace('web', 'web', 'counted');
