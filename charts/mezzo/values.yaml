@@ -421,7 +421,9 @@ admissionPolicy:
 
 # Pods that ask Karpenter or Cluster Autoscaler for nodes while tasks wait for room: docs/guide/node-autoscaling.md.
 placeholders:
-  enabled: false
+  # null: only for managed Pods, which the gate would hide from an autoscaler. true: also for Mezzo's jobs, frameworks and unused
+  # guarantees. false: none.
+  enabled: null
   # Maximum number of these Pods. A gang needs one for each member.
   maxPods: 1000
   # From -10 to -1.

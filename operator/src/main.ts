@@ -49,6 +49,7 @@ import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
+import { canGrow } from './scheduler/placeholders/rules/placeholderPod.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
 /** The chart names `ca.crt` in this folder as the CA of the journal's store. */
@@ -125,7 +126,11 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     config,
   });
   const { journal } = kept ?? {};
-  const checked = { certificates: {}, hasPlaceholders: config.placeholders !== undefined };
+  const checked = {
+    certificates: {},
+    hasPlaceholders: canGrow(config.placeholders),
+    hasManagedPlaceholders: config.placeholders !== undefined,
+  };
   const parts = { operator, metrics, kube, clock, log, selfChecks: checked };
   const own = await ownCredentialsOf(flags, { kube, clock, ids, log });
   const listeners = listenersOf(flags, { ...parts, access: authorizer, journal, own });

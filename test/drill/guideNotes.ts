@@ -124,7 +124,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
     commands: {
       // Creates an object of each kind. The example job `hello` has a different role from the job
       // in README.md.
-      'kubectl -n mezzo-system get pods': {
+      'kubectl -n mezzo-system get pods -l app.kubernetes.io/part-of=mezzo': {
         first: 'kubectl delete sj hello && kubectl apply -f local-cluster/examples/',
       },
       'kubectl describe mmw NAME': { first: 'mezzo agent drain mezzo-node-2' },

@@ -93,6 +93,10 @@ const heldUpdate = (minutes: number) => ({
 });
 
 const KARPENTER = { autoscalers: { items: [{ name: 'Karpenter', sign: 'NodePool default' }] } };
+const DEFAULT_PLACEHOLDERS = {
+  ...KARPENTER,
+  ...health({ selfChecks: { certificates: {}, hasManagedPlaceholders: true } }),
+};
 const FORBIDDEN = { what: 'nodes', reason: 'Forbidden', why: 'no', remedy: 'ask' } as const;
 const empty = (minutes: number, refusal?: string, namespace = 'shop') => ({
   emptyOwners: [{ title: 'Deployment', namespace, sinceMs: NOW_MS - minutes * 60_000, refusal }],
@@ -242,6 +246,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['BudgetSpent', { ...replicas(['ready 60', 'waits 2']), ...budget(0) }],
   ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],
   ['NoScaleUp', KARPENTER],
+  ['NoScaleUp', { ...DEFAULT_PLACEHOLDERS, ...serviceJob({}) }],
   ['NotAdmitted', { ...KARPENTER, namespaces: [{ name: 'shop' }] }],
   ['AutoscalerUnknown', { autoscalers: { items: [], unread: FORBIDDEN } }],
   ['OtherScheduler', podIn('shop', { schedulerName: 'hub-user-scheduler' })],
@@ -322,6 +327,7 @@ test.each<[string, Partial<Facts>]>([
     'an autoscaler with placeholders',
     { ...KARPENTER, ...health({ selfChecks: { certificates: {}, hasPlaceholders: true } }) },
   ],
+  ['an autoscaler with the default placeholders', DEFAULT_PLACEHOLDERS],
   ["a node agent of the operator's version", agentOf('1.0.0', 'mezzo:1')],
   ['the agent of another program', agentOf('0.9.0', 'other:1', 'shop')],
   ['another scheduler outside Mezzo', podIn('other', { schedulerName: 'volcano' })],

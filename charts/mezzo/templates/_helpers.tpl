@@ -53,7 +53,7 @@
 
 {{/* The settings of placeholder Pods, or empty. The value of a PriorityClass cannot change, so it is part of the name. */}}
 {{- define "mezzo.placeholders" -}}
-{{- if .Values.placeholders.enabled -}}
+{{- if ne (toString .Values.placeholders.enabled) "false" -}}
 {{- $priority := int .Values.placeholders.priority -}}
 {{- if or (lt $priority -10) (gt $priority -1) -}}
 {{- fail "placeholders.priority must be from -10 to -1: Cluster Autoscaler adds no node for a Pod below -10, and real Pods must rank higher" -}}

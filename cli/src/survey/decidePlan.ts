@@ -32,7 +32,7 @@ interface PlannedTeam extends Section {
   readonly roles: readonly PlannedRole[];
 }
 
-export interface Plan extends Pick<PlanFacts, 'autoscalers'> {
+export interface Plan {
   readonly pools: readonly Section[];
   readonly teams: readonly PlannedTeam[];
   readonly leftOut: readonly { readonly namespace: string; readonly why: string }[];
@@ -179,7 +179,6 @@ export function decidePlan(facts: PlanFacts): Plan {
       notes: [`${why} With this Pool, each kind is shared on its own.`],
     })),
     teams: planned,
-    autoscalers: facts.autoscalers,
     leftOut,
     hasMezzo: hasMezzo(facts),
     unread: unread.filter(({ reason }) => reason !== 'NoSuchApi'),

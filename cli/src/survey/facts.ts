@@ -1,5 +1,4 @@
 import type { Resources } from '../../../common/model/resources.ts';
-import type { Autoscaler } from '../inventory/gatherAutoscalers.ts';
 import type { Listed } from '../inventory/inventory.ts';
 import type { PodRecord } from '../inventory/podRecord.ts';
 
@@ -66,7 +65,6 @@ export interface SurveyFacts extends ClusterFacts {
 export interface PlanFacts extends ClusterFacts {
   readonly resourceQuotas: Listed<ResourceQuotaRecord>;
   readonly quotas: Listed<RoleRecord>;
-  readonly autoscalers: Listed<Autoscaler>;
   /** The names of the Pools. */
   readonly pools: Listed<string>;
   /** For each kind of Mezzo's jobs and frameworks, the namespaces of its objects. */

@@ -65,29 +65,9 @@ function instructionsOf(plan: Plan): readonly string[] {
   ];
 }
 
-export function describeAutoscaler({ autoscalers: { items, unread } }: Plan): readonly string[] {
-  const advice = "set placeholders.enabled in the chart's values before you turn sharing on";
-  if (unread !== undefined)
-    return [
-      `If the cluster has a node autoscaler, ${advice}. The survey ${describeUnread(unread)}.`,
-    ];
-  return items.map(
-    ({ name, sign }) => `${name} adds nodes here (${sign}). It ignores gated Pods, so ${advice}.`,
-  );
-}
-
-/** Values of the chart are comments, so that `kubectl apply` accepts the file. */
-const AUTOSCALER_VALUES = [
-  '# value: placeholders: {enabled: true}',
-  "# This adds it to your values: sed -n 's/^# value: //p' plan.yaml >> mezzo.yaml",
-  '# Mezzo may evict for a share before a new node is ready; see docs/guide/node-autoscaling.md.',
-];
-
 export function formatPlan(plan: Plan): string {
   return [
     ...instructionsOf(plan),
-    ...describeAutoscaler(plan).flatMap(comment),
-    ...(plan.autoscalers.items.length > 0 ? AUTOSCALER_VALUES : []),
     ...[
       ...(plan.hasMezzo
         ? [

@@ -18,7 +18,6 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
-import { gatherAutoscalers } from '../inventory/gatherAutoscalers.ts';
 import type { Inventory, Kind, ListScope } from '../inventory/inventory.ts';
 import { LIVE_PODS, podRecordOf } from '../inventory/podRecord.ts';
 import type {
@@ -135,8 +134,7 @@ export async function gatherSurvey(inventory: Inventory, question: Question): Pr
 export async function gatherPlan(inventory: Inventory, question: Question): Promise<PlanFacts> {
   const cluster = await gatherCluster(inventory, question);
   const scope = scopeOf(question);
-  const [autoscalers, pools, resourceQuotas, quotas, ...jobs] = await Promise.all([
-    gatherAutoscalers(inventory),
+  const [pools, resourceQuotas, quotas, ...jobs] = await Promise.all([
     inventory.list(POOLS, ({ metadata }: AnyObject) => metadata.name),
     inventory.list(RESOURCE_QUOTAS, resourceQuotaRecord, scope),
     inventory.list(QUOTAS, ({ metadata: { name }, spec }: QuotaObject) => ({
@@ -147,5 +145,5 @@ export async function gatherPlan(inventory: Inventory, question: Question): Prom
       inventory.list(kind, ({ metadata }: AnyObject) => metadata.namespace, scope),
     ),
   ]);
-  return { ...cluster, autoscalers, pools, resourceQuotas, quotas, jobs };
+  return { ...cluster, pools, resourceQuotas, quotas, jobs };
 }

@@ -54,7 +54,6 @@ const factsOf = (given: Given): SurveyFacts & PlanFacts => ({
   pools: list(),
   resourceQuotas: list(),
   jobs: [],
-  autoscalers: list(),
   ...given,
 });
 const ONE_TEAM: Given = { groupBy: 'team', namespaces: list(inTeam('a', 't'), inTeam('b', 't')) };
@@ -297,16 +296,4 @@ describe('the Pools of the plan', () => {
     const pools = objects.filter(({ kind }) => kind === 'Pool');
     expect(pools.map((pool) => Pool.parse(pool).spec.byLabel)).toEqual(labels);
   });
-});
-
-test.each([
-  [list({ name: 'Karpenter', sign: 'NodePool a' }), [{ placeholders: { enabled: true } }], true],
-  [forbidden, [], true],
-  [list<never>(), [], false],
-])('with the autoscalers %j the plan has the values %j', (autoscalers, values, hasNote) => {
-  const text = formatPlan(decidePlan(factsOf({ autoscalers })));
-  expect((text.match(/(?<=^# value: ).*/gm) ?? []).flatMap((line) => loadAll(line))).toEqual(
-    values,
-  );
-  expect(text.includes('placeholders.enabled')).toBe(hasNote);
 });

@@ -5,7 +5,7 @@ import { printNote } from '../terminal.ts';
 import { decidePlan } from './decidePlan.ts';
 import { decideSurvey } from './decideSurvey.ts';
 import type { ClusterFacts, PlanFacts } from './facts.ts';
-import { describeAutoscaler, describeLeftOut, formatPlan, planData } from './formatPlan.ts';
+import { describeLeftOut, formatPlan, planData } from './formatPlan.ts';
 import { formatSurvey, surveyData } from './formatSurvey.ts';
 import { gatherPlan, gatherSurvey } from './gatherFacts.ts';
 import { teamLabelOf } from './teams.ts';
@@ -41,7 +41,6 @@ function answerPlan(facts: PlanFacts, { options }: Call): Answer {
     requireRead(list, 'the plan must know what is set up already');
   const plan = decidePlan(facts);
   for (const unread of plan.unread) printNote(describeUnread(unread));
-  for (const note of describeAutoscaler(plan)) printNote(note);
   if (plan.teams.length === 0 && plan.pools.length === 0)
     throw new Error(
       ['there is no namespace to plan a role for', ...describeLeftOut(plan)].join('\n'),

@@ -62,7 +62,7 @@ export const SCHEDULING_REASONS = [
       BurstEnded:
         'The temporary excess has ended. Its time is over, the workload has stopped, a role that did not have to wait took the capacity, or the capacity was lost or did not become free in time.',
       NodesRequested:
-        'Mezzo has created placeholder Pods, so that the node autoscaler adds nodes for this workload.',
+        'Mezzo has created placeholder Pods, so that a node autoscaler adds nodes for this workload. Without an autoscaler, they have no effect.',
       NodesOverdue:
         "The placeholder Pods have existed for a long time, and no Pod of the workload has started. Other workloads under the same quota limits may now ask for nodes first. The command in the message shows the autoscaler's answer.",
       PlaceholderFailed:

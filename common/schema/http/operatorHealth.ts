@@ -42,8 +42,10 @@ export interface OperatorHealth {
 export interface SelfChecks {
   /** The last dry run of a Pod in an admitted namespace. Absent if there was none. */
   gate?: 'gated' | 'failed' | 'inconclusive';
-  /** True if placeholder Pods are turned on. */
+  /** True if all kinds of work get placeholder Pods. */
   readonly hasPlaceholders?: boolean;
+  /** True if at least managed Pods get them. */
+  readonly hasManagedPlaceholders?: boolean;
   /** When the certificate of each server (`api`, `webhook`) expires. */
   readonly certificates: { [server: string]: number };
 }

@@ -17,6 +17,7 @@ import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import type { Controller } from '../runtime/controller.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
+import type { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import type { StandIns } from '../scheduler/standIns/standIns.ts';
 import { ownerTermsIn, type Workloads } from '../scheduler/workload.ts';
@@ -31,7 +32,7 @@ type Options = Pick<
   'world' | 'kube' | 'clock' | 'log' | 'recorder' | 'isEvicting'
 > & {
   readonly metrics: Metrics;
-  readonly config: Pick<OperatorConfig, 'namespace' | 'placeholders'>;
+  readonly config: Pick<OperatorConfig, 'namespace'>;
 };
 
 interface Parts {
@@ -42,12 +43,13 @@ interface Parts {
   readonly holds: Holds;
   readonly standIns: StandIns;
   readonly unplaced: UnplacedGuests;
+  readonly placeholders: PlaceholderController | undefined;
 }
 
 /** Builds the controllers of the Pods that other controllers create. */
 export function guestControllers(
   options: Options,
-  { allocation, launcher, scheduler, preemption, holds, standIns, unplaced }: Parts,
+  { allocation, launcher, scheduler, preemption, holds, standIns, unplaced, placeholders }: Parts,
   podSets: PodSetWorkloads,
   workloads: Workloads,
 ): readonly Controller[] {
@@ -83,6 +85,7 @@ export function guestControllers(
       scheduler,
       holds,
       unplaced,
+      placeholders,
       consumption,
       inMaintenance,
     }),

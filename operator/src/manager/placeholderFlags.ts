@@ -5,8 +5,12 @@ import type { OperatorConfig } from './operatorConfig.ts';
 export const PLACEHOLDER_FLAGS = {
   'placeholder-class': {
     type: NAME,
-    fallback: 'no placeholders',
-    help: 'PriorityClass of the placeholder Pods that ask a node autoscaler for capacity.',
+    help: 'PriorityClass of the placeholder Pods that ask a node autoscaler for capacity, for all kinds of work.',
+  },
+  'managed-placeholder-class': {
+    type: NAME,
+    variable: 'MEZZO_MANAGED_PLACEHOLDER_CLASS',
+    help: 'Like --placeholder-class, but only managed Pods get placeholders. Without either flag, there are none.',
   },
   'max-placeholders': {
     type: integer(1, 10_000),
@@ -15,10 +19,12 @@ export const PLACEHOLDER_FLAGS = {
   },
 } as const;
 
-export const placeholderConfigOf = (
-  { placeholderClass, maxPlaceholders }: FlagValues<typeof PLACEHOLDER_FLAGS>,
+export function placeholderConfigOf(
+  flags: FlagValues<typeof PLACEHOLDER_FLAGS>,
   image: string,
-): OperatorConfig['placeholders'] =>
-  placeholderClass === undefined
-    ? undefined
-    : { priorityClass: placeholderClass, maxPods: maxPlaceholders, image };
+): OperatorConfig['placeholders'] {
+  const priorityClass = flags.placeholderClass ?? flags.managedPlaceholderClass;
+  if (priorityClass === undefined) return undefined;
+  const isManagedOnly = flags.placeholderClass === undefined;
+  return { priorityClass, maxPods: flags.maxPlaceholders, image, isManagedOnly };
+}

@@ -63,7 +63,7 @@ export interface World {
   readonly podSets: CacheReader<PodSetObject>;
   /** Empty if the CRD is missing. */
   readonly stages: CacheReader<StageObject>;
-  /** True if placeholders ask for nodes, so that the present nodes do not bound what can run. */
+  /** True if placeholders are on for all work, so that the present nodes do not bound what can run. */
   readonly canGrow?: boolean | undefined;
   /** The node labels that describe the network, the widest first. */
   readonly topologyLevels?: readonly string[] | undefined;

@@ -21,14 +21,13 @@ async function openGuide({ cluster }: ScaledCluster) {
     NODE: process.execPath,
     MEZZO: join(REPOSITORY, 'cli/mezzo.mjs'),
   };
-  return async (pattern: RegExp, expectedCode = 0): Promise<string> => {
+  return async (pattern: RegExp): Promise<string> => {
     const lines = commands.flatMap(({ text }) => (pattern.test(text) ? text : []));
     if (lines.length === 0) throw new Error(`the guide has no command like ${pattern}`);
     const script = ['mezzo() { "$NODE" "$MEZZO" "$@"; }', ...lines].join('\n');
     const options = { env, cwd: cluster.dir, timeoutMs: 180_000 };
     const { code, stdout, stderr } = await tryExec('sh', ['-ec', script], options);
-    if (code !== expectedCode)
-      throw new Error(`${script}\nexited with ${code}: ${stdout}${stderr}`);
+    if (code !== 0) throw new Error(`${script}\nexited with ${code}: ${stdout}${stderr}`);
     return stdout;
   };
 }
@@ -52,13 +51,10 @@ export async function firstHour(
     ])
       await scaled.kubectl(`-n ${team} ${line}`);
   await scaled.until('running', 3);
-  const plan = await type(/^mezzo survey --plan/);
+  await type(/^mezzo survey --plan/);
   await type(/^cat > mezzo.yaml/);
   await install(values);
   await type(/^kubectl apply -f plan.yaml|^kubectl label .*protect-stateful=true/);
-  const warning = await type(/^mezzo doctor --admit/, 1);
-  await type(/>> mezzo.yaml$/);
-  await install(values);
   await type(/^mezzo doctor --admit|^kubectl label .*admit=true/);
   await scaled.kubectl('-n shop scale deployment web --replicas=10');
   const seconds = await scaled.until('running', 12);
@@ -67,16 +63,6 @@ export async function firstHour(
   );
   await type(/^mezzo doctor$/);
   return [
-    equal(
-      'autoscaler that the plan names',
-      /# (\w+) adds nodes/.exec(plan)?.[1] ?? '',
-      'Karpenter',
-    ),
-    equal(
-      "serious findings without the plan's values",
-      warning.match(/(?<=^serious )\w+/gm)?.join() ?? '',
-      'NoScaleUp',
-    ),
     atMost('time to 9 more replicas after the first hour', seconds, 120, 's'),
     equal('replicas that passed the gate', admitted.length, 9),
     equal('nodes made for 12 Pods of 3 CPUs', await scaled.ordered(), 4),

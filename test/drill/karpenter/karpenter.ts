@@ -7,16 +7,16 @@ import { startOperator } from '../../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../../local-cluster/up/release.ts';
 import { renderChart } from '../../../local-cluster/up/renderChart.ts';
 import { atMost, type Drill, equal, type Finding } from '../drill.ts';
+import { defaults } from './defaults.ts';
 import { firstHour } from './firstHour.ts';
 import { ScaledCluster } from './scaledCluster.ts';
-import { NODE_CPUS, startKarpenter, ZONE } from './startKarpenter.ts';
+import { NODE_CPUS, QUIET_MS, startKarpenter, ZONE } from './startKarpenter.ts';
 
 const PRIORITY_CLASS = 'mezzo-system-mezzo-placeholder-10';
 const TEMPLATES = /^# Source: .*\/(placeholders|pod-rules)\.yaml$/m;
 /** The flags that the operator takes from the chart's Deployment. The others need a Pod. */
 const OPERATOR_FLAGS = /- (--placeholder-class|--reclaim)\n +- "?([\w-]+)/g;
-/** Longer than Karpenter needs to order a node for a new Pod. */
-const QUIET_MS = 12_000;
+const MANAGED_CLASS = /MEZZO_MANAGED_PLACEHOLDER_CLASS\n +value: "([\w-]+)/g;
 
 const jobOf = (role: string, instances: number, resources: object = {}) => ({
   role,
@@ -41,7 +41,7 @@ export const karpenter: Drill = {
     const scenes = Object.entries(SCENES).filter(
       ([name]) => names.length === 0 || names.includes(name),
     );
-    const known = ['first-hour', ...Object.keys(SCENES)];
+    const known = ['first-hour', 'defaults', ...Object.keys(SCENES)];
     if (names.some((name) => !known.includes(name)))
       throw new Error(`the scenes are: ${known.join(', ')}`);
     const { karpenter: command } = await ensureAssets(['karpenter'], { log: say });
@@ -60,6 +60,12 @@ export const karpenter: Drill = {
       if (names.length === 0 || names.includes('first-hour')) {
         say('first-hour');
         findings.push(...(await firstHour(scaled, install)));
+        await clear(scaled);
+      }
+      if (names.length === 0 || names.includes('defaults')) {
+        say('defaults');
+        await install([]);
+        findings.push(...(await defaults(scaled, await scaled.ordered())));
         await clear(scaled);
       }
       await install(['--set=placeholders.enabled=true']);
@@ -96,7 +102,10 @@ async function startWithValues(
   await scaled.kubectl(
     'label namespace mezzo-system pod-security.kubernetes.io/enforce=restricted --overwrite',
   );
-  const operatorArgs = [...chart.matchAll(OPERATOR_FLAGS)].flatMap((match) => match.slice(1));
+  const operatorArgs = [
+    ...[...chart.matchAll(OPERATOR_FLAGS)].flatMap((match) => match.slice(1)),
+    ...[...chart.matchAll(MANAGED_CLASS)].map(([, name]) => `--managed-placeholder-class=${name}`),
+  ];
   const { dir } = cluster;
   return (await startOperator({ dir, kubeconfigPath, lifetime: 'parent', operatorArgs })).process;
 }

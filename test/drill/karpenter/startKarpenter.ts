@@ -10,6 +10,8 @@ import {
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
 
 export const NODE_CPUS = 10;
+/** Longer than Karpenter needs to order a node for a new Pod. */
+export const QUIET_MS = 12_000;
 export const ZONE = 'topology.kubernetes.io/zone';
 
 const instanceType = (name: string, price: number, more: object = {}) => ({

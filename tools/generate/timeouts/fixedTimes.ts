@@ -142,7 +142,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         decideReleases.PATIENCE_WITH_PLACEHOLDERS_MS.noNode,
-        'If placeholders are turned on, a Pod that suits no node is admitted after this time.',
+        'With `placeholders.enabled: true`, a Pod that suits no node is admitted after this time.',
       ],
       [
         takeBackController.MAX_GRACE_SECONDS * SECOND_MS,

@@ -415,6 +415,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
+  # Placeholders leave room in these for the chart's Pods.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   # The measured usage of guests, for the next leader.
   - apiGroups: [""]
     resources: [configmaps]

@@ -9,15 +9,16 @@ const SCALING = ['health', 'namespaces', 'work', 'autoscalers'] as const;
 /** True if work can wait for Mezzo without a Pod that a node autoscaler would notice. */
 const hidesDemand = ({ health, namespaces, work }: Pick<Facts, (typeof SCALING)[number]>) =>
   !health.selfChecks?.hasPlaceholders &&
-  (namespaces.some(isAdmitted) || work.some(({ kind }) => kind !== 'PodSet'));
+  ((!health.selfChecks?.hasManagedPlaceholders && namespaces.some(isAdmitted)) ||
+    work.some(({ kind }) => kind !== 'PodSet'));
 
 export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
   check({
     name: 'NoScaleUp',
     severity: 'serious',
     problem:
-      'The node autoscaler does not see managed Pods and Mezzo jobs while they wait for capacity, so it adds no nodes for them.',
-    remedy: "Set `placeholders.enabled` in the chart's values.",
+      'Some work gets no placeholder Pods, so the node autoscaler adds no nodes for it. By default, that is so for Mezzo jobs and frameworks. With `placeholders.enabled: false`, it is so for managed Pods too.',
+    remedy: "Set `placeholders.enabled: true` in the chart's values.",
     needs: SCALING,
     find(facts) {
       const upgrade = upgradeCommand(facts.release);
@@ -31,8 +32,9 @@ export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
   check({
     name: 'AutoscalerUnknown',
     severity: 'warning',
-    problem: 'Placeholders are off, and the command cannot tell whether a node autoscaler runs.',
-    remedy: "If a node autoscaler runs, set `placeholders.enabled` in the chart's values.",
+    problem:
+      'Some work gets no placeholder Pods, and the command cannot tell whether a node autoscaler runs.',
+    remedy: "If a node autoscaler runs, set `placeholders.enabled: true` in the chart's values.",
     needs: SCALING,
     find(facts) {
       const { unread } = facts.autoscalers;

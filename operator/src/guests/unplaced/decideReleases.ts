@@ -13,7 +13,7 @@ export const PATIENCE_MS = {
   notReady: 10_000,
   noNode: 10_000,
 };
-/** Placeholders ask for nodes in the order of pools and shares, so they get time to do that. */
+/** Where nodes are sure to come, placeholders get time to ask in the order of pools and shares. */
 export const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
 /** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
 const MAX_UNPLACED = 10;
@@ -34,7 +34,7 @@ interface Facts {
   readonly order: () => RoleOrder;
   /** Returns the Pod as it is after its release, if its limits allow that beside the earlier ones. */
   readonly withinLimits: (candidate: Candidate) => GuestPod | undefined;
-  readonly hasPlaceholders: boolean;
+  readonly canGrow: boolean;
   readonly nowMs: number;
 }
 
@@ -50,7 +50,7 @@ export interface Release {
  */
 export function* decideReleases(facts: Facts): Generator<Release> {
   const { unplaced, grounds, order, nowMs } = facts;
-  const patienceMs = facts.hasPlaceholders ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
+  const patienceMs = facts.canGrow ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
   const refusedSets = new Set(unplaced.map((pod) => needsOf(pod).group.jobKey));
   // The room that an earlier release will take is known once kube-scheduler has tried that Pod.
   const isRoomKnown = unplaced.every(isUnschedulable);

@@ -20,6 +20,7 @@ import { type Controller, type Watch, watch } from '../../runtime/controller.ts'
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { Holds } from '../../scheduler/holds/holds.ts';
+import type { PlaceholderController } from '../../scheduler/placeholders/placeholderController.ts';
 import { tasksBehind } from '../../scheduler/queue/backlogs.ts';
 import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
@@ -34,7 +35,7 @@ import { decideReleases, RELEASES_PER_ROUND, type Release } from './decideReleas
 import type { UnplacedGuests } from './unplacedGuests.ts';
 
 interface Options extends GuestTools {
-  readonly config: { readonly placeholders?: object | undefined };
+  readonly placeholders: Pick<PlaceholderController, 'handOver'> | undefined;
   readonly allocation: AllocationState;
   readonly inMaintenance: () => ReadonlySet<string>;
   readonly scheduler: Pick<WorkloadScheduler, 'front' | 'backlogs'>;
@@ -69,7 +70,7 @@ export class UnplacedController implements Controller {
   }
 
   #decide(): Iterable<Release> {
-    const { allocation, unplaced, scheduler, clock, config } = this.#options;
+    const { allocation, unplaced, scheduler, clock, world } = this.#options;
     const isDue = ({ sinceMs, group }: PendingTask): boolean =>
       clock.nowMs() - sinceMs >= ROUND_MS && !group.takesOnlyFreeRoom;
     const due = scheduler.front().filter(isDue);
@@ -93,7 +94,7 @@ export class UnplacedController implements Controller {
       grounds,
       order: lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total)),
       withinLimits: (candidate) => this.#withinLimits(candidate),
-      hasPlaceholders: config.placeholders !== undefined,
+      canGrow: world.canGrow === true,
       nowMs: clock.nowMs(),
     });
   }
@@ -129,10 +130,13 @@ export class UnplacedController implements Controller {
 
   /** A failed release leaves the Pod gated, so the next round tries again. */
   async #release({ pod, released, ground: { kind } }: Release): Promise<void> {
-    const { kube, recorder, unplaced, log } = this.#options;
+    const { kube, recorder, unplaced, placeholders, log } = this.#options;
     const patch = releasePatch(pod, released);
     try {
-      await unplaced.whileReleasing(released, () => kube.patch(PODS, keyOf(pod), 'merge', patch));
+      await unplaced.whileReleasing(released, async () => {
+        await placeholders?.handOver(released);
+        await kube.patch(PODS, keyOf(pod), 'merge', patch);
+      });
       const note = `Mezzo has left the Pod to kube-scheduler, because ${GROUNDS[kind]}; it counts in the limits of role \`${pod.guest.role}\``;
       recorder.event(pod, 'Normal', 'ReleasedWithoutNode', note);
     } catch (error) {

@@ -21,6 +21,7 @@ import type { AskingOrder } from './askingOrder.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
 import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
 import type { PerAgentRoom } from './perAgentRoom.ts';
+import type { PlaceholderSettings } from './rules/placeholderPod.ts';
 
 export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
   readonly allocation: Pick<AllocationState, 'cluster' | 'podSlots'>;
@@ -40,7 +41,7 @@ export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
 export function gatherNodeDemand(
   sources: DemandSources,
   waiting: readonly PendingTask[],
-  maxPods: number,
+  { maxPods, isManagedOnly }: PlaceholderSettings,
 ): readonly NodeDemand[] {
   const { world, clock, allocation, holds, admitted } = sources;
   const held = new Map(
@@ -58,8 +59,7 @@ export function gatherNodeDemand(
       sources,
       waiting.filter((task) => !hasRoom(task) && admitted.isAdmitted(task.group.jobKey) !== false),
     ),
-    ...updateApplicants(sources),
-    ...frameworkApplicants(sources, held),
+    ...(isManagedOnly ? [] : [...updateApplicants(sources), ...frameworkApplicants(sources, held)]),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
   const { obstacles, poolWaits } = sources.preemption;
@@ -93,7 +93,8 @@ export function gatherNodeDemand(
     choicesOf: (group) => poolWaits.catalog.choicesOf(group),
   });
   return decideHeldRoom(sources.perAgentRoom.addTo(demands, state), {
-    maxPods,
+    // Extra placeholders would buy nodes for idle guarantees, which no autoscaler does without Mezzo.
+    maxPods: isManagedOnly ? 0 : maxPods,
     agents: snapshot.agents,
     hasNoAgent: (group) => obstacles.obstacleOf(group) === 'agents',
     free: new Map(snapshot.agents.map((agent) => [agent.id, roomOn(agent).resources])),

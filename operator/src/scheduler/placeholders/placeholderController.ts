@@ -16,6 +16,10 @@
  * 5. `AdmittedWorkloads` checks with dry runs that the API server would admit the real Pods. A
  *    workload gets no placeholder until it has been checked once.
  *
+ * By default only managed Pods get placeholders (`isManagedOnly`), so that an autoscaler sees what it
+ * saw before their namespace had a gate. Those Pods exist, so step 5 is left out, and so are the extra
+ * placeholders of step 3.
+ *
  * Between passes, each launch deletes one placeholder of its workload (`handOver`).
  *
  * Example: ten tasks of 2 CPUs wait in a full cluster, and their role's limit leaves 12 CPUs. The
@@ -23,10 +27,13 @@
  * six tasks on those nodes, and the six placeholders are deleted.
  */
 
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { within } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
@@ -38,6 +45,7 @@ import { taskViewOf } from '../../tasks/taskView.ts';
 import { UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { frameworkKey } from '../frameworks/needs.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
+import type { ResourceQuota } from '../queue/decideQuotaRoom.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import { frameworkKeyOf } from '../workload.ts';
@@ -46,6 +54,7 @@ import { ASKING_MINUTES, AskingOrder } from './askingOrder.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
 import { PerAgentRoom } from './perAgentRoom.ts';
 import { ownerKeyOf, PlaceholderWriter } from './placeholderWriter.ts';
+import { OwnQuotas } from './rules/ownQuotas.ts';
 import {
   describeCommand,
   type PlaceholderSettings,
@@ -59,6 +68,9 @@ interface Options
   readonly kube: KubeApi;
   readonly settings: PlaceholderSettings;
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'heldUpdates'>;
+  readonly podSets: { lackingNodes(): readonly PendingTask[] };
+  /** The managed Pods that have lost their gate without a node, or are losing it. */
+  readonly unplaced: { list(): readonly Pod[] };
   readonly knowsWaiting: () => boolean;
 }
 
@@ -69,6 +81,8 @@ const PASS_MS = 1_000;
 const GRACE_MS = 1_000;
 /** After a write of a placeholder fails, its workload gets no new placeholders for this long. */
 const RETRY_MS = 10_000;
+/** The time grows with the number of such workloads, because a policy may refuse every placeholder. */
+const RETRY_MS_PER_OWNER = 200;
 /** A launch waits at most this long for the deletion of its placeholder. */
 const HAND_OVER_MS = 2_000;
 const CONCURRENT_WRITES = 8;
@@ -142,18 +156,19 @@ export class PlaceholderController implements Controller {
   }
 
   async #pass(): Promise<void> {
-    const { scheduler, world, clock, settings } = this.#options;
+    const { world, clock, settings, unplaced } = this.#options;
     this.#outdated.clear();
-    this.#rotateOwners();
-    // An unschedulable Pod asks for its node itself.
+    const all = this.#waiting();
+    this.#rotateOwners(all);
+    // A Pod that kube-scheduler has tried, or is about to try, asks for its node itself.
     const asking = new Set(
-      world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE).map(({ metadata }) => metadata.uid),
+      [...world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE), ...unplaced.list()].map(
+        ({ metadata }) => metadata.uid,
+      ),
     );
-    const waiting = scheduler
-      .waiting()
-      .filter(
-        ({ sinceMs, gatedUid }) => clock.nowMs() - sinceMs >= GRACE_MS && !asking.has(gatedUid),
-      );
+    const waiting = all.filter(
+      ({ sinceMs, gatedUid }) => clock.nowMs() - sinceMs >= GRACE_MS && !asking.has(gatedUid),
+    );
     const demands = gatherNodeDemand(
       {
         ...this.#options,
@@ -162,7 +177,7 @@ export class PlaceholderController implements Controller {
         perAgentRoom: this.#perAgentRoom,
       },
       waiting,
-      settings.maxPods,
+      settings,
     );
     const wanted = placeholderPods(demands, settings, world.pools.list());
     const names = new Set(wanted.map(({ metadata }) => metadata.name));
@@ -170,30 +185,40 @@ export class PlaceholderController implements Controller {
     const unchecked = new Set(
       waiting
         .map(({ group }) => group.jobKey)
-        .filter((key) => this.#admitted.isAdmitted(key) === undefined),
+        .filter((key) => !settings.isManagedOnly && this.#admitted.isAdmitted(key) === undefined),
     );
     await tryEach(surplus, (pod) => this.#writer.withdraw(pod), CONCURRENT_WRITES);
     await this.#publish(
       wanted.filter((pod) => !this.#writer.isPublished(pod) && !unchecked.has(ownerKeyOf(pod))),
     );
+    if (settings.isManagedOnly) return;
     this.#admitted.refresh(
-      scheduler.waiting(),
+      this.#waiting(),
       demands.map(({ group }) => group.jobKey),
     );
   }
 
-  #rotateOwners(): void {
+  #waiting(): readonly PendingTask[] {
+    const { scheduler, world, podSets, settings } = this.#options;
+    if (!settings.isManagedOnly) return scheduler.waiting();
+    if (world.pods.byIndex('unboundGuest', 'gated').length === 0) return [];
+    const managed = scheduler.waiting().filter((task) => task.gatedUid || task.isExpected);
+    return [...managed, ...podSets.lackingNodes()];
+  }
+
+  #rotateOwners(waiting: readonly PendingTask[]): void {
     const { scheduler, world, clock, settings } = this.#options;
     const successors = [...scheduler.heldUpdates.values()].flat();
-    const workloads = [...scheduler.waiting(), ...successors].map(({ group }) => group.jobKey);
+    const workloads = [...waiting, ...successors].map(({ group }) => group.jobKey);
     this.#askingOrder.keep(new Set([...workloads, ...world.frameworks.list().map(frameworkKey)]));
     const asking = new Set(this.#writer.list().map(ownerKeyOf));
     for (const key of this.#askingOrder.advance(asking, clock.monotonicMs()))
       this.#event(
         key,
-        'Warning',
+        // A long wait is no fault in a cluster of a fixed size.
+        settings.isManagedOnly ? 'Normal' : 'Warning',
         'NodesOverdue',
-        `placeholder Pods have asked for room for ${ASKING_MINUTES} minutes and no task has started, so other work under the same limits may ask first; to see the node autoscaler's answer, run ${describeCommand(key, settings)}`,
+        `placeholder Pods have asked for room for ${ASKING_MINUTES} minutes and no task has started, so other work under the same limits may ask first; if the cluster has a node autoscaler, see its answer with ${describeCommand(key, settings)}`,
       );
   }
 
@@ -202,7 +227,13 @@ export class PlaceholderController implements Controller {
    * decides again whether the remaining placeholders are still needed.
    */
   async #publish(missing: readonly Pod[]): Promise<void> {
-    const { clock, settings } = this.#options;
+    const { kube, clock, settings } = this.#options;
+    const { namespace, isManagedOnly } = settings;
+    const ownQuotas = lazy(async () =>
+      isManagedOnly
+        ? new OwnQuotas((await kube.list<ResourceQuota>(RESOURCE_QUOTAS, { namespace })).items)
+        : undefined,
+    );
     const untilMs = clock.monotonicMs() + PASS_MS;
     const announced = new Set(this.#writer.list().map(ownerKeyOf));
     const publish = async (pod: Pod): Promise<void> => {
@@ -210,28 +241,34 @@ export class PlaceholderController implements Controller {
       const isWanted = () => !this.#outdated.has(key);
       if (!isWanted() || this.#paused.get(key) || clock.monotonicMs() > untilMs) return;
       try {
+        const refusal = (await ownQuotas())?.charge(pod);
+        if (refusal !== undefined) return this.#pause(key, refusal);
         await this.#writer.publish(pod, isWanted);
         if (!announced.has(key))
           this.#event(
             key,
             'Normal',
             'NodesRequested',
-            `placeholder Pods ask the node autoscaler for room; to see its answer, run ${describeCommand(key, settings)}`,
+            `placeholder Pods ask for new nodes; if the cluster has a node autoscaler, see its answer with ${describeCommand(key, settings)}`,
           );
         announced.add(key);
       } catch (error) {
         if (!isKubeError(error)) throw error;
-        if (this.#paused.get(key)) return;
-        this.#paused.set(key, true, RETRY_MS);
-        this.#event(
-          key,
-          'Warning',
-          'PlaceholderFailed',
-          `a placeholder Pod in namespace ${settings.namespace} cannot be written, so no node is requested for it: ${explainRefusal(error)}`,
-        );
+        this.#pause(key, explainRefusal(error));
       }
     };
     await tryEach(missing, publish, CONCURRENT_WRITES);
+  }
+
+  #pause(key: string, cause: string): void {
+    if (this.#paused.get(key)) return;
+    this.#paused.set(key, true, Math.max(RETRY_MS, this.#paused.size * RETRY_MS_PER_OWNER));
+    this.#event(
+      key,
+      'Warning',
+      'PlaceholderFailed',
+      `a placeholder Pod in namespace ${this.#options.settings.namespace} cannot be written, so no node is requested for it: ${cause}`,
+    );
   }
 
   #event(key: string, type: 'Normal' | 'Warning', reason: Reason, note: string): void {

@@ -50,6 +50,7 @@ export interface QuotaCharge {
   readonly entry: string;
   readonly needed: number;
   readonly free: number;
+  readonly total: number;
 }
 
 /**
@@ -75,8 +76,9 @@ export function quotaCharges(
         const needed = usageOf(pod, entry) - freed;
         if (needed <= 0) return [];
         const taken = others.reduce((sum, other) => sum + usageOf(other, entry), 0);
-        const free = amountIn(entry, limit) - amountIn(entry, used[entry] ?? '0') - taken;
-        return [{ key: `${namespace}/${name}/${entry}`, quota: name, entry, needed, free }];
+        const total = amountIn(entry, limit);
+        const free = total - amountIn(entry, used[entry] ?? '0') - taken;
+        return [{ key: `${namespace}/${name}/${entry}`, quota: name, entry, needed, free, total }];
       });
     });
 }

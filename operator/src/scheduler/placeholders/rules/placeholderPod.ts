@@ -43,7 +43,17 @@ export interface PlaceholderSettings {
    */
   readonly image: string;
   readonly maxPods: number;
+  /**
+   * True if placeholders only show the Pods that Mezzo's gate hides. Nobody has then said that the
+   * cluster has an autoscaler, so no decision may count on a new node.
+   */
+  readonly isManagedOnly?: boolean | undefined;
 }
+
+/** True if an administrator has turned placeholders on for all work, and so promises new nodes. */
+export const canGrow = (
+  settings: Pick<PlaceholderSettings, 'isManagedOnly'> | undefined,
+): boolean => settings !== undefined && !settings.isManagedOnly;
 
 const ownerLabel = (key: string): string => shortHash(key, 10);
 
