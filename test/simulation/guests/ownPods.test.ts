@@ -34,19 +34,40 @@ test.each([
   expect([backlog.running.length, backlog.created, shop.created]).toEqual([1, 8, 1]);
 });
 
+function runAgent(world: GuestWorld, node: string): DaemonSet {
+  const matchFields = [{ key: 'metadata.name', operator: 'In', values: [node] }];
+  const required = { nodeSelectorTerms: [{ matchFields }] };
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
+  return world.run(DaemonSet, 'mezzo-system/agent', 1, {
+    ...component('agent'),
+    podSpec: { affinity },
+  });
+}
+
 test('the node agent takes the room of a spare Pod on its node', async () => {
   const world = await GuestWorld.start({ nodes: [2, 2] });
   const backlog = world.run(Deployment, 'batch/backlog', 6);
   await world.until(() => backlog.running.length === 4);
-  const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-2'] }];
-  const required = { nodeSelectorTerms: [{ matchFields }] };
-  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
-  const agent = world.run(DaemonSet, 'mezzo-system/agent', 1, {
-    ...component('agent'),
-    podSpec: { affinity },
-  });
+  const agent = runAgent(world, 'node-2');
   await world.pass(60);
   expect([agent.running.length, backlog.running.length, backlog.created]).toEqual([1, 3, 7]);
+});
+
+test('while a node agent waits for the room of a stuck task, no stand-in comes and goes', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  await world.serve('shop', 'web', 1, { neverStops: true });
+  await world.deploy('batch/kept', 3);
+  world.budget('batch/kept', { maxUnavailable: 0 });
+  world.apply({ kind: 'restart', name: 'shop' });
+  await world.pass(5);
+  const standIns = new Set<string | undefined>();
+  world.api.onCommit(({ change: { object } }) => {
+    if (object.metadata.name.startsWith('stand-in-')) standIns.add(object.metadata.uid);
+  });
+  const agent = runAgent(world, 'node-1');
+  await world.pass(30);
+  expect(agent.running).toEqual([]);
+  expect(standIns.size).toBeLessThanOrEqual(1);
 });
 
 test('a replaced operator takes the room of its predecessor, and evicts nothing', async () => {
