@@ -18,12 +18,13 @@ import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import { admitNamespace, installGate, webhookArgs } from '../../../local-cluster/up/gate.ts';
 import { renderChart } from '../../../local-cluster/up/renderChart.ts';
 import { createGateWebhook } from '../../../operator/src/api/gateWebhook.ts';
+import { OperatorRescue } from '../../../operator/src/commands/ungate/operatorRescue.ts';
 import { isGated, ungatePods } from '../../../operator/src/commands/ungate/ungatePods.ts';
 import { runWatchdog, ungateIfRemoved } from '../../../operator/src/commands/ungate/watchdog.ts';
 import { uninstallCommand } from '../../../operator/src/commands/uninstall/command.ts';
 import { GateProbe } from '../../../operator/src/guests/gateProbe.ts';
 import { silentLog as log } from '../../support/frameworkHarness.ts';
-import { hasKubernetes } from '../../support/kubernetesVersion.ts';
+import { hasKubernetes, testFrom } from '../../support/kubernetesVersion.ts';
 import { clientFor } from '../kube/harness.ts';
 import { BORROWERS, borrower, moved, QUARTER, REVOCABLE, resourcesOf } from './borrowCases.ts';
 import {
@@ -458,6 +459,35 @@ describe('without an operator', () => {
     const after = await read(pod);
     expect(after.spec.schedulingGates).toEqual([THEIRS]);
     expect(JSON.stringify(after)).not.toMatch(/mezzo\.dev|nominatedNodeName/);
+  });
+
+  testFrom(33)("the watchdog's account changes only the requests of an operator", async () => {
+    const resources = { requests: { cpu: '200m', memory: '512Mi' }, limits: { memory: '1Gi' } };
+    const waiting = async (component: string) => {
+      const labels = { 'app.kubernetes.io/component': component };
+      const spec = { containers: [{ name: 'operator', image: 'mezzo', resources }] };
+      const pod = await create({ namespace: SYSTEM, metadata: { labels }, spec });
+      const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
+      return await patch(pod, { status: { conditions } });
+    };
+    const [operator, other] = [await waiting('operator'), await waiting('journal')];
+    const api = await clientAs('mezzo-watchdog');
+    const rescue = new OperatorRescue({ api, clock, log }, SYSTEM);
+    const resize = (pod: Pod, field: string) => {
+      const path = `/spec/containers/0/resources/${field}/memory`;
+      const body = [{ op: 'add', path, value: '600Mi' }] as const;
+      return verdict(api.patch(PODS, keyOf(pod), 'json', body, { subresource: 'resize' }));
+    };
+    const requests = async () => (await read(operator)).spec.containers[0]?.resources?.requests;
+    await rescue.step(true);
+    expect(await requests()).toEqual({ cpu: '0', memory: '0' });
+    await patch(operator, { status: { phase: 'Running' } });
+    await rescue.step(false);
+    expect(await resize(operator, 'limits')).toContain('may not release Pods');
+    expect(await resize(other, 'requests')).toContain('may not release Pods');
+    expect(await requests()).toEqual(resources.requests);
+    await api.close();
+    for (const pod of [operator, other]) await admin.delete(PODS, keyOf(pod));
   });
 
   test("the watchdog's account frees the room that a stand-in keeps", async () => {

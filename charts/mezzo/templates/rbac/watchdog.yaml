@@ -42,7 +42,7 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
 ---
-# To see whether Mezzo is being removed, and to free the room that stand-ins keep.
+# To see whether Mezzo is being removed, to free the room that stand-ins keep, and to start an operator on a full cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -55,7 +55,7 @@ rules:
     resources: [pods]
     verbs: [list]
   - apiGroups: [""]
-    resources: [pods/status]
+    resources: [pods/status, pods/resize]
     verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -14,7 +14,7 @@ const FLAGS = {
   'release-namespace': {
     type: NAME,
     variable: 'MEZZO_UNGATE_RELEASE_NAMESPACE',
-    help: 'With --after-seconds: also remove the gates when this program is stopped and no operator or watchdog remains in this namespace.',
+    help: 'With --after-seconds: the namespace of the operators. If none leads or finds a node, start one without its requests. Also remove the gates when this program is stopped and no operator or watchdog remains there.',
   },
   list: { type: SWITCH, help: 'Print the gated Pods, and change nothing.' },
   namespaces: {

@@ -138,3 +138,31 @@ test('the command needs an action, and --now works in the Pod of the watchdog', 
   const parsed = parseUngateFlags(['--now'], { MEZZO_UNGATE_AFTER_SECONDS: '300' });
   expect(parsed).toMatchObject({ value: { afterSeconds: undefined } });
 });
+
+test('one operator without a node loses its requests while none leads, and gets them back once it runs', async () => {
+  const { clock, server, watch, renew } = setUp(0);
+  const requests = { cpu: '200m', memory: '512Mi' };
+  const refused = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
+  const keys = ['one', 'two'].map((name) => ({ namespace: LEASE.namespace, name }));
+  const setStatus = (at: number, status: object) =>
+    server.patch(PODS, keys[at] ?? LEASE, 'merge', { status }, { subresource: 'status' });
+  for (const [at, key] of keys.entries()) {
+    const metadata = { ...key, labels: { 'app.kubernetes.io/component': 'operator' } };
+    const containers = [{ name: 'operator', image: 'mezzo', resources: { requests } }];
+    server.create(PODS, { metadata, spec: { containers } } as Pod);
+    setStatus(at, { phase: 'Pending', conditions: refused });
+  }
+  const asked = () =>
+    keys.map((key) => (server.get(PODS, key) as Pod).spec.containers[0]?.resources?.requests);
+  watch();
+  await clock.advance(55_000);
+  expect(asked()).toEqual([requests, requests]);
+  await clock.advance(30_000);
+  setStatus(0, { conditions: [] });
+  await clock.advance(30_000);
+  expect(asked()).toEqual([{ cpu: '0', memory: '0' }, requests]);
+  setStatus(0, { phase: 'Running' });
+  renew();
+  await clock.advance(10_000);
+  expect(asked()).toEqual([requests, requests]);
+});

@@ -6,6 +6,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { listMezzoLeases } from '../../runtime/otherMezzo.ts';
 import { listAll, type Namespaces } from '../objects.ts';
 import type { CommandTools } from '../tools.ts';
+import { OperatorRescue } from './operatorRescue.ts';
 import { type UngateReport, ungatePods } from './ungatePods.ts';
 
 export interface WatchdogOptions {
@@ -21,7 +22,10 @@ const RELEASERS = 'app.kubernetes.io/component in (operator,watchdog)';
 /** Time for a ReplicaSet to replace this Pod, or for a deletion to reach the operator's Pods. */
 const REPLACEMENT_MS = 3_000;
 
-/** Lets gated Pods through whenever no operator has led for a time. Runs until `signal` aborts. */
+/**
+ * Whenever no operator has led for a time, lets gated Pods through, and helps an operator that finds
+ * no room. Runs until `signal` aborts.
+ */
 export async function runWatchdog(
   tools: CommandTools,
   { afterSeconds, releaseNamespace, namespaces }: WatchdogOptions,
@@ -31,8 +35,19 @@ export async function runWatchdog(
   const readSilenceMs = createSilenceMeter(tools, releaseNamespace);
   const isAway = async () => (await readSilenceMs()) >= afterSeconds * 1000;
   const cause = `No Mezzo operator has led for ${afterSeconds} seconds`;
+  const rescue =
+    releaseNamespace === undefined ? undefined : new OperatorRescue(tools, releaseNamespace);
   const check = async (): Promise<void> => {
-    if (!(await isAway())) return;
+    const hasNoLeader = await isAway();
+    await rescue?.step(hasNoLeader).catch((error: unknown) =>
+      log.error(
+        'an operator cannot be resized; if none finds a node, add one or delete other Pods',
+        {
+          error: errorMessage(error),
+        },
+      ),
+    );
+    if (!hasNoLeader) return;
     const options = { namespaces, cause, isStillWanted: isAway };
     logReport(log, await ungatePods(tools, options));
   };

@@ -20,13 +20,16 @@
 {{- $preferred := "spec.?affinity.?nodeAffinity.?preferredDuringSchedulingIgnoredDuringExecution.orValue([])" -}}
 {{- $onlyPins := printf "(object.spec.?affinity == oldObject.spec.?affinity || %s && %s && !%s && object.%s == oldObject.%s)" $isOperator (include "mezzo.guests.isGated" "oldObject") (include "mezzo.guests.isGated" "object") $preferred $preferred -}}
 {{- $onlyUngates := printf "%s && %s && %s" (include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates', 'affinity']")) $keepsOtherGates $onlyPins -}}
+{{- /* The watchdog changes the requests of an operator that finds no room, but never its limits. */ -}}
+{{- $limits := "spec.containers.map(c, c.?resources.?limits.orValue({}))" -}}
+{{- $resizesOperator := printf "request.?subResource.orValue('') == 'resize' && request.namespace == '%s' && oldObject.metadata.?labels[?'app.kubernetes.io/component'].orValue('') == 'operator' && object.%s == oldObject.%s" .Release.Namespace $limits $limits -}}
 # Restricts what operator and watchdog write to the Pods of other controllers: the nomination, the release, and the finalizer by
 # which a Job would count an eviction as a failure. The rule task-pods checks all other writes of the operator.
 conditions:
   - request.operation == 'UPDATE'
   - >-
     {{ $isOperator }} ? {{ include "mezzo.guests.isUpdate" . }} :
-    {{ with include "mezzo.watchdog.serviceAccount" . }}{{ printf $isAccount . }}{{ else }}false{{ end }}
+    {{ with include "mezzo.watchdog.serviceAccount" . }}{{ printf $isAccount . }} && !({{ $resizesOperator }}){{ else }}false{{ end }}
   # The nomination and the release of a gated Pod, which has no node, pass every validation. They skip them, as in task-pods.
   - >-
     !({{ $isOperator }} && {{ include "mezzo.guests.isGated" "oldObject" }} && {{ include "mezzo.isInScope" . }} &&
