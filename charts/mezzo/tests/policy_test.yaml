@@ -19,7 +19,7 @@ tests:
     set: {operator.watchNamespaces: [web, batch]}
     documentIndex: 0
     asserts:
-      - contains: {path: spec.validations, any: true, content: {expression: "variables.taskPods ? (variables.folderPod || variables.standIn || request.namespace in ['web', 'batch']) : true"}}
+      - contains: {path: spec.validations, any: true, content: {expression: "variables.taskPods ? (variables.folderPod || variables.standIn || variables.placeholder || request.namespace in ['web', 'batch']) : true"}}
   - it: holds volumes to their folder
     template: templates/policy/volumes.yaml
     set: {operator.volumeRoot: /data/volumes}

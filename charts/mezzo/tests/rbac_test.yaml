@@ -45,6 +45,7 @@ tests:
             - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create, update, patch]}
             - {apiGroups: [''], resources: [pods], verbs: [create, delete]}
             - {apiGroups: [''], resources: [pods/status], verbs: [patch]}
+            - {apiGroups: [''], resources: [resourcequotas], verbs: [list]}
             - apiGroups: ['']
               resources: [configmaps]
               resourceNames:
