@@ -4,6 +4,7 @@ import type { FrameworkHubConfig } from '../mesos/frameworks/types.ts';
 import { DEFAULT_STAGE_CONFIG, type StageConfig } from '../platform/stage/stageConfig.ts';
 import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
 import type { PlaceholderSettings } from '../scheduler/placeholders/rules/placeholderPod.ts';
+import { canGrow } from '../scheduler/placeholders/rules/placeholderPod.ts';
 import type { RunnerSource } from '../tasks/runnerPod.ts';
 
 /** Every setting of the operator; times in milliseconds. */
@@ -126,3 +127,11 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   sizingWindowMs: 7 * 86_400_000,
   volumes: { root: '/var/lib/mezzo/volumes', image: 'docker.io/library/busybox:1.36' },
 };
+
+export const worldSettingsOf = (config: OperatorConfig) => ({
+  canGrow: canGrow(config.placeholders),
+  deviceResources: config.deviceResources,
+  gangsOf: config.gangsOf,
+  namespace: config.namespace,
+  topologyLevels: config.topologyLevels,
+});

@@ -121,8 +121,7 @@ describe('a Quota', () => {
       reason: 'LimitBelowConsumption',
     });
     expect(condition.message).toBe(
-      'limits.cpus 1 is below the 1800m that eng consumes; free 800m first, or set spec.force to let running tasks ' +
-        'stay and start no new ones. Until then generation 1 stays in effect (status.inEffect).',
+      'limits.cpus 1 is below the 1800m that eng consumes; free 800m first, or set spec.force: no new task then starts above the limit, and reclaim or a higher priority may evict the excess. Until then generation 1 stays in effect (status.inEffect).',
     );
     const columns = await all.cluster.kubectl(['get', 'mquota', 'eng', '-o', 'wide']);
     expect(columns).toMatch(/eng +eng +3 +1800m .* False +False +LimitBelowConsumption/);

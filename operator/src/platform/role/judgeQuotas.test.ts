@@ -71,9 +71,7 @@ describe('a limit', () => {
       'below the consumption is refused',
       { quotas: { eng: { limits: '3' } }, consumed },
       {
-        eng:
-          'LimitBelowConsumption: limits.cpus 3 is below the 5 that eng consumes; free 2 first, or set spec.force to let ' +
-          'running tasks stay and start no new ones',
+        eng: 'LimitBelowConsumption: limits.cpus 3 is below the 5 that eng consumes; free 2 first, or set spec.force: no new task then starts above the limit, and reclaim or a higher priority may evict the excess',
       },
     ],
     [
