@@ -95,7 +95,7 @@ export interface RoleSpec {
    */
   readonly tierLimits?: TierAmounts;
   /** Set if the Quota was never accepted, or cannot be read. Its limits stop new tasks, but evict none. */
-  readonly fault?: 'refused' | 'unreadable';
+  readonly fault?: { readonly kind: 'refused' | 'unreadable'; readonly quota: string };
   /** The quotas that hold beside those of the whole cluster. Read them with `rolesIn`. */
   readonly pools?: readonly PoolQuota[];
   /**

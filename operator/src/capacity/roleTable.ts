@@ -197,14 +197,16 @@ export type QuotaValues = Pick<
  */
 export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   if (quota === undefined) return NO_QUOTA;
-  if (hasSubstituteLimits(quota)) return { ...quotaAsked(quota), fault: 'unreadable' };
   const { spec, status, metadata } = quota;
+  if (hasSubstituteLimits(quota))
+    return { ...quotaAsked(quota), fault: { kind: 'unreadable', quota: metadata.name } };
   const judged = status?.inEffect;
   const holds =
     spec.force === true || judged === undefined || judged.generation === (metadata.generation ?? 0);
   if (holds) return quotaAsked(quota);
   if (wasAccepted(quota)) return valuesOf(judged);
-  return { ...withoutGuarantees(quotaAsked(quota)), fault: 'refused' };
+  const fault = { kind: 'refused', quota: metadata.name } as const;
+  return { ...withoutGuarantees(quotaAsked(quota)), fault };
 }
 
 /** True if the status records that a spec of this Quota, present or former, was accepted. */

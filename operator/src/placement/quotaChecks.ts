@@ -216,11 +216,11 @@ function withRefusedQuota(
   veto: QuotaVeto,
 ): QuotaVeto {
   const spec = excesses.map(({ role }) => specsByPath(roles).get(role)).find((each) => each?.fault);
-  if (spec === undefined) return veto;
+  if (spec?.fault === undefined) return veto;
   const summary =
-    spec.fault === 'refused'
+    spec.fault.kind === 'refused'
       ? `${veto.summary}; the Quota of ${spec.path} was refused, so it evicts nothing: correct it as \`mezzo quota\` says`
-      : describeUnreadableQuota(spec.path);
+      : describeUnreadableQuota(spec.fault.quota, spec.path);
   return { ...veto, summary, isEasedBy: () => false };
 }
 

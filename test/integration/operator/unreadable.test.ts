@@ -98,9 +98,7 @@ describe('objects that the operator cannot read because they were stored under a
       type: 'Ready',
       reason: 'QuotaExceeded',
     });
-    expect(condition.message).toContain(
-      'the Quota of role eng cannot be read, so the role gets no',
-    );
+    expect(condition.message).toContain('Quota `eng` cannot be read, so role `eng` gets no');
     const { items } = await all.kube.list<AgentObject>(AGENTS, {});
     const frozen = items.find(({ spec }) => typeof spec?.freeze === 'string')?.metadata.name;
     const nodesBefore = before.map(({ spec }) => spec.nodeName);

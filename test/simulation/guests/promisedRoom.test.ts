@@ -61,7 +61,7 @@ test('a Quota that cannot be read costs its role no Pod', async () => {
   const job = world.run(BatchJob, 'web/new', 4);
   await world.pass(90);
   expect([old.running.length, job.running.length]).toEqual([2, 2]);
-  expect(world.events(old.gated[0])).toMatch(/the Quota of role batch cannot be read/);
+  expect(world.events(old.gated[0])).toMatch(/Quota `batch` cannot be read/);
 });
 
 test.each([1, 3])(

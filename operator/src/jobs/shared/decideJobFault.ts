@@ -143,7 +143,7 @@ export const limitBelowOneTask = (group: TaskGroup, policy: JobPolicy) =>
 export function unreadableQuota(path: string, { quotaOf }: RoleTable): JobFault | undefined {
   const quota = quotaOf.get(rolePath(path));
   if (quota === undefined || !hasSubstituteLimits(quota)) return undefined;
-  return { reason: 'QuotaExceeded', message: describeUnreadableQuota(path) };
+  return { reason: 'QuotaExceeded', message: describeUnreadableQuota(quota.metadata.name, path) };
 }
 
 function instanceExceedsLimit(

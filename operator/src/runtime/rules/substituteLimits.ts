@@ -7,5 +7,5 @@ export const SUBSTITUTE_LIMITS = { cpus: '0', mem: '0' };
 export const hasSubstituteLimits = (quota: QuotaObject): boolean =>
   quota.spec.limits === SUBSTITUTE_LIMITS;
 
-export const describeUnreadableQuota = (role: string): string =>
-  `the Quota of role ${role} cannot be read, so the role gets no further resources; have an administrator correct the field that the Quota's event Unreadable names`;
+export const describeUnreadableQuota = (quota: string, role: string): string =>
+  `Quota \`${quota}\` cannot be read, so role \`${role}\` gets no further resources; have an administrator correct the field that its event Unreadable names`;
