@@ -1,5 +1,5 @@
 import { readAmounts } from '../safety/facts/amounts.ts';
-import { capacityOf, guarantee, usableIn, used } from '../sharing/entitlements.ts';
+import { accepted, capacityOf, guarantee, usableIn, used } from '../sharing/entitlements.ts';
 import {
   activeTasks,
   dropping,
@@ -16,8 +16,8 @@ import { isProduction, usablePools } from './poolScene.ts';
 
 export const weightOf = ({ roles }: Scene, path: string): number => roles.get(path)?.weight ?? 1;
 
-export const limitOf = ({ quotas }: Scene, path: string, name: Resource): number =>
-  quotas.find(({ role }) => role === path)?.limits[name] ?? Infinity;
+export const limitOf = (scene: Scene, path: string, name: Resource): number =>
+  accepted(scene).find(({ role }) => role === path)?.limits[name] ?? Infinity;
 
 export const productionOf = (scene: Scene, path: string): Size =>
   used(

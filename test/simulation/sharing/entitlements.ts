@@ -84,6 +84,10 @@ export const used = ({ pods }: Scene, path: string): Size =>
 export const guarantee = ({ quotas }: Scene, path: string): Bound =>
   quotas.find(({ role }) => role === path)?.guarantees ?? {};
 
+/** The limit of a refused Quota stops new Pods, but caps no share. Source: docs/concepts/roles-and-quotas.md. */
+export const accepted = ({ quotas }: Pick<Scene, 'quotas'>) =>
+  quotas.filter(({ isRefused }) => !isRefused);
+
 /** A cordoned agent counts with its tasks. */
 export const capacityOf = ({ agents, pods }: Scene): Size =>
   sized((name) =>
@@ -123,7 +127,9 @@ const demandIn = (scene: Scene): Demand => ({
 function ownClaim(scene: Scene, role: string, wanted: Demand): Claim {
   const { capacity, classesOf, ignoresTiers } = wanted;
   const pods = scene.pods.filter(({ task }) => task?.role === role);
-  const limits = scene.quotas.flatMap((quota) => (isWithin(role, quota.role) ? quota.limits : []));
+  const limits = accepted(scene).flatMap((quota) =>
+    isWithin(role, quota.role) ? quota.limits : [],
+  );
   const classes = merged(classesOf(role)).map((taskClass) => ({
     ...taskClass,
     count: Math.min(
@@ -146,7 +152,7 @@ function claimOf(scene: Scene, path: string, wanted: Demand): Claim {
     .concat(ownClaim(scene, path, wanted));
   const total = (field: 'production' | 'floor' | 'demand'): Size =>
     sized((name) => sum(children, (child) => child[field][name]));
-  const { limits = {}, guarantees = {} } = scene.quotas.find(({ role }) => role === path) ?? {};
+  const { limits = {}, guarantees = {} } = accepted(scene).find(({ role }) => role === path) ?? {};
   const production = total('production');
   const demand = sized((name) =>
     Math.max(production[name], Math.min(total('demand')[name], limits[name] ?? Infinity)),
@@ -302,7 +308,7 @@ function unmetIn(scene: Scene, claim: Claim, name: keyof Size) {
   const own = totalOf(claim.classes.filter(({ isProduction }) => !isProduction))[name];
   const borrowed = Math.min(of('open') - unlent, of('spare'));
   const left = (claim.guarantee[name] ?? 0) - claim.demand[name];
-  const limit = scene.quotas.find(({ role }) => role === claim.path)?.limits[name] ?? Infinity;
+  const limit = accepted(scene).find(({ role }) => role === claim.path)?.limits[name] ?? Infinity;
   const open = Math.max(
     0,
     Math.min(Math.max(left, of('open') - borrowed), limit - claim.demand[name]),

@@ -42,8 +42,9 @@ export const hasGuarantee = (quota: Quota): boolean =>
   );
 
 /** Returns a Quota as if the pool were the whole cluster. */
-export const quotaIn = ({ role, pools }: Quota, pool: string): Quota => ({
+export const quotaIn = ({ role, pools, isRefused }: Quota, pool: string): Quota => ({
   role,
+  ...(isRefused && { isRefused }),
   guarantees: {},
   limits: {},
   tierLimits: {},
