@@ -64,6 +64,19 @@ describe.each(Object.entries(WORKLOADS))('at its limit, a drained %s', (_kind, s
     );
   });
 
+  test('gets its nodes back, after all of them were drained', async () => {
+    const nodes = ['node-1', 'node-2'];
+    const { world, backlog, running, drain } = await atLimit(start);
+    backlog.remove();
+    const rival = world.run(BatchJob, 'web/rival', 3);
+    await world.pass(2);
+    for (const node of nodes) drain(node);
+    await world.pass(50);
+    for (const node of nodes) world.cordon(node, false);
+    await world.pass(90);
+    expect([running().length, rival.running.length]).toEqual([3, 0]);
+  });
+
   test.each(['the same', 'a new'])(
     'gets a node that joins later, under %s leader',
     async (leader) => {

@@ -1,14 +1,16 @@
-import type { Replacement } from './replacement.ts';
+import { CAUSES, type Replacement } from './replacement.ts';
 import type { Entry, Instance } from './replacementTable.ts';
 
 /** The room that a guest has left to its successor. */
 export interface Vacancy extends Instance, Pick<Replacement, 'old' | 'heir'> {
   readonly isRoomless?: boolean;
   readonly isUnusable?: boolean;
+  readonly isDrained?: boolean;
 }
 
 export function vacancyOf({ jobKey, instance, replacement }: Entry): Vacancy {
-  const { old, heir, state, lastCheck } = replacement;
+  const { old, heir, cause, state, lastCheck } = replacement;
   const isRoomless = lastCheck?.isRoomless ?? false;
-  return { jobKey, instance, old, heir, isRoomless, isUnusable: state.kind === 'unusable' };
+  const [isUnusable, { isDrained }] = [state.kind === 'unusable', CAUSES[cause]];
+  return { jobKey, instance, old, heir, isRoomless, isUnusable, isDrained };
 }
