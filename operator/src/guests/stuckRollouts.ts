@@ -65,8 +65,8 @@ const MAX_SETS = 10_000;
 export class StuckRollouts {
   readonly #options: RolloutOptions;
   readonly #justTried: ExpiringCache<true>;
-  /** The uids of the new Pods for which an old Pod was evicted. */
-  readonly #served: ExpiringCache<true>;
+  /** By the uid of a new Pod for which an old Pod was evicted: how many new Pods served then. */
+  readonly #served: ExpiringCache<number>;
   /** The keys of these two caches come from `attemptOf`. */
   readonly #beforeEviction: ExpiringCache<Progress | undefined>;
   readonly #notes: ExpiringCache<string | undefined>;
@@ -118,7 +118,8 @@ export class StuckRollouts {
     if (this.#joinVacancies(rollout, demand)) return undefined;
     if (step.kind === 'wait') return step.note;
     if (!facts.ofOwner.gated.includes(pod)) return undefined;
-    if (this.#served.get(pod.metadata.uid ?? ''))
+    // Another new Pod may have taken the room, which is progress too.
+    if ((this.#served.get(pod.metadata.uid ?? '') ?? -1) >= progressOf(facts).renewed)
       return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the room that was made for it`;
     const { group, sinceMs } = demand.task;
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
@@ -173,7 +174,8 @@ export class StuckRollouts {
     });
     if (outcome.kind === 'stopped') {
       for (const joined of found.joined) successors.release(joined);
-      this.#served.set(pod.metadata.uid ?? '', true, REPEAT_MS);
+      const { renewed } = progressOf(this.#gather(rollout, pod));
+      this.#served.set(pod.metadata.uid ?? '', renewed, REPEAT_MS);
       return undefined;
     }
     successors.release(vacancy);
