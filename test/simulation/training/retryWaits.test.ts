@@ -72,7 +72,7 @@ describe('a retry on a full cluster', () => {
     const { summary = '', heldBack } = statusOf()?.pending ?? {};
     const until = /until (\S+) at the latest/.exec(summary)?.[1] ?? '';
     expect(summary).toMatch(
-      /1 agent is avoided, because a task of the job failed there; .*the retry waits for a node without repeated failures, until \S+ at the latest, and evicts nothing meanwhile; to start sooner, free capacity on another node, or create the job again$/,
+      /1 agent is avoided, because a task of the job failed there; .*the retry waits for a node without repeated failures of this or other jobs, until \S+ at the latest, and evicts nothing meanwhile; to start sooner, free capacity on another node, or create the job again$/,
     );
     expect(heldBack).toContainEqual({ check: 'TaskFailed', agents: 1 });
     expect(showsPassedRoom({ object: { status: statusOf() } })).toBe(true);

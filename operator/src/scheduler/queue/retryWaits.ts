@@ -210,4 +210,4 @@ export function showsPassedRoom(workload: { readonly object: object } | undefine
 }
 
 export const describeRetryWait = ({ untilMs, state }: RetryWait): string =>
-  `the retry waits for a node without repeated failures, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? PASSED_ROOM : ''}; to start sooner, free capacity on another node, or create the job again`;
+  `the retry waits for a node without repeated failures of this or other jobs, until ${isoTime(untilMs)} at the latest${state === 'passedRoom' ? PASSED_ROOM : ''}; to start sooner, free capacity on another node, or create the job again`;
