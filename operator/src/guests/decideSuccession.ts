@@ -105,11 +105,12 @@ export function blockedVacancy({
   if (!succession.isNumbered || typeof owner !== 'object') return undefined;
   if (owner.spec?.podManagementPolicy === 'Parallel') return undefined;
   const instance = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
-  if (vacancies.some((vacancy) => vacancy.instance === instance)) return undefined;
+  const own = vacancies.find((vacancy) => vacancy.instance === instance);
+  if (own && !own.isRoomless) return undefined;
   const pods = Object.values(ofOwner).flat();
   const existing = new Set(pods.map(({ guest }) => guest.instance));
   const vacancy = vacancies.find(
-    (each) => each.instance > instance && !existing.has(each.instance),
+    (each) => each.instance > instance && !existing.has(each.instance) && !(own && each.isRoomless),
   );
   return vacancy && { vacancy, instance };
 }
