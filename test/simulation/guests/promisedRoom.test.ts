@@ -56,7 +56,7 @@ test('a refused limit costs its role no Pod, and the advice to force it says tha
 test('a Quota that cannot be read costs its role no Pod', async () => {
   const { world, old } = await fullOf(4);
   world.quota('batch', {});
-  world.api.forceSpec(QUOTAS, { name: 'batch' }, { role: 'batch', limits: { cpus: 'lots' } });
+  world.api.forceSpec(QUOTAS, { name: 'batch' }, { role: 'batch', limits: 'lots' });
   world.replaceLeader();
   const job = world.run(BatchJob, 'web/new', 4);
   await world.pass(90);
