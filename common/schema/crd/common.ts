@@ -343,6 +343,9 @@ export const PreemptedRecord = z.object({
   at: time('When the Pod was evicted.'),
   number: count('Sequence number among the evicted Pods of the workload, from 1.').optional(),
   stopsGang: z.boolean().optional().describe('True if the whole gang of the Pod must stop.'),
+  contestSince: time(
+    'Since when the workload has lost Pods to fair shares and reclaimed for its own, in turn.',
+  ).optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });
 

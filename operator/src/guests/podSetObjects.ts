@@ -8,6 +8,7 @@ import { type ConditionValue, withCondition } from '../runtime/rules/conditions.
 import { writeStatus } from '../runtime/statusWriter.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import { keepsRoom } from '../scheduler/workload.ts';
+import { contestIn } from '../sharing/contest.ts';
 import { createdMsOf, type GuestPod } from './rules/members.ts';
 
 export type PodSetStatus = NonNullable<PodSetObject['status']>;
@@ -52,7 +53,8 @@ export function neededUntilMs(status: PodSetStatus): number {
     ...preemptions.map((record) => record.finishedAt ?? record.startedAt),
     ...[...preempted, ...(status.moves ?? [])].map(({ at }) => at),
   ];
-  return Math.max(...times.map(parseTime)) + RECORDS_KEPT_MS;
+  const keptUntilMs = Math.max(...times.map(parseTime)) + RECORDS_KEPT_MS;
+  return Math.max(keptUntilMs, contestIn(status)?.endsMs ?? keptUntilMs);
 }
 
 /** Returns the parts of the status that say whether Pods wait. */

@@ -57,6 +57,7 @@ import * as nextInLine from '../../../operator/src/scheduler/queue/nextInLine.ts
 import * as decidePause from '../../../operator/src/scheduler/records/decidePause.ts';
 import * as decideStep from '../../../operator/src/scheduler/records/decideStep.ts';
 import * as revoker from '../../../operator/src/scheduler/revocation/revoker.ts';
+import * as contest from '../../../operator/src/sharing/contest.ts';
 import * as decideBurst from '../../../operator/src/sharing/decideBurst.ts';
 import * as decideBinding from '../../../operator/src/tasks/decideBinding.ts';
 import * as discovery from '../../../operator/src/tasks/discovery.ts';
@@ -78,6 +79,10 @@ export const FIXED_TIMES: readonly TimeSection[] = [
     introduction:
       '[How a Pod is scheduled](../concepts/scheduling.md), [preemption](../concepts/preemption.md) and [large Pods](../concepts/large-pods.md) explain these.',
     rows: [
+      [
+        contest.MAX_SAFE_MS,
+        'The longest time for which a Pod is safe from fair shares because two roles have evicted each other in turn.',
+      ],
       [
         nextInLine.GATHER_AFTER_MS,
         'How long a Pod is pending before Mezzo starts to reserve capacity for it.',

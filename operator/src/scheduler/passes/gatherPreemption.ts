@@ -23,6 +23,7 @@ import { MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
+import { contestIn } from '../../sharing/contest.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -32,6 +33,7 @@ import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { Shares } from '../shares/shares.ts';
 import { type IndexSources, standingsIn } from '../shares/standings.ts';
+import { frameworkKeyOf } from '../workload.ts';
 import { type EnteredHolds, enterHolds } from './enterHolds.ts';
 
 export interface PreemptionSources extends IndexSources {
@@ -124,6 +126,10 @@ function forecastOf(
     possibleAgents,
     ...sharing,
     keepingRoom: workloads.keepingRoom(),
+    contestOf(work) {
+      const workload = workloads.get(work.jobKey ?? frameworkKeyOf((work as TaskView).pod));
+      return workload && contestIn(workload.records);
+    },
     quota: quotaOfTasks(index, gathered, roles, requests),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),

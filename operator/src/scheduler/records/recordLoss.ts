@@ -1,5 +1,7 @@
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
+import { contestIn, isForFairShare } from '../../sharing/contest.ts';
 import { arePeers } from '../../sharing/rank.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { frameworkKeyOf, type Preempted } from '../workload.ts';
@@ -30,8 +32,13 @@ export async function recordLoss(
     const isForPeer = preemptor && workload && arePeers(preemptor, workload);
     return record.rule.startsWith('Reclaim') || isForPeer ? task : [];
   });
+  const contest = workload && contestIn(workload.records);
+  const withContest = (record: Preempted): Preempted =>
+    contest && isForFairShare(record) && parseTime(record.at) < contest.endsMs
+      ? { ...record, contestSince: isoTime(contest.sinceMs) }
+      : record;
   const preempted = added.reduce(
-    (all, { task, record }) => withPreempted(all, { ...record, pod: task.key }),
+    (all, { task, record }) => withPreempted(all, withContest({ ...record, pod: task.key })),
     [...stored],
   );
   // Ignore these errors, or a workload with an unwritable status could never be preempted.
