@@ -44,67 +44,14 @@ describe('reclaim', () => {
     expect(trial.victims.size).toBe(2);
   });
 
-  test.each([
-    ['takes their room and reclaims the rest', 4, '4:0:1'],
-    ['reclaims nothing if it exceeds the guarantee', 5, '7:1:0'],
-  ])('beside lower priorities within the guarantee, a task %s', async (_name, cpus, split) => {
-    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, reclaim: 'Guarantee' } });
-    await trial.play([
-      ...nodes(1),
-      ...ROLES,
-      quota('b', { guarantees: { cpus: 4 } }),
-      job('b', 1),
-      job('a', 7),
-    ]);
-    await trial.play([job('high', 1, { role: 'b', cpus, priority: 5 })], 20);
-    expect(trial.split('a', 'b', 'high')).toBe(split);
-  });
-
-  /** Each of four nodes runs one task of role b and seven of role a. */
-  async function withBacklog() {
-    const trial = new Trial({ sharing: { reclaim: 'FairShare', afterMs: 30_000, minRunMs: 0 } });
-    await trial.play(ROLES);
-    for (const name of ['k', 'l', 'm', 'n'])
-      await trial.play(
-        [
-          ...nodes(1, { name }),
-          job(`b${name}`, 1, { role: 'b' }),
-          job(`a${name}`, 7, { role: 'a' }),
-        ],
-        2,
-      );
-    await trial.play([job('low', 30, { role: 'b' })], 15);
-    return trial;
-  }
-
-  test.each([0, 4, 16])(
-    'a backlog reclaims no room that a new higher priority then takes (guarantee %i)',
-    async (cpus) => {
-      const trial = await withBacklog();
-      const quotas = cpus > 0 ? [quota('b', { guarantees: { cpus } })] : [];
-      await trial.play([...quotas, job('high', 2, { role: 'b', cpus: 6, priority: 5 })], 70);
-      const ofLow = [...trial.victims.values()].filter((name) => name.startsWith('low'));
-      expect([trial.split('high'), ofLow.length]).toEqual(['2', 0]);
-    },
-  );
-
-  test('a task that fits its share is told that lower priorities use it', async () => {
-    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, minRunMs: 60_000 } });
+  test('a task that needs the room of lower priorities and of another role waits for the first', async () => {
+    const trial = new Trial({ sharing: AT_ONCE.sharing });
     await trial.play([...nodes(1), ...ROLES, job('b', 1), job('a', 7)]);
     await trial.play([job('high', 1, { role: 'b', cpus: 4, priority: 5 })], 20);
-    expect(JSON.stringify(statusOf(trial, 'high'))).toContain(
-      'role b runs lower priorities in its share of cpus',
-    );
-    await trial.play([], 60);
-    expect(trial.split('a', 'b', 'high')).toBe('4:0:1');
-  });
-
-  test('a lower priority stays if its room is of no use to the task that reclaims', async () => {
-    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, reclaim: 'Guarantee' } });
-    await trial.play([...nodes(1, { name: 'small', cpus: 1 }), ...ROLES, job('b', 1)]);
-    await trial.play([...nodes(1), quota('b', { guarantees: { cpus: 4 } }), job('a', 8)]);
-    await trial.play([job('high', 1, { role: 'b', cpus: 4, priority: 5 })], 20);
-    expect([trial.split('a', 'b', 'high'), trial.victims.size]).toEqual(['4:1:1', 4]);
+    expect(trial.split('a', 'b', 'high')).toBe('7:1:0');
+    expect(trial.why('high')).toMatch(/role b runs lower priorities in its share .*; stop them/);
+    await trial.play([{ kind: 'delete', of: 'service', name: 'b' }], 20);
+    expect(trial.split('a', 'high')).toBe('4:1');
   });
 
   test('production replaces borrowers one for one, and stops at the guarantee', async () => {

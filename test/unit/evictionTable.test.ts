@@ -38,7 +38,6 @@ interface Scene {
   /** Production tasks of role `web` take this many CPUs on each agent. */
   readonly ownCpus?: number;
   readonly victim?: TaskSetting;
-  readonly drained?: number;
 }
 
 /** For each row: where it applies, and where only the waiting task or only the victim differs. */
@@ -76,14 +75,6 @@ const SCENES: Record<string, Scene & { readonly misses: readonly [Scene, Scene] 
     waiting: { ...BATCH, growsTo: 2 },
     misses: [{ waiting: { growsTo: 2 } }, { victim: { isService: true } }],
   },
-  'protected replacement': {
-    waiting: { jobKey: 'PodSet/apps/vip', service: 'vip' },
-    roles: FAIR,
-    perAgent: 2,
-    ownCpus: 2000,
-    drained: 1,
-    misses: [{ drained: 0 }, { victim: { isService: true } }],
-  },
 };
 
 interface Circumstances {
@@ -93,7 +84,7 @@ interface Circumstances {
 }
 
 function planIn(scene: Scene, { waitedMs = HOUR_MS, change, around }: Circumstances = {}) {
-  const { roles = [], perAgent = 4, ownCpus, drained = 0 } = scene;
+  const { roles = [], perAgent = 4, ownCpus } = scene;
   const group = waitingGroup({ cpus: 1000 }, { tier: 'preemptible', ...scene.waiting });
   const victims = AGENTS.flatMap((agent) =>
     Array.from({ length: perAgent }, (_, at) => {
@@ -117,7 +108,7 @@ function planIn(scene: Scene, { waitedMs = HOUR_MS, change, around }: Circumstan
     ...around?.(victims),
   });
   const times = { sinceMs: NOW_MS - waitedMs, nowMs: NOW_MS };
-  return decidePreemption(state, group, { tasks: 1, times, drained }).plans[0];
+  return decidePreemption(state, group, { tasks: 1, times }).plans[0];
 }
 
 const evicts = (scene: Scene, circumstances?: Circumstances): boolean =>
@@ -205,8 +196,7 @@ describe.each(ROWS)('the rule "$title"', ({ title, delays, protectedPods, burst,
   });
 
   test(`ends a burst: ${burst}`, () => {
-    const isDown = scene.waiting?.service !== undefined;
-    expect(evicts(scene, { around: inBursts })).toBe(burst === 'yes' || isDown);
+    expect(evicts(scene, { around: inBursts })).toBe(burst === 'yes');
     if (burst === 'yes') return;
     expect(evicts(scene, { around: (victims) => inBursts(victims, []) })).toBe(true);
     const service = { ...scene, waiting: { ...SERVICE, ...scene.waiting } };

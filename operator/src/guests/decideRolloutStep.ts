@@ -1,6 +1,8 @@
+import { isoTime } from '../../../common/model/timestamps.ts';
+import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
-import { replicaSetOf } from './decideSuccession.ts';
-import { type GuestPod, type Members, serves } from './rules/members.ts';
+import { type Owner, replicaSetOf } from './decideSuccession.ts';
+import { type GuestPod, type Members, serves, startOf } from './rules/members.ts';
 
 /** The number of a Deployment's Pods that serve, and how many of them have the new template. */
 export interface Progress {
@@ -10,7 +12,7 @@ export interface Progress {
 }
 
 export interface RolloutFacts {
-  readonly deployment: OwnerObject;
+  readonly deployment: Owner;
   readonly ofOwner: Members;
   /** The name of the ReplicaSet of the new template. */
   readonly current: string;
@@ -20,6 +22,7 @@ export interface RolloutFacts {
   readonly taken: number;
   /** The progress before the last eviction, until a Pod has made up for that eviction. */
   readonly beforeEviction: Progress | undefined;
+  readonly nowMs: number;
 }
 
 export type RolloutStep =
@@ -71,8 +74,7 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
   // The controller is about to stop an old Pod itself.
   if (serving < replicas && serving > replicas - maxUnavailableOf(deployment)) return WAIT;
   // After an undo, the controller keeps the broken Pod for as long as too few Pods are available.
-  if (unready.length > 0)
-    return { kind: 'evict', candidates: unready.filter(({ spec }) => spec.nodeName) };
+  if (unready.length > 0) return stepForUnready(unready, facts);
   if (serving < 2)
     return waitBecause(
       'needs room beside the last serving Pod, which Mezzo does not evict for it; unless a spare task of its role makes room, add room, or accept downtime with the strategy Recreate',
@@ -83,6 +85,38 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
     );
   return { kind: 'evict', candidates: old };
 }
+
+/**
+ * The user has given up the template of an unready old Pod. But if Mezzo has turned the rollout round,
+ * that Pod is the service's best hope, and is broken only once it has failed or missed its deadline.
+ */
+function stepForUnready(unready: readonly GuestPod[], facts: RolloutFacts): RolloutStep {
+  const { spec, fallsBack } = facts.deployment;
+  const bound = unready.filter((pod) => pod.spec.nodeName);
+  if (!fallsBack || bound.length === 0) return { kind: 'evict', candidates: bound };
+  const deadlineMs = Math.min(
+    TIME_LIMITS.rolloutMs,
+    1000 * (spec?.progressDeadlineSeconds ?? Number.POSITIVE_INFINITY),
+  );
+  const broken = bound.filter((pod) => hasFailed(pod) || startOf(pod) + deadlineMs <= facts.nowMs);
+  if (broken.length > 0) return { kind: 'evict', candidates: broken };
+  const until = isoTime(Math.min(...bound.map(startOf)) + deadlineMs);
+  return waitBecause(
+    `waits until ${until} for its new Pod to become ready; undo the rollout to restore the old template now`,
+  );
+}
+
+/** A container waits for these reasons while its start goes well. */
+const STARTING: ReadonlySet<string | undefined> = new Set([
+  undefined,
+  'ContainerCreating',
+  'PodInitializing',
+]);
+
+const hasFailed = ({ status }: GuestPod): boolean =>
+  [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
+    ({ restartCount = 0, state }) => restartCount > 0 || !STARTING.has(state?.waiting?.reason),
+  );
 
 const WAIT: RolloutStep = { kind: 'wait' };
 

@@ -236,11 +236,31 @@ function canShrink({ spec }: OwnerObject): boolean {
   return (spec?.replicas ?? 1) > 1 && Number.parseInt(String(maxUnavailable), 10) !== 0;
 }
 
+export interface RolloutNeeds {
+  /** See `Workload.rolloutSize`. */
+  readonly size: number;
+  readonly replicas: number;
+}
+
+/** Returns undefined outside of a rollout. */
+export function decideRolloutNeeds(
+  ofOwner: Members,
+  owner: SuccessionFacts['owner'],
+): RolloutNeeds | undefined {
+  const size = rolloutSizeOf(ofOwner, owner);
+  if (size === 0) return undefined;
+  const { staying } = ofOwner;
+  const { replicas = 1 } = (typeof owner === 'object' && owner.spec) || {};
+  // The margin is for the extra Pod. It protects no second old Pod while no new one finds room.
+  const isUntouched = staying.length >= size && new Set(staying.map(replicaSetOf)).size === 1;
+  return { size: isUntouched ? 1 : size, replicas };
+}
+
 /**
  * Returns how many live Pods a service needs for its rollout: one that serves and one that is being
  * replaced, or one more than its replicas if it cannot shrink.
  */
-export function decideRolloutSize(ofOwner: Members, owner: SuccessionFacts['owner']): number {
+function rolloutSizeOf(ofOwner: Members, owner: SuccessionFacts['owner']): number {
   if (typeof owner === 'object' && hasGap(ofOwner)) return sizeForScaleDown(ofOwner, owner);
   if (!hasRevisions(ofOwner) || owner === 'gone' || owner?.spec?.paused) return 0;
   // A Deployment that is cut down keeps waiting Pods of its old template after the last one has run.

@@ -104,6 +104,7 @@ export class StuckRollouts {
       ofOwner: replicasOf(this.#options.world, ownerKeyOfPod(pod)),
       current: replicaSetOf(pod),
       beforeEviction: this.#beforeEviction.get(attemptOf(deployment)),
+      nowMs: this.#options.clock.nowMs(),
     };
   }
 

@@ -209,34 +209,15 @@ test('spare Pods make up for a protected database that has grown past the limit'
   expect([api.created, ...counts(database, workers, api)]).toEqual([3, 1, 1, 1]);
 });
 
-test('a service reclaims a share that small spare Pods of its role hold on other nodes', async () => {
+test('a service reclaims nothing while small spare Pods of its role hold its share', async () => {
   const world = await start([1, 1, 4]);
   const other = await world.launch(BatchJob, 'batch/other', 2, { cpus: 2 });
   const workers = await world.launch(BatchJob, 'web/workers', 2);
   const api = world.run(Deployment, 'web/api', 1, { cpus: 2 });
   await world.pass(120);
-  expect([api.created, ...counts(api, workers, other)]).toEqual([1, 1, 2, 1]);
-});
-
-test.each([
-  ['returns at the cost of a spare task', 0, [1, 1]],
-  ['takes no guaranteed task', 2, [0, 2]],
-])('a drained service of a role above its share %s', async (_name, cpus, expected) => {
-  const world = await start([4]);
-  await world.deploy('web/large', 1, { cpus: 2 });
-  const other = await world.launch(BatchJob, 'batch/other', 2);
-  if (cpus > 0) world.quota('batch', { guarantees: { cpus } });
-  world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
-  const api = await world.deploy('web/api', 1);
-  // Neither a new service nor a further replica gets room beyond the share.
-  const late = world.run(Deployment, 'web/late', 1);
-  api.scale(3);
-  await world.pass(20);
-  world.cordon('node-2');
-  for (const pod of api.running) api.evictPod(pod);
-  world.budget('web/api', { minAvailable: 2 });
-  await world.pass(120);
-  expect(counts(api, other, late)).toEqual([...expected, 0]);
+  expect([api.created, ...counts(api, workers, other)]).toEqual([1, 0, 2, 2]);
+  workers.remove();
+  await world.until(() => api.running.length === 1, 60);
 });
 
 test('a drained service returns after a long maintenance, although another role gets its node first', async () => {

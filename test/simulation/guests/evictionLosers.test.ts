@@ -30,12 +30,6 @@ interface Case {
   readonly win: (world: GuestWorld, plan: GuestPlan, prepared: Deployment) => PodOwner;
 }
 
-function rollOut(service: Deployment, plan: GuestPlan): Deployment {
-  service.strategy = { maxSurge: 1, maxUnavailable: 0 };
-  service.rollOut(guestTemplate(service.name, plan));
-  return service;
-}
-
 const CASES: readonly Case[] = [
   {
     rule: 'higher tier',
@@ -87,17 +81,6 @@ const CASES: readonly Case[] = [
       service.rollOut(guestTemplate(service.name, { ...plan, cpus: 2 }));
       return service;
     },
-  },
-  {
-    rule: 'protected replacement',
-    reclaim: 'FairShare',
-    pods: 4,
-    lost: 1,
-    async prepare(world) {
-      await world.deploy('web/large', 1, { cpus: 3 });
-      return await world.deploy('web/shop', 1);
-    },
-    win: (_world, plan, service) => rollOut(service, { ...plan, labels: { version: '2' } }),
   },
 ];
 

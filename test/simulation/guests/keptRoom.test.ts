@@ -1,11 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  DEPLOYMENTS,
-  DISRUPTION_BUDGETS,
-  NODES,
-  PODS,
-  REPLICA_SETS,
-} from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS, NODES, PODS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { keyOf } from '../jobs.ts';
@@ -251,38 +245,3 @@ test.each(['StatefulSet', 'ServiceJob'])(
     expect([running().length, gang.running.length]).toEqual([2, 0]);
   },
 );
-
-describe('a drained service whose role has its share without it', () => {
-  test.each([
-    { does: 'takes a spare task of another role', right: [1, 1] },
-    { does: 'takes no room for the margin of its budget', hasBudget: true, right: [1, 1] },
-    { does: 'waits if its tier is named', plan: { tier: 'preemptible' }, right: [0, 2] },
-    { does: 'takes no guaranteed task', guaranteed: 2, right: [0, 2] },
-    { does: 'waits without FairShare', reclaim: 'Guarantee' as const, right: [0, 2] },
-  ])('$does', async ({ plan, guaranteed, hasBudget, reclaim, right }) => {
-    const sharing = {
-      reclaim: reclaim ?? 'FairShare',
-      afterMs: 30_000,
-      minRunMs: 300_000,
-    } as const;
-    const world = await GuestWorld.start({ nodes: [2], config: { sharing } });
-    const cart = await world.deploy('web/cart', 2, plan);
-    world.apply({ kind: 'node', name: 'node-2', cpus: 4 });
-    await world.deploy('web/search', 1, { cpus: 2 });
-    const batch = await world.launch(BatchJob, 'batch/batch', 2);
-    if (guaranteed) world.quota('batch', { guarantees: { cpus: guaranteed } });
-    const budget = {
-      metadata: { namespace: 'web', name: 'cart' },
-      spec: { minAvailable: 1, selector: { matchLabels: { app: 'cart' } } },
-    };
-    if (hasBudget) world.api.create(DISRUPTION_BUDGETS, budget);
-    await world.pass(5);
-    for (const pod of cart.running) {
-      drain(world, [pod], NODE_SPECS.cordoned);
-      await world.pass(20);
-    }
-    expect([cart.running.length, batch.running.length]).toEqual(right);
-    await world.pass(400);
-    expect([cart.running.length, batch.running.length]).toEqual(right);
-  });
-});

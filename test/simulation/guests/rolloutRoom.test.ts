@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
-import { guestTemplate, onHost } from './guestPlan.ts';
+import { BatchJob, Deployment } from './controllers.ts';
+import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const config = { sharing: { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } } as const;
@@ -182,55 +182,4 @@ describe('a rollout to larger Pods', () => {
     await world.pass(60);
     expect(batch.running).toHaveLength(6);
   });
-});
-
-test.each([
-  { does: 'borrows the room of a spare task of another role', cpus: 1, renewed: 1, fewest: 1 },
-  { does: 'cannot grow by a rollout', cpus: 2, renewed: 0, fewest: 2 },
-])(
-  'a single replica at its share, with nothing spare, $does',
-  async ({ cpus, renewed, fewest }) => {
-    const world = await GuestWorld.start({ nodes: [4], config });
-    const web = await deploy(world, 1);
-    await world.deploy('web/search', 1);
-    const batch = await world.launch(BatchJob, 'batch/batch', 2);
-    const seen = [web, batch].map((owner) => watchFewest(world, () => owner.running.length));
-    web.template = guestTemplate('web', { cpus });
-    web.rollOut();
-    await world.pass(90);
-    expect([web.renewed.length, batch.running.length]).toEqual([renewed, 2]);
-    expect(seen).toEqual([{ fewest: 1 }, { fewest }]);
-  },
-);
-
-test('a rollout to a mistyped size that begins without a leader keeps its room for the undo', async () => {
-  const world = await GuestWorld.start({ nodes: [3, 3] });
-  const web = await world.deploy('web/web', 4);
-  await world.launch(BatchJob, 'web/train', 2);
-  const backlog = world.run(Deployment, 'batch/backlog', 2);
-  await world.pass(30);
-  world.leader.clock.kill();
-  web.rollOut(guestTemplate('web', { cpus: 500 }));
-  await world.pass(5);
-  world.startOperator();
-  await world.pass(25);
-  web.undo();
-  await world.pass(30);
-  expect([web.running.length, backlog.running.length]).toEqual([4, 0]);
-});
-
-test('an ordered StatefulSet gets its first member back from spare work, so that it can scale down', async () => {
-  const world = await GuestWorld.start({ nodes: [1] });
-  const db = await world.launch(StatefulSet, 'web/db', 1);
-  world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
-  db.scale(2);
-  await world.until(() => db.running.length === 2);
-  const train = await world.launch(BatchJob, 'web/train', 1);
-  await world.deploy('batch/urgent', 1, { tier: 'production', podSpec: onHost('node-1') });
-  await world.pass(30);
-  const members = () => db.running.map(({ metadata }) => metadata.name);
-  expect(members()).toEqual(['db-1']);
-  db.scale(1);
-  await world.pass(90);
-  expect([members(), train.running.length]).toEqual([['db-0'], 1]);
 });

@@ -8,8 +8,18 @@ import { GuestWorld } from './guestWorld.ts';
 const sharing = { ...DEFAULT_SHARING, reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } as const;
 const BROKEN = { annotations: { [FAILS_TO_START]: 'true' } };
 
-const start = (cpus: number, weight = 1) =>
-  GuestWorld.start({ nodes: [cpus], roles: { shop: {}, data: { weight } }, config: { sharing } });
+const start = (cpus: number, weight = 1, minRunMs = 0) =>
+  GuestWorld.start({
+    nodes: [cpus],
+    roles: { shop: {}, data: { weight } },
+    config: { sharing: { ...sharing, minRunMs } },
+  });
+
+function startBacklog(world: GuestWorld): BatchJob {
+  const job = world.run(BatchJob, 'data/etl', 8, { runSeconds: 10 });
+  job.completions = 1_000_000;
+  return job;
+}
 
 /** Starts a Deployment of `shop`, which by default may not shrink. */
 async function deploy(world: GuestWorld, name: string, replicas: number, maxUnavailable = 0) {
@@ -75,58 +85,55 @@ describe('a Deployment that may not shrink', () => {
   test.each([[[4]], [[2, 2]], [[3, 1]]])(
     'rolls out at its share and stays whole meanwhile, with replicas %j',
     async (sizes) => {
-      const world = await start(8);
+      const world = await start(8, 1, 20_000);
       const services: Deployment[] = [];
       for (const [at, size] of sizes.entries())
         services.push(await deploy(world, `web${at}`, size));
-      const etl = world.run(BatchJob, 'data/etl', 8);
-      await world.pass(10);
-      const fewest = watchFewest(world, [...services, etl]);
+      const etl = startBacklog(world);
+      await world.pass(25);
+      const fewest = watchFewest(world, services);
       for (const service of services) service.rollOut();
       await world.until(() => services.every(hasRolledOut), 120);
-      await world.until(() => etl.running.length === 4, 30);
-      expect(fewest).toEqual([...sizes, 3]);
-      // The other team may get its room back after each step.
-      expect(etl.created - 8).toBeLessThanOrEqual(4);
+      expect([fewest, etl.failures]).toEqual([sizes, 0]);
     },
   );
 
-  test('stays whole while a broken rollout of its role has the turn', async () => {
-    const world = await start(8);
-    const [broken, cart] = [await deploy(world, 'web', 1), await deploy(world, 'cart', 3)];
-    const etl = world.run(BatchJob, 'data/etl', 8);
-    await world.pass(10);
-    const fewest = watchFewest(world, [broken, cart, etl]);
-    cart.rollOut(guestTemplate('cart', { cpus: 9 }));
-    broken.rollOut(guestTemplate('web', BROKEN));
+  test('stays whole while its broken extra Pod is too young to give its room back', async () => {
+    const world = await start(8, 1, 20_000);
+    const cart = await deploy(world, 'cart', 4);
+    const etl = startBacklog(world);
+    await world.pass(25);
+    const fewest = watchFewest(world, [cart]);
+    cart.rollOut(guestTemplate('cart', BROKEN));
+    await world.untilEvent(() => etl.gated.at(-1), /rollout of Deployment\/shop\/cart/, 30);
     await world.pass(60);
-    expect(fewest).toEqual([1, 3, 3]);
-    expect(world.podSets('data')[0]?.pending?.summary).toContain('rollout of Deployment/shop/web');
+    expect(fewest).toEqual([4]);
+    expect(cart.created).toBeGreaterThan(5);
   });
 
   test('is cut down to its share, and rolls out once the other team has finished', async () => {
     const world = await start(5, 4);
     const cart = await deploy(world, 'cart', 4);
-    await world.launch(BatchJob, 'data/first', 1);
+    const first = await world.launch(BatchJob, 'data/first', 1);
     const etl = world.run(BatchJob, 'data/etl', 3);
     const fewest = watchFewest(world, [cart]);
     cart.rollOut();
     await world.until(() => etl.running.length === 3, 30);
     await world.pass(60);
     expect([fewest[0], cart.running.length]).toEqual([1, 1]);
-    etl.remove();
+    for (const job of [first, etl]) job.remove();
     await world.until(() => cart.renewed.length === 4, 60);
   });
 });
 
-test('a broken rollout costs the other team one Pod until its deadline, and no service of its own', async () => {
-  const world = await start(4);
+test('a broken rollout costs its role no other service', async () => {
+  const world = await start(4, 1, 20_000);
   const own = await world.launch(Deployment, 'shop/api', 1, { tier: 'preemptible' });
   const cart = await deploy(world, 'cart', 1);
-  const etl = await world.launch(BatchJob, 'data/etl', 2);
+  startBacklog(world);
+  await world.pass(25);
   cart.rollOut(guestTemplate('cart', BROKEN));
-  await world.pass(590);
-  expect([own.created, own.running.length, etl.running.length]).toEqual([1, 1, 1]);
-  await world.pass(30);
-  expect([own.created, own.running.length, etl.running.length]).toEqual([1, 1, 2]);
+  await world.pass(90);
+  expect([own.created, own.running.length, cart.running.length]).toEqual([1, 1, 1]);
+  expect(cart.created).toBeGreaterThan(2);
 });

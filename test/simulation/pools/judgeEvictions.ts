@@ -1,14 +1,7 @@
 import type { Cases } from '../safety/cases.ts';
 import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';
-import {
-  dropLowerPriorities,
-  judgePolicy,
-  reclaim as reclaimInCluster,
-  returnsFromDrain,
-  withoutLaterTasks,
-  withoutLowerPriorities,
-} from '../sharing/judgeReclaim.ts';
+import { judgePolicy, reclaim as reclaimInCluster } from '../sharing/judgeReclaim.ts';
 import type { Decision, SharingOracle } from '../sharing/oracle.ts';
 import { hasRoom, placing } from '../sharing/room.ts';
 import {
@@ -61,7 +54,6 @@ function overtakes(
 /** A fair share is taken from a role above its own, and does not turn the inequality round. */
 function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, cases: Cases) {
   const [{ scene, job }, { node }] = [decision, victim];
-  const taking = { ...decision, scene: withoutLaterTasks(decision, victim) };
   const pool = poolAt(scene, node).name;
   const pools = [...new Set([pool, ...usablePools(scene, owner), ...usablePools(scene, job)])];
   const here = onlyPool(scene, pool);
@@ -74,13 +66,8 @@ function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, c
     faults.push('a task within its weighted share of a pool is reclaimed');
   if (
     !isAboveLimit &&
-    !hasClaim(taking, node) &&
-    [[pool], pools].every((some) => {
-      // While the taker's role is behind, its lower priorities use none of its share.
-      const isAhead = overtakes({ ...taking, records: [] }, owner.role, some);
-      const counted = isAhead ? taking.scene : dropLowerPriorities(decision, taking.scene);
-      return overtakes({ ...taking, scene: counted }, owner.role, some);
-    })
+    !hasClaim(decision, node) &&
+    [[pool], pools].every((some) => overtakes(decision, owner.role, some))
   )
     faults.push('the taker ends better off than the victim was');
   const others = usablePools(scene, owner).filter((other) => other !== pool);
@@ -120,8 +107,7 @@ function* judgeVictim(
   if (job.update === undefined) yield* judgePolicy(decision, rule, pod);
   if (isGuaranteed(onlyPool(scene, pool), owner, job))
     yield "a task within a pool's guarantee is reclaimed";
-  if (rule === 'ReclaimFairShare' && !returnsFromDrain(decision, pod))
-    yield* judgeFairness(decision, owner, pod, cases);
+  if (rule === 'ReclaimFairShare') yield* judgeFairness(decision, owner, pod, cases);
 }
 
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
@@ -135,10 +121,7 @@ function hasClaim({ scene, job, records }: Decision, node: string): boolean {
   );
   const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
   const { name } = poolAt(scene, node);
-  return [
-    withoutLowerPriorities({ scene, job, records }, after),
-    withoutLowerPriorities({ scene: onlyPool(scene, name), job, records }, onlyPool(after, name)),
-  ].some((part) =>
+  return [after, onlyPool(after, name)].some((part) =>
     lineage(job.role).some((path) => roomFor(size, guarantee(part, path), used(part, path)) > 0),
   );
 }
@@ -148,8 +131,7 @@ export const reclaim = (cases: Cases): SharingOracle => ({
     for (const { rule, agent, tasks } of decision.records) {
       if (!rule.startsWith('Reclaim')) continue;
       for (const pod of tasks) yield* judgeVictim(decision, rule, pod, cases);
-      const scene = tasks[0] ? withoutLaterTasks(decision, tasks[0]) : decision.scene;
-      if (rule === 'ReclaimGuarantee' && !hasClaim({ ...decision, scene }, agent))
+      if (rule === 'ReclaimGuarantee' && !hasClaim(decision, agent))
         yield 'the taker has no guarantee for that pool';
     }
   },

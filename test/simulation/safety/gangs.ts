@@ -7,7 +7,7 @@ import { ranksOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { type Gang, isPartial, readGang } from './facts/gang.ts';
 import { isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
-import { makesWayForRollout } from './victims.ts';
+import { makesWayForRollout } from './rollouts.ts';
 
 /** The operator launches or evicts all members of a gang within this time. */
 const TOGETHER_MS = 4000;

@@ -1,21 +1,9 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import {
-  DEPLOYMENTS,
-  DISRUPTION_BUDGETS,
-  PODS,
-  REPLICA_SETS,
-  STATEFUL_SETS,
-} from '../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, PODS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import { QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
 import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
-import {
-  type DeploymentObject,
-  isEvicted,
-  isOfService,
-  isRunning,
-  rolloutSizeOf,
-} from '../guests/guestFacts.ts';
+import { isEvicted, isOfService, rolloutSizeOf } from '../guests/guestFacts.ts';
 import { heldRoomIn } from '../guests/rolloutFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { matches, readPod } from '../untidy/cluster.ts';
@@ -38,6 +26,7 @@ import {
 import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
 import { stuckGangLeftMs } from './facts/stuckGang.ts';
 import { hidesBehindBudget, isOverLimit, repaysForOther, yieldsToDaemon } from './limits.ts';
+import { makesWayForRollout } from './rollouts.ts';
 import { conflicts, countPlaced, keepsFreeRoom, type Moment, mayUse, surelyFits } from './room.ts';
 
 /** A preemption whose victims all still run after this time is decided again. */
@@ -318,45 +307,6 @@ function followsItsGang(facts: Facts, victim: PodRecord): boolean {
   const gang = readGang(facts, victim, [victim]);
   return gang !== undefined && gang.members.length < gang.quorum;
 }
-
-/**
- * Whether a newer Pod of the victim's Deployment waits, and the service can spare the victim: it does
- * not run, or another replica runs and each of the rest runs or waits for Mezzo. A Pod that is
- * lost with its node is no replica.
- */
-export function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
-  const { api } = facts;
-  const { namespace = '' } = victim.pod.metadata;
-  const name = deploymentOf(victim);
-  const deployment = name === undefined ? undefined : api.peek(DEPLOYMENTS, { namespace, name });
-  const {
-    replicas = 0,
-    strategy,
-    paused,
-  } = (deployment as DeploymentObject | undefined)?.spec ?? {};
-  const others = facts
-    .podsOf(victim.owner ?? '')
-    .filter((other) => other !== victim && other.endedMs === undefined && !facts.isLost(other));
-  const setOf = ({ pod }: PodRecord) => pod.metadata.ownerReferences?.[0]?.uid;
-  const isNewer = (other: PodRecord): boolean =>
-    other.node === '' && setOf(other) !== setOf(victim) && other.createdMs > victim.createdMs;
-  const running = others.filter(({ pod }) => isRunning(pod)).length;
-  const waiting = others.filter(({ node }) => node === '');
-  const isCutDown =
-    running > 0 && running + waiting.length === others.length && others.length >= replicas - 1;
-  if (strategy?.rollingUpdate?.maxUnavailable === 0 || replicas < 2 || paused) return false;
-  if (running >= replicas - 1 && others.some(isNewer)) return true;
-  // An old Pod that has waited, or whose rollout was undone, may be younger than the new Pods.
-  const isCurrent = ({ pod }: PodRecord): boolean => {
-    const key = { namespace, name: pod.metadata.ownerReferences?.[0]?.name ?? '' };
-    return revisionOf(api.peek(REPLICA_SETS, key)) === revisionOf(deployment);
-  };
-  const isSpare = isCutDown || victim.pod.status?.phase !== 'Running';
-  return isSpare && !isCurrent(victim) && waiting.some(isCurrent);
-}
-
-const revisionOf = (object: KubeObject | undefined) =>
-  object?.metadata.annotations?.['deployment.kubernetes.io/revision'];
 
 function isOccupant(
   facts: Facts,

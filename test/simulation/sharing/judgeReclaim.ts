@@ -1,30 +1,16 @@
 import { isGuessed } from '../frameworkJobs.ts';
-import { copiesIn } from '../safety/facts/amounts.ts';
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
-import {
-  arePeers,
-  EXEMPT,
-  extraPodsIn,
-  gradeOf,
-  gradeOfNext,
-  gradesOf,
-  isInWideMargin,
-  SPARE,
-} from '../untidy/essential.ts';
+import { extraPodsPaidBy, gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
-import { guarantee, used } from './entitlements.ts';
 import { breaksGang, takesCoveredTask } from './guesses.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
   activeTasks,
   ageSeconds,
-  branch,
   dropping,
   isActive,
-  leafOf,
-  lineage,
   nextCount,
   openRecords,
   ownerOf,
@@ -40,7 +26,6 @@ import {
   standingsOf,
   staysWithin,
 } from './standings.ts';
-import { SHARED } from './taskClasses.ts';
 
 export const reclaim: SharingOracle = {
   *onDecision(decision) {
@@ -59,34 +44,20 @@ export const reclaim: SharingOracle = {
           (other) =>
             other.rule === rule && other.tasks.some(({ task }) => task?.role === owner.role),
         );
-        const after = { ...decision, scene: withoutLaterTasks(decision, pod, rest) };
-        const served =
-          after.scene === rest
-            ? alike
-            : alike.filter((other) =>
-                other.tasks.some((each) => gradeOfTaker(decision, each) > SPARE),
-              );
-        const need = { job, count: Math.max(served.length, nextCount(scene, job)) };
+        const after = { ...decision, scene: rest };
+        const need = { job, count: Math.max(alike.length, nextCount(scene, job)) };
         const standing = standings.get(pod);
         if (standing === undefined) yield 'a task of the same role is reclaimed';
         if (standing === 'guaranteed') yield 'a guaranteed task is reclaimed';
         isLastResort ||= standing === 'entitled' || standing === 'base';
-        const isGuaranteed = staysWithin(after, 'guaranteed', need, owner.role);
         if (rule === 'ReclaimGuarantee') {
-          const higher = { ...after, scene: withoutLowerPriorities(decision, after.scene) };
-          if (
-            !isGuaranteed &&
-            !(standing === 'borrowed' && staysWithin(higher, 'guaranteed', need, owner.role))
-          )
+          if (!staysWithin(after, 'guaranteed', need, owner.role))
             yield 'the taker ends above its guarantee';
           continue;
         }
         if (isBorrowedOnlyForExtraPod(decision, pod))
           yield 'a rollout loses a Pod although its role exceeds its share only by one extra Pod';
-        if (returnsFromDrain(decision, pod) && !surgesWhileBorrowing(decision)) continue;
-        const overLower = standing === 'borrowed' && isBelowShare(decision, owner.role);
-        const counted = overLower ? dropLowerPriorities(decision, after.scene) : after.scene;
-        if (!staysWithin({ ...after, scene: counted }, 'entitled', need, owner.role))
+        if (!staysWithin(after, 'entitled', need, owner.role))
           yield 'the taker ends above its entitlement';
         const mayTakeEntitled =
           standing === 'entitled' && staysWithin(after, 'base', need, owner.role);
@@ -131,10 +102,7 @@ function* judgeGuess({ scene, job }: Decision, victims: readonly LivePod[]) {
   if (breaksGang(scene, victims)) yield 'a guess breaks a gang';
 }
 
-/**
- * A gang has run as long as `minCount` of its members. The unready Pod of a stalled rollout has no
- * minimum run time. Source: docs/concepts/who-can-evict-whom.md, "Delays".
- */
+/** A gang has run as long as `minCount` of its members. Source: docs/concepts/who-can-evict-whom.md, "Delays". */
 function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): boolean {
   const owner = ownerOf(scene, victim);
   const { minRunSeconds } = policyBetween(scene, taker.role, owner?.role ?? '');
@@ -147,9 +115,7 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
     .map(({ pod }) => ({ ...victim, name: pod.slice(pod.indexOf('/') + 1) }));
   const members = owner?.gang ? [...activeTasks(scene, owner), ...takenNow] : [];
   return (
-    hasRun(victim) ||
-    (owner?.rollout?.stalledReplicas !== undefined && victim.state === 'starting') ||
-    (owner?.gang !== undefined && members.filter(hasRun).length >= quorum(owner))
+    hasRun(victim) || (owner?.gang !== undefined && members.filter(hasRun).length >= quorum(owner))
   );
 }
 
@@ -159,71 +125,15 @@ type Plans = Pick<Decision, 'scene' | 'job' | 'records'>;
 const isUrgent = (plans: Plans, victim: LivePod): boolean =>
   plans.job.drainedMs !== undefined && gradeOfTaker(plans, victim) > SPARE;
 
-/** An exempt task that was drained takes spare tasks whatever the shares are. */
-export const returnsFromDrain = (plans: Plans, victim: LivePod): boolean =>
-  ((isUrgent(plans, victim) && gradeOfTaker(plans, victim) === EXEMPT) ||
-    (lacksSurge(plans) && gradeOfTaker(plans, victim) > SPARE)) &&
-  gradeOf(plans.scene, victim) === SPARE;
-
-/** A rollout that needs all its replicas may pass the share only if the share covers these. */
-const surgesWhileBorrowing = (decision: Decision): boolean =>
-  lacksSurge(decision) &&
-  activeTasks(decision.scene, decision.job).every(
-    (pod) => isInWideMargin(decision.scene, pod) && exceeds(decision, pod, 'entitled', 'must'),
-  );
-
-/** Whether the share would cover the Pod of such a rollout without any one extra Pod of its role. */
+/** Whether the share would cover an essential Pod without any one extra Pod of its role. */
 function isBorrowedOnlyForExtraPod({ scene, entitled }: Decision, victim: LivePod): boolean {
-  const extras = isInWideMargin(scene, victim) ? extraPodsIn(scene, victim.task?.role) : [];
+  const extras = extraPodsPaidBy(scene, victim);
   const alike = scene.pods.filter((pod) => pod.task?.job === victim.task?.job && isActive(pod));
   const isCoveredWithout = (extra: LivePod): boolean => {
     const view = { scene: dropping(scene, (pod) => pod === extra), entitled };
     return alike.every((pod) => pod === extra || !exceeds(view, pod, 'entitled', 'may'));
   };
   return extras.length > 0 && extras.every(isCoveredWithout);
-}
-
-/** An essential taker is entitled before the spare tasks of its rank, so these use none of its share. */
-export function withoutLaterTasks(plans: Plans, victim: LivePod, scene = plans.scene): Scene {
-  if (plans.job.gang !== undefined || gradeOfTaker(plans, victim) === SPARE) return scene;
-  const peers = scene.jobs
-    .filter((other) => arePeers(plans.job, other))
-    .flatMap((other) => activeTasks(scene, other));
-  const grades = gradesOf(scene, peers);
-  return dropping(scene, (pod) => grades[peers.indexOf(pod)] === SPARE);
-}
-
-/** While a role is below a guarantee, its lower priorities use none of it. Source: docs/concepts/sharing.md. */
-export function withoutLowerPriorities({ scene, job, records }: Plans, after: Scene): Scene {
-  const isBelow = lineage(job.role).some((path) => {
-    const bound = guarantee(scene, path);
-    const named = (Object.keys(bound) as (keyof typeof bound)[]).filter(
-      (name) => job.amounts[name],
-    );
-    return named.length > 0 && named.every((name) => used(scene, path)[name] < (bound[name] ?? 0));
-  });
-  return isBelow ? dropLowerPriorities({ scene, job, records }, after) : after;
-}
-
-/** Whether the taker's role and branch hold less than their entitlements. */
-const isBelowShare = ({ scene, job, entitled }: Decision, giver: string): boolean =>
-  [leafOf(job.role), branch(job.role, giver)[0] ?? ''].every((path) =>
-    SHARED.every(
-      (name) =>
-        !job.amounts[name] ||
-        used(scene, path)[name] < (entitled.ofBranch('entitled', path)[name] ?? Infinity),
-    ),
-  );
-
-const isLower = (other: SharedJob, job: SharedJob): boolean =>
-  other.role === job.role && other.tier === job.tier && other.priority < job.priority;
-
-export function dropLowerPriorities({ scene, job, records }: Plans, after: Scene): Scene {
-  if (job.gang !== undefined || records.length > 1) return after;
-  return dropping(after, (pod) => {
-    const owner = ownerOf(scene, pod);
-    return owner !== undefined && isLower(owner, job) && !owner.gang;
-  });
 }
 
 /** Returns the grade of the task for which a victim falls. The records of a decision serve one task each. */
@@ -247,11 +157,7 @@ export function* judgePolicy({ scene, job, records }: Decision, rule: string, vi
   if (!hasRunLongEnough(scene, job, victim)) yield 'a victim has not run minRunSeconds';
   // Without REQUEST, a wait lasts beyond the last launch, until SUPPRESS.
   if (job.framework?.sendsNoRequest && waitingCount(scene, job) <= 0) return;
-  // A single instance waits no longer than the lower priorities of its role.
-  const lower =
-    job.gang || records.length > 1 ? [] : scene.jobs.filter((other) => isLower(other, job));
-  const waiting = lower.filter((other) => waitingCount(scene, other) > 0);
-  const sinceMs = Math.min(...[job, ...waiting].map(({ waitsSinceMs }) => waitsSinceMs));
+  const sinceMs = job.waitsSinceMs;
   if (scene.nowMs - (sinceMs - (sinceMs % 1000)) < policy.afterSeconds * 1000)
     yield 'the taker has not waited afterSeconds';
 }
@@ -301,17 +207,3 @@ function doBorrowedSuffice(decision: Decision): boolean {
   });
   return victims !== undefined;
 }
-
-/** The one extra Pod of a rollout has the right of a drained Pod, unless it is larger than the others, or its role has no turn. */
-const lacksSurge = ({ scene, job }: Plans): boolean =>
-  job.isUnnamed === true &&
-  activeTasks(scene, job).length + 1 === job.needed &&
-  !scene.jobs.some(
-    (other) =>
-      other.name !== job.name &&
-      other.role === job.role &&
-      other.tier === 'preemptible' &&
-      other.isUnnamed &&
-      other.rollout?.blocksOthers,
-  ) &&
-  activeTasks(scene, job).some(({ amounts }) => copiesIn(amounts, job.amounts) > 0);

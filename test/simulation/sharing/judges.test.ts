@@ -50,7 +50,7 @@ const job = (role: string, cpus: number, on: string, more: Partial<SharedJob> = 
 const rollingOut = (needed: number): Partial<SharedJob> => ({
   isUnnamed: true,
   needed,
-  rollout: { needed, blocksOthers: true },
+  rollout: { needed, replicas: needed - 1 },
 });
 
 const guaranteeing = (role: string, cpus: number): Setting => ({
@@ -164,9 +164,9 @@ test.each<[string, Moment, string | undefined]>([
     'fair share',
   ],
   [
-    'no Pod of a rollout that exceeds its share only by the extra one',
+    'the extra Pod of a rollout that exceeds its share only by that Pod',
     moment([job('a', 1, '11112', rollingOut(5)), job('b', 1, '222', { instances: 4 })]),
-    undefined,
+    'fair share',
   ],
   [
     'no borrower that a guarantee needs, for production',

@@ -107,10 +107,7 @@ export const hasExemptWithinShare = (
     const isGone = (other: LivePod): boolean =>
       other === extra || (other !== pod && victims.includes(other) && !isOfRollout(other));
     const rest = dropping(scene, isGone);
-    // Any Pod of a rollout can be its extra one, so another one is judged in its place.
-    const judged =
-      pod === extra ? rest.pods.find((other) => isOfRollout(other) && isActive(other)) : pod;
-    return judged === undefined || !exceeds({ scene: rest, entitled }, judged, 'entitled', 'must');
+    return !exceeds({ scene: rest, entitled }, pod, 'entitled', 'must');
   });
 
 /**

@@ -84,6 +84,8 @@ export interface Job extends Shape {
   readonly instances: number;
   /** The tasks that a service needs to serve, to be drained and to roll out. Other work needs 0. */
   readonly needed?: number;
+  /** The tasks that a service of guests needs outside of a rollout. Default: one. */
+  readonly minimum?: number;
   /** Set for guests of several revisions. */
   readonly rollout?: RolloutFacts | undefined;
   /** True for guests whose tier nobody has named. */
@@ -258,6 +260,7 @@ export function readCluster(api: FakeApiServer): Cluster {
               isOfService(job.spec.podTemplate as unknown as Pod) ? neededBy(job) : 0,
               rollout?.needed ?? 0,
             ),
+            minimum: neededBy(job),
             rollout,
             sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
             rolloutNodes: rolloutNodesOf(api, job.metadata.name),

@@ -21,50 +21,37 @@ function gradeBeside(
   others: readonly LivePod[],
 ): number {
   const count = (selector: Labels) => others.filter((pod) => matches(selector, pod.labels)).length;
-  // Nothing makes the extra Pod of a stalled rollout essential.
-  const stalled = job?.rollout?.stalledReplicas;
-  const isGivenUp = stalled !== undefined && state === 'starting';
+  // Nothing makes the extra Pod of a rollout exempt.
+  const replicas = job?.rollout?.replicas;
+  const needing = budgets.filter(
+    (budget) =>
+      budget.desired && matches(budget.labels, labels) && count(budget.labels) <= budget.desired,
+  );
   if (
-    budgets.some(
-      (budget) =>
-        budget.desired &&
-        matches(budget.labels, labels) &&
-        count(budget.labels) + Number(budget.desired === stalled) <= budget.desired,
-    )
+    needing.some((budget) => budget.desired !== replicas || count(budget.labels) < (replicas ?? 0))
   )
     return EXEMPT;
   const own = others.filter(({ task }) => task?.job === job?.name).length;
   if (own < (job?.last ?? 0)) return EXEMPT;
-  if ((!isIrreplaceable || isGivenUp) && own >= (job?.needed ?? 0)) return SPARE;
-  const isInMargin = (!isIrreplaceable || isGivenUp) && hasWideMargin(job) && own > 0;
-  return job?.isUnnamed && !isInMargin ? EXEMPT : ESSENTIAL;
+  if (!isIrreplaceable && own >= (job?.needed ?? 0) && needing.length === 0) return SPARE;
+  const mayBeBroken = replicas !== undefined && state === 'starting';
+  const isLast = own < (job?.rollout ? (job.minimum ?? 1) : (job?.needed ?? 0));
+  return job?.isUnnamed && (isLast || (isIrreplaceable && !mayBeBroken)) ? EXEMPT : ESSENTIAL;
 }
 
-/** Whether a rollout of guests needs more than two Pods. Only the last Pod of the service is exempt then. */
-const hasWideMargin = (job: Job | undefined): boolean =>
-  job?.isUnnamed === true && job.rollout !== undefined && (job.needed ?? 0) > 2;
-
-/** Whether only its role's share protects the task, and not its grade. */
-export const isInWideMargin = (cluster: Cluster, pod: LivePod): boolean =>
-  hasWideMargin(jobOf(cluster, pod)) && gradeOf(cluster, pod) === ESSENTIAL;
-
-/** Returns one Pod of each rollout in the role that has all the Pods it needs. */
+/** Returns the newest Pod of each rollout in the role that has all the Pods it needs. */
 export const extraPodsIn = (cluster: Cluster, role: string | undefined): readonly LivePod[] =>
   cluster.jobs.flatMap((job) => {
     const live = cluster.pods.filter((pod) => pod.task?.job === job.name && isLive(pod));
-    const beyond = live.length - (job.needed ?? 0);
-    const hasAll = hasWideMargin(job) ? beyond >= 0 : beyond === 0 && live.length > 1;
-    return job.role === role && (job.rollout ?? job.update) && hasAll ? live.slice(-1) : [];
+    const newest = live.findLast(({ state }) => state === 'starting') ?? live.at(-1);
+    const hasAll = live.length === job.needed && live.length > 1;
+    return job.role === role && (job.rollout ?? job.update) && hasAll ? [newest as LivePod] : [];
   });
 
-/** Returns the extra Pods of rollouts that the task could be asked to pay for. */
-function extraPodsPaidBy(cluster: Cluster, pod: LivePod): readonly LivePod[] {
-  const extras = extraPodsIn(cluster, pod.task?.role);
-  if (isInWideMargin(cluster, pod)) return extras;
-  const takesTurns = (job: Job | undefined) => job?.isUnnamed && job.tier === 'preemptible';
-  return gradeOf(cluster, pod) === ESSENTIAL
-    ? extras.filter((extra) => takesTurns(jobOf(cluster, extra)))
-    : [];
+/** Returns the extra Pods of rollouts that the task could be asked to pay for. A lone one pays itself. */
+export function extraPodsPaidBy(cluster: Cluster, pod: LivePod): readonly LivePod[] {
+  if (gradeOf(cluster, pod) !== ESSENTIAL) return [];
+  return extraPodsIn(cluster, pod.task?.role).filter((extra) => extra !== pod);
 }
 
 /** Returns the grade of a task once the tasks `gone` have left. Only a real, ready Pod stands for another such Pod. */

@@ -167,7 +167,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         decideReplacement.TIME_LIMITS.rolloutMs,
-        "During a rollout, the longest time for which an old Pod's capacity is reserved, and after which a rollout counts as stalled.",
+        "During a rollout, the longest time for which an old Pod's capacity is reserved, and that a new Pod has to become ready while its service is down.",
       ],
       [
         decideDeadline.AHEAD_MS.min,

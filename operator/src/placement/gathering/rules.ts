@@ -17,7 +17,7 @@ import { LIMIT_CHECKS, quotaVeto } from '../quotaChecks.ts';
  * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
  * group should have gone first. The group goes before:
  * - tasks of a lower tier;
- * - tasks of the same tier in another role that has a higher share;
+ * - tasks of the same tier in another role that has a higher share, or in any if it is served first;
  * - tasks of the same tier and role that have no higher priority.
  * Revocable tasks do not count. With a `pool`, only the tasks and shares in that pool count.
  */
@@ -43,7 +43,10 @@ export function isOvertaken(
     );
     if (!hasStarted || rank.tier === 'revocable') return false;
     const lead = compareRanks(group, rank);
-    return lead === 0 ? isOwn || order.compareShares(rank.role, group.role, pool) > 0 : lead > 0;
+    if (lead !== 0) return lead > 0;
+    return (
+      isOwn || order.compareShares(rank.role, group.role, pool) > 0 || forecast.isServedFirst(group)
+    );
   });
 }
 
@@ -77,7 +80,9 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
   Established: ({ isEstablished = false, awaitsOtherRoom }) => isEstablished && !awaitsOtherRoom,
   Guarantee: hasBetterGuarantee,
   FairShare: (rivalry) =>
-    !yieldsToBurst(rivalry) && (couldReclaim(rivalry) || isOwedQuota(rivalry)),
+    !yieldsToBurst(rivalry) &&
+    !rivalry.state.forecast.isServedFirst(rivalry.gatherer) &&
+    (couldReclaim(rivalry) || isOwedQuota(rivalry)),
 };
 
 type Rivals = Pick<Rivalry, 'state' | 'group' | 'gatherer' | 'pool'>;
@@ -194,6 +199,7 @@ export function wouldBeReclaimed(
   // A member has the standing of its gang's largest part, and a running gang must become whole.
   if (gang?.parts && gang.parts[0]?.name !== gang.part) return false;
   if (gang && forecast.stayingOf(group.jobUid).length > 0) return false;
+  if (forecast.isServedFirst(group)) return false;
   const books = group.tier === 'preemptible' ? forecast.shares : undefined;
   const pool = poolOf(agent).name;
   if (!books?.in(pool).exceeds(books.classOfWaiting(group), 'entitled')) return false;

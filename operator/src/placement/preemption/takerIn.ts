@@ -10,16 +10,12 @@ export const isOwedAt = (level: Level): boolean => coverAt(level) !== undefined;
 export function takerIn(
   books: ShareBooks,
   group: TaskGroup,
-  {
-    pool,
-    grade,
-    ignoresSpare,
-  }: Pick<TaskClass, 'pool' | 'grade'> & { readonly ignoresSpare: boolean },
+  { pool, grade }: Pick<TaskClass, 'pool' | 'grade'>,
 ): Taker {
   const taskClass = { ...books.classOfWaiting(group), grade };
   let first: Taker | undefined;
   for (const name of pool === undefined ? books.poolsOf(group) : [pool]) {
-    const taker = new Taker(books.in(name), taskClass, { ignoresSpare });
+    const taker = new Taker(books.in(name), taskClass);
     if (taker.levels.some(isOwedAt)) return taker;
     first ??= taker;
   }

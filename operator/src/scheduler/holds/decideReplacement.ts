@@ -60,7 +60,7 @@ export const TIME_LIMITS = {
   preemptionMs: 40_000,
   /** For the old task to stop. Then other tasks may use a larger successor's extra room until it has ended. */
   stoppingMs: 60_000,
-  /** For a rollout to use a vacancy or a turn, and for a drained task to find a node: the default `progressDeadlineSeconds`. */
+  /** For a rollout to use a vacancy, and for a drained task to find a node: the default `progressDeadlineSeconds`. */
   rolloutMs: 600_000,
 } as const;
 

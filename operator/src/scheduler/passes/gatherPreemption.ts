@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { countsPreemptible, hasQuota } from '../../allocator/quotaCheck.ts';
@@ -31,6 +32,7 @@ import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { RefusedEvictions } from '../evictions/refusedEvictions.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
+import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { Shares } from '../shares/shares.ts';
 import { type IndexSources, standingsIn } from '../shares/standings.ts';
 import { frameworkKeyOf } from '../workload.ts';
@@ -40,6 +42,7 @@ export interface PreemptionSources extends IndexSources {
   readonly shares: Shares;
   readonly possibleAgents: PossibleAgents;
   readonly holds: Holds;
+  readonly scheduler: WorkloadScheduler;
   readonly refusedEvictions: Pick<RefusedEvictions, 'current'>;
 }
 
@@ -69,8 +72,10 @@ export function gatherPreemption(
   const requests = allocation
     .unspent(holds.requests())
     .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
+  const servedFirst = lazy(sources.scheduler.servedFirst);
   const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, {
     books,
+    isServedFirst: (group) => servedFirst().has(group),
     hasReclaim: hasReclaim(roles),
     hasGuarantees: hasGuarantees(roles),
     requests,
@@ -113,7 +118,7 @@ function forecastOf(
   {
     requests,
     ...sharing
-  }: Pick<ForecastInput, 'books' | 'hasReclaim' | 'hasGuarantees'> & {
+  }: Pick<ForecastInput, 'books' | 'isServedFirst' | 'hasReclaim' | 'hasGuarantees'> & {
     readonly requests: readonly HoldRequest[];
   },
 ): Forecast {

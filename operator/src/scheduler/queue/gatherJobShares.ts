@@ -1,12 +1,14 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import type { PastUse } from '../../capacity/pastUse.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
+import type { World } from '../../runtime/world.ts';
 import { quorumsOfWaiting, type Stake, serviceOf, stakeOf } from '../../tasks/essential.ts';
-import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import type { WorkloadSources } from '../records/preemptionRecords.ts';
 import { ownerTermsOf } from '../workload.ts';
 
@@ -44,6 +46,17 @@ export function gatherJobShares(
   };
 }
 
+function stayingTaskOf(pod: Pod): TaskView | undefined {
+  const task = chargedTaskOf(pod);
+  return task?.terminal || task?.deleting || pod.guest?.isWaiting ? undefined : task;
+}
+
+/** Returns the tasks of a service that have a node, and stay. `service` is a result of `serviceOf`. */
+export const liveTasksOf = ({ pods }: World, service: string): readonly TaskView[] =>
+  [...pods.byIndex('guestOwner', service), ...pods.byIndex('jobUid', service)].flatMap(
+    (pod) => stayingTaskOf(pod) ?? [],
+  );
+
 /** Reads the Pods, because the index of tasks is only as new as the last pass. */
 function countLacked(
   { world: { pods }, workloads }: WorkloadSources,
@@ -58,8 +71,8 @@ function countLacked(
   let wanted = wantedBeside({});
   const live = new Set<string>();
   for (const pod of pods.byIndex(group.service ? 'guestOwner' : 'jobUid', key)) {
-    const task = chargedTaskOf(pod);
-    if (task === undefined || task.terminal || task.deleting || pod.guest?.isWaiting) continue;
+    const task = stayingTaskOf(pod);
+    if (task === undefined) continue;
     if (live.size === 0) wanted = wantedBeside(stakeOf(task, terms));
     if (live.add(pod.metadata.name).size >= wanted) return 0;
   }

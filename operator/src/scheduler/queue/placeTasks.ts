@@ -8,7 +8,7 @@ import type { Round } from '../../offers/ownScheduler.ts';
 import { type GangInput, withoutWaitingGangs } from '../../placement/gangStarts.ts';
 import { type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
 import { Matcher, type MatchInput, type Miss, type Placement } from '../../placement/matcher.ts';
-import { preemptsByTier } from '../../sharing/rank.ts';
+import { byTierAndPriority, preemptsByTier } from '../../sharing/rank.ts';
 import { serviceOf } from '../../tasks/essential.ts';
 import type { Demand } from '../workload.ts';
 import type { Backlogs } from './backlogs.ts';
@@ -17,6 +17,7 @@ import type { Line, Lines } from './lines.ts';
 import type { NextInLine } from './nextInLine.ts';
 import { type Cursor, PoolQueues } from './poolQueues.ts';
 import type { Precedence } from './precedence.ts';
+import type { ServedFirst } from './servedFirst.ts';
 
 /** A round cannot pause, so it ends after placing this many tasks, or reading this many agents. */
 const MAX_PER_ROUND = { tasks: 64, agents: 8_000 } as const;
@@ -35,6 +36,7 @@ export interface PlaceInput
   readonly nextInLine?: NextInLine;
   readonly blocked?: BlockedWorkloads;
   readonly precedence?: Precedence | undefined;
+  readonly servedFirst?: () => ServedFirst;
 }
 
 interface Placed {
@@ -69,6 +71,8 @@ class Placing {
   readonly #replicas = new Map<string | undefined, number>();
   /** The queued lines whose next task could preempt the lower tiers. */
   readonly #preempting = new Set<Line>();
+  /** The queued lines that were served first when they were queued. */
+  readonly #first = new Set<Line>();
   readonly #queues: PoolQueues;
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
@@ -135,6 +139,20 @@ class Placing {
     this.#queues.add(cursor);
     if (preemptsByTier(line.group) && this.#input.precedence?.mayPreempt(task))
       this.#preempting.add(line);
+    const mayBeFirst = cursor.isDrained || isEssential(cursor.rank.grade);
+    if (mayBeFirst && this.#input.servedFirst?.().has(line.group)) this.#first.add(line);
+  }
+
+  /** A line is not served first behind a higher priority of its role, which could evict its task. */
+  #isFirst(line: Line): boolean {
+    const head = this.#first.has(line) ? this.#queues.headBeside(line) : undefined;
+    if (head === undefined || byTierAndPriority(head.line.group, line.group) < 0) return false;
+    return this.#input.servedFirst?.().has(line.group) === true;
+  }
+
+  #firstOf({ role, framework }: Client, pool: string): Cursor | undefined {
+    if (framework || this.#first.size === 0) return undefined;
+    return this.#queues.of(pool, role).findLast(({ line }) => this.#isFirst(line));
   }
 
   /** Visits the pools until a whole sweep has tried no line. Returns false if the round is full. */
@@ -172,14 +190,17 @@ class Placing {
   #before(client: Client | undefined, pool: string): readonly Client[] {
     const { precedence } = this.#input;
     const own = client && this.#nextOf(client, pool);
+    const isFirst = client !== undefined && this.#firstOf(client, pool) !== undefined;
     const starting = client ? [own ?? []].flat() : (precedence?.exposedFrameworks() ?? []);
-    const frameworks = starting.flatMap((group) => precedence?.frameworksBefore(group, pool) ?? []);
+    const frameworks = (isFirst ? [] : starting).flatMap(
+      (group) => precedence?.frameworksBefore(group, pool) ?? [],
+    );
     if (own === undefined || own.tier === 'production') return frameworks;
     const ahead = Array.from(this.#preempting, ({ group: { role } }): Client => ({ role }))
       .filter(({ role }) => this.#nextIn(pool, role)?.group.tier === 'production')
       .concat(frameworks);
     // A role that uses 6 CPUs of a guarantee of 7 has the first turn, but would borrow a task of 3.
-    const role = ahead.length === 0 ? this.#reclaimerOf(own, pool) : undefined;
+    const role = ahead.length === 0 && !isFirst ? this.#reclaimerOf(own, pool) : undefined;
     return role === undefined ? ahead : [{ role }];
   }
 
@@ -192,16 +213,19 @@ class Placing {
     return client.framework ? precedence?.nextOf(client) : this.#nextIn(pool, client.role)?.group;
   }
 
-  /** Whether a queued task could evict the client's next task, and so tries first. */
+  /** Whether a queued task is served first, or could evict the client's next task, and so tries first. */
   #defers(client: Client, pool: string): boolean {
     const [{ precedence }, { role, framework }] = [this.#input, client];
     const own = this.#nextOf(client, pool);
+    const isFirst = this.#firstOf(client, pool) !== undefined;
+    for (const line of isFirst || own?.tier === 'production' ? [] : this.#first)
+      if (this.#isFirst(line) && this.#queues.mayReach(line, pool)) return true;
     if (own === undefined) return false;
     const colleague = framework && this.#queues.of(pool, role).at(-1);
     if (colleague && precedence?.couldPreempt(colleague.task, own, colleague.rank)) return true;
     if (own.tier === 'production') return false;
     for (const line of this.#preempting) if (this.#queues.mayReach(line, pool)) return true;
-    return this.#reclaimerOf(own, pool) !== undefined;
+    return !isFirst && this.#reclaimerOf(own, pool) !== undefined;
   }
 
   /** Returns a role whose next queued task could reclaim the next task of `own`. */
@@ -228,8 +252,10 @@ class Placing {
       !claim || !isEmpty(min(claim, line.group.resources));
     while (this.#queues.of(pool, role).some(isOwed)) {
       if (isOver() || this.#queues.postpones(pool, role)) return 'stop';
-      const cursor = this.#queues.take(pool, role);
+      const first = claim ? undefined : this.#firstOf({ role }, pool);
+      const cursor = this.#queues.take(pool, role, first);
       if (this.#useTurn(cursor, pool)) return 'placed';
+      if (first) return 'missed';
       // The role may have had this turn only by the rank of the task that found no place.
       const next = claim ? undefined : this.#nextIn(pool, role)?.group;
       if (next && (next.tier !== cursor.line.group.tier || precedence?.mayBeReclaimed(next)))
@@ -242,6 +268,7 @@ class Placing {
   #useTurn(cursor: Cursor, pool: string): boolean {
     const { line, at, hadTurnIn = [] } = cursor;
     this.#preempting.delete(line);
+    this.#first.delete(line);
     if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
     if (this.#input.nextInLine?.delays(line.group)) return false;
     if (this.#input.blocked?.delays(cursor, (task) => this.#turnOf(task))) return false;
@@ -290,6 +317,7 @@ class Placing {
       const hold = this.#holders.get(task);
       if (!hold || !isWhole(hold)) this.#input.precedence?.noteStart(task.group, found.agent);
       this.#input.nextInLine?.notePlaced(task.group);
+      if (serviceOf(task.group)) this.#input.servedFirst?.().notePlaced(task.group);
       this.#input.jobShares.users?.charge(task.group);
       this.#replicas.set(serviceOf(task.group), this.#replicasOf(task.group) + 1);
       this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));

@@ -80,10 +80,15 @@ export class PoolQueues {
     return this.#unsorted.delete(queue) ? queue.sort((left, right) => byTurn(right, left)) : queue;
   }
 
-  /** Removes the role's next line in the pool. Assumes: there is one. */
-  take(pool: string, role: RolePath): Cursor {
+  /** Returns the next line of this line's role, in the pool where this line waits. */
+  headBeside(line: Line): Cursor | undefined {
+    return this.of(this.#poolOf(line), line.group.role).at(-1);
+  }
+
+  /** Removes one of the role's lines in the pool, by default the next. Assumes: there is one. */
+  take(pool: string, role: RolePath, chosen?: Cursor): Cursor {
     const [roles, queue] = [this.#queues.get(pool), this.of(pool, role) as Cursor[]];
-    const cursor = queue.pop() as Cursor;
+    const [cursor] = queue.splice(chosen ? queue.indexOf(chosen) : -1, 1) as [Cursor];
     this.turns += 1;
     if (queue.length === 0) roles?.delete(role);
     if (roles?.size === 0) this.#queues.delete(pool);

@@ -17,7 +17,7 @@
 
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { withoutPoolWait } from '../../../../common/model/pools.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
@@ -46,6 +46,7 @@ import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
 import { PoolWaits } from './poolWaits.ts';
 import { exposedFrameworks, Precedence, type PrecedenceSources } from './precedence.ts';
+import { ServedFirst } from './servedFirst.ts';
 import { UserUse } from './userUse.ts';
 import { waitingFor } from './waitingFor.ts';
 
@@ -81,6 +82,7 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
   readonly #admission: AdmissionCheck;
+  readonly #rollingOut = new Set<string>();
 
   constructor(options: WorkloadSchedulerOptions) {
     this.#options = options;
@@ -129,6 +131,7 @@ export class WorkloadScheduler implements OwnScheduler {
     this.#options.onSync?.(key);
     if (workload?.successors?.length) this.preemptingUpdates.add(key);
     else this.preemptingUpdates.delete(key);
+    this.#rollingOut[workload?.rolloutSize?.() ? 'add' : 'delete'](key);
     const isRelabelled = this.userUse.sync(key);
     if (this.#queue.set(key, workload)) starts.want(key, workload?.pending ?? []);
     else if (isRelabelled) this.#queue.requeue(key);
@@ -263,6 +266,7 @@ export class WorkloadScheduler implements OwnScheduler {
       blocked: this.blocked,
       jobShares: this.#jobShares(),
       precedence: precedence && new Precedence(precedence, round.rooms),
+      servedFirst: lazy(this.servedFirst),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
       guarantees,
@@ -278,6 +282,23 @@ export class WorkloadScheduler implements OwnScheduler {
   /** Returns the present shares of the users of fair roles. Use the result for one decision. */
   readonly userShares = (): UserShares =>
     this.userUse.shares(() => this.#options.shareTree().total, this.#launches.inFlight.values());
+
+  readonly servedFirst = (): ServedFirst => {
+    const { world, workloads, clock, loop } = this.#options;
+    const { inFlight } = this.#launches;
+    const launching = lazy(() =>
+      [...inFlight.values()].flatMap(({ task }) => (isLaunched(world, task) ? [] : task.group)),
+    );
+    return new ServedFirst({
+      ...gatherJobShares(this.#options, inFlight),
+      world,
+      workloads,
+      launching,
+      rollingOut: this.#rollingOut,
+      roles: loop.state.roles(),
+      nowMs: clock.nowMs(),
+    });
+  };
 
   #jobAgents() {
     const { world, clock } = this.#options;

@@ -209,21 +209,13 @@
   scenario: sharing
   caughtBy: reclaim
 
-- name: rolloutsTakeNoTurns
-  bug: all rollouts of a role exceed its share at the same time
-  file: placement/preemption/essentials.ts
-  text: "this.#awaitsTurn(group) || this.surgingIn(group.role, { takesTurns: true })"
-  replacement: "false"
-  scenario: sharing
-  caughtBy: reclaim
-
-- name: largerSurgeIgnoresShares
-  bug: a rollout to larger Pods takes the fair share of another role
-  file: placement/preemption/essentials.ts
-  text: "fits(group.resources, resources),"
-  replacement: "true,"
-  scenario: sharing
-  caughtBy: reclaim
+- name: contestsDoNotGrow
+  bug: two roles evict each other at the same pace for ever
+  file: sharing/contest.ts
+  text: Math.min(MAX_SAFE_MS, startMs - sinceMs)
+  replacement: "0"
+  scenario: swarm
+  caughtBy: loops
 
 - name: growthTakesEssential
   bug: a rollout to larger Pods evicts the only Pod of another service
@@ -252,8 +244,8 @@
 - name: extraPodCostsAReplica
   bug: a fair share takes a Pod of a rollout that exceeds the share only by its extra Pod
   file: placement/preemption/rights.ts
-  text: "supposing(extra.taskClass, -1,"
-  replacement: "supposing(extra.taskClass, 0,"
+  text: "supposing(other.taskClass, -1,"
+  replacement: "supposing(other.taskClass, 0,"
   scenario: sharing
   caughtBy: reclaim
 

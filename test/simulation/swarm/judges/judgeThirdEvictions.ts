@@ -1,4 +1,4 @@
-import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { jobNameOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
 import { copiesIn } from '../../safety/facts/amounts.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
@@ -12,16 +12,21 @@ import { historyOf, type Rest, workloads } from './restScene.ts';
 
 // Under FairShare, no instance is evicted a third time while workloads and entitlements are
 // unchanged. A victim may start elsewhere and be in the way once more. A third eviction means that
-// it keeps taking room which waiting work can take back.
+// it keeps taking room which waiting work can take back. An instance that reclaims after each loss is
+// judged by the bound on contests instead.
 
 const MAX_EVICTIONS = 2;
+/** Stored times are cut to seconds, and the start counts twice. */
+const ROUNDING_MS = 3000;
 
 interface Eviction {
   readonly atMs: number;
   /** What the entitlements were computed from: see `describeDemand`. */
   readonly demand: string;
-  /** Set for the first eviction that the rollout of this Deployment causes. */
-  readonly turnOf: string | undefined;
+  /** Set if a fair share has evicted the instance. */
+  readonly isForShare: boolean;
+  /** Set if a fair share had made room for this life of the instance. */
+  readonly hadReclaimed: boolean;
   /** Set if an update evicts for the successor of this instance. */
   readonly stepOf: string | undefined;
 }
@@ -84,19 +89,29 @@ const isPreempted = (facts: Facts, record: PodRecord): boolean =>
   stopIntent(record) === 'preempt' &&
   (record.kind === 'task' || takerOf(facts, record) !== undefined);
 
-/** The rollouts of a role take turns, so one edit of several Deployments takes effect one by one. Each has one turn. */
-function beginsTurn(
-  rest: Rest,
-  victim: PodRecord,
-  earlier: Iterable<Eviction>,
-): string | undefined {
-  const taker = takerOf(rest.facts, victim);
-  const { name, rollout } =
-    rest.scene.jobs.find((job) => taker && job.name === recordedJobOf(taker)) ?? {};
-  const hasHadTurn = [...earlier].some(
-    ({ atMs, turnOf }) => turnOf === name && atMs >= rest.run.editedMs,
-  );
-  return rollout && !hasHadTurn ? name : undefined;
+const isForShare = ({ rule }: { readonly rule: string }): boolean => rule === 'ReclaimFairShare';
+
+/** Whether a record that names the Pod as its victim is for a fair share. */
+const fallsForShare = (facts: Facts, victim: PodRecord): boolean =>
+  (takerOf(facts, victim)?.status?.preemptions ?? [])
+    .filter(isForShare)
+    .some(({ victims }) => victims.some(({ uid }) => uid === victim.pod.metadata.uid));
+
+const hasReclaimed = (facts: Facts, { pod }: PodRecord): boolean =>
+  workloads(facts)
+    .flatMap(({ status }) => status?.preemptions ?? [])
+    .filter(isForShare)
+    .some(({ id, phase }) => phase === 'Completed' && id.startsWith(`${pod.metadata.name}.`));
+
+/**
+ * Returns the evictions of an instance since it has lost to fair shares and reclaimed in turn. Its last
+ * life must have lasted as long as that contest had when the life began, whatever the demand did.
+ * Source: docs/concepts/who-can-evict-whom.md, "Repeated evictions".
+ */
+function contestIn(lives: readonly Eviction[]): readonly Eviction[] {
+  const from = lives.findLastIndex((each) => !each.isForShare || !each.hadReclaimed);
+  const rounds = lives.slice(from + Number(!lives[from]?.isForShare));
+  return rounds.length > 1 ? rounds : [];
 }
 
 /** An update to a larger size takes its room instance by instance, so its demand grows with each step. */
@@ -127,21 +142,30 @@ export function watchThirdEvictions(run: Run, read: () => Rest): void {
     evictions.set(object.metadata.uid, {
       atMs: facts.nowMs,
       demand: describeDemand(rest),
-      turnOf: beginsTurn(rest, victim, evictions.values()),
+      isForShare: fallsForShare(facts, victim),
+      hadReclaimed: hasReclaimed(facts, victim),
       stepOf: stepFor(facts, victim),
     });
     if (!coversInForce(rest.scene, victim.role ?? '').includes('entitled')) return;
     const pods = facts
       .podsOf(victim.owner ?? '')
       .filter(({ pod }) => jobNameOf(pod) === jobNameOf(victim.pod));
-    const latest = livesOf(pods, victim, (pod) => sinceEvent(pod).length > 0)
-      .flatMap(sinceEvent)
-      .slice(-MAX_EVICTIONS - 1);
+    const lives = livesOf(pods, victim, (pod) => sinceEvent(pod).length > 0).flatMap(sinceEvent);
+    const [first] = contestIn(lives);
+    if (first !== undefined) {
+      const startMs = victim.placed?.atMs ?? 0;
+      return pronounce(run, 'rounds of a contest', 'loops', {
+        subject: `${object.metadata.name}, lost at ${first.atMs} ms, back at ${startMs} ms`,
+        fault:
+          facts.nowMs - startMs < startMs - first.atMs - ROUNDING_MS &&
+          'a round of a contest is shorter than the earlier ones together',
+      });
+    }
+    const latest = lives.slice(-MAX_EVICTIONS - 1);
     const steps = latest.flatMap(({ stepOf }) => stepOf ?? []);
     const excuses = {
       'the demand or the capacity has changed':
         new Set(latest.map(({ demand }) => demand)).size > 1,
-      'another rollout has its one turn': latest.some(({ turnOf }) => turnOf),
       'an update has grown by another instance': new Set(steps).size > 1,
       'a task has failed on a broken node': facts.pods.some(
         ({ pod, endedMs = 0 }) => hasMetDefect(pod) && endedMs >= (latest[0]?.atMs ?? 0),

@@ -10,6 +10,7 @@ import {
   leafOf,
   nextCount,
   ownerOf,
+  policyBetween,
   quorum,
   type Scene,
   type SharedJob,
@@ -26,9 +27,7 @@ import { type Rest, recordOf } from './restScene.ts';
 // All that may keep a role below its fair share. Each protection is as narrow as its rule.
 // Source: docs/concepts/sharing.md.
 
-/** The extra Pod of a rollout is spare if it is not ready after this time. */
-const MAX_UNREADY_MS = 600_000;
-/** Its eviction is due after the delay of the policy, and a pass. */
+/** The eviction of an extra Pod that has run `minRunSeconds` is due after the delay of the policy, and a pass. */
 const RECLAIM_MS = 60_000;
 
 export interface Protection {
@@ -130,17 +129,16 @@ function gatheredRoom(rest: Rest, view: View, demand: Demand): Protection {
   };
 }
 
-/** Returns each way to choose, in every role, one Pod of a rollout that still has time to become ready. */
-function choicesOfExtraPods(rest: Rest): readonly (readonly LivePod[])[] {
+/** Returns each way to choose, in every role, one Pod of a rollout that is still too young for the taker. */
+function choicesOfExtraPods(rest: Rest, taker: SharedJob): readonly (readonly LivePod[])[] {
   const { facts, scene } = rest;
   const extra = scene.pods.filter((pod) => {
     const owner = ownerOf(scene, pod);
     const startMs = recordOf(facts, pod).placed?.atMs ?? 0;
     if (!owner?.isUnnamed || pod.state !== 'starting') return false;
     const old = outdatedTasks(rest, owner);
-    return (
-      old.length > 0 && !old.includes(pod) && facts.nowMs - startMs < MAX_UNREADY_MS + RECLAIM_MS
-    );
+    const minRunMs = 1000 * policyBetween(scene, taker.role, owner.role).minRunSeconds;
+    return old.length > 0 && !old.includes(pod) && facts.nowMs - startMs < minRunMs + RECLAIM_MS;
   });
   return [...Map.groupBy(extra, ({ task }) => task?.role).values()].reduce<LivePod[][]>(
     (choices, pods) => choices.flatMap((chosen) => pods.map((pod) => [...chosen, pod])),
@@ -175,9 +173,9 @@ export function protectionsAgainst(
   const agents = rest.scene.agents.map((agent) =>
     missed.includes(agent.name) ? { ...agent, isCordoned: true } : agent,
   );
-  return choicesOfExtraPods(rest).map((extra) => [
+  return choicesOfExtraPods(rest, demand.job).map((extra) => [
     {
-      name: 'one extra Pod of a rollout, for at most 600 s',
+      name: 'one extra Pod of a rollout, for minRunSeconds',
       forbids: (victims) => victims.some((pod) => standsForExtraPod(view, extra, pod)),
     },
     burstProtection(rest, demand.job),

@@ -102,11 +102,12 @@ export class GatheringQueues {
   }
 }
 
-/** Orders by tier, then by the share of the role, then by priority, essential tasks, user and waiting time. */
+/** Orders by tier, then the groups that are served first, then by the share of the role, then by priority, essential tasks, user and waiting time. */
 function byGatheringOrder({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
   const rankOf = memoize((group: TaskGroup) => forecast.rankOf(group));
   return ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
     TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
+    Number(forecast.isServedFirst(right.group)) - Number(forecast.isServedFirst(left.group)) ||
     order.compareShares(left.group.role, right.group.role, pool) ||
     (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
     compareRanks(rankOf(right.group), rankOf(left.group)) ||

@@ -1,0 +1,138 @@
+/**
+ * Free capacity goes to the role with the lowest share. So a role that is above its share would wait
+ * for as long as another role has a backlog, and no drain or rollout of its services could end. Two
+ * kinds of waiting task are therefore *served first*, before the other preemptible tasks of all roles:
+ *
+ * - the replacement of an essential task that a drain has evicted;
+ * - the extra Pod of a rollout, while no other extra Pod of its role is younger than `minRunSeconds`.
+ *
+ * This is an order, and no right to evict. A fair share may take an extra Pod back after that time, so
+ * a broken template costs the other roles at most the capacity of one Pod.
+ */
+
+import { isEssential } from '../../../../common/model/grade.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { fits } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
+import { sharingAt } from '../../allocator/sharingAt.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import type { JobShares } from '../../placement/jobOrder.ts';
+import { serviceOf, serviceOfGuest, stakeOf } from '../../tasks/essential.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import type { WorkloadSources } from '../records/preemptionRecords.ts';
+import type { Workload } from '../workload.ts';
+import { liveTasksOf } from './gatherJobShares.ts';
+
+export interface ServedFirstSources
+  extends WorkloadSources,
+    Pick<JobShares, 'isDrained' | 'lackedBy'> {
+  readonly roles: readonly RoleSpec[];
+  /** The keys of the workloads that roll out. */
+  readonly rollingOut: ReadonlySet<string>;
+  /** The groups of the tasks that are being launched. */
+  readonly launching: () => readonly TaskGroup[];
+  readonly nowMs: number;
+}
+
+/** Says which waiting tasks are served first. Use an instance for one round, pass or report. */
+export class ServedFirst {
+  readonly #sources: ServedFirstSources;
+  /** The services of the tasks that have been placed since this instance was made. */
+  readonly #placed: (string | undefined)[] = [];
+  readonly #known = new Map<TaskGroup, boolean>();
+
+  constructor(sources: ServedFirstSources) {
+    this.#sources = sources;
+  }
+
+  notePlaced(group: TaskGroup): void {
+    if (serviceOf(group) === undefined) return;
+    this.#placed.push(serviceOf(group));
+    this.#known.clear();
+  }
+
+  has(group: TaskGroup): boolean {
+    if (!isCandidate(group)) return false;
+    const isFirst = () =>
+      this.#isDrained(group) || (this.#isExtraPod(group) && !this.#rolloutAhead(group));
+    return entryOf(this.#known, group, isFirst);
+  }
+
+  /** Tells a drained task or an extra Pod what it waits for, and how it can start sooner. */
+  describe(group: TaskGroup): string | undefined {
+    const remedy = `to start sooner, give role ${group.role} a guarantee, or the Pod a higher priority`;
+    if (this.has(group)) return `it gets the next capacity that comes free; ${remedy}`;
+    const ahead = isCandidate(group) && this.#isExtraPod(group) && this.#rolloutAhead(group);
+    if (!ahead) return undefined;
+    return `it gets capacity that comes free after the rollout of ${ahead.titleOf?.(0) ?? ahead.key} has had its extra Pod; ${remedy}`;
+  }
+
+  #isDrained(group: TaskGroup): boolean {
+    const { world, workloads, isDrained, lackedBy } = this.#sources;
+    const isEssentialByItself = ({ podName: name }: PendingTask): boolean => {
+      const pod = world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
+      return pod !== undefined && isEssential(stakeOf(taskViewOf(pod)).grade);
+    };
+    const drained = workloads.get(group.jobKey)?.pending.filter(({ task }) => isDrained?.(task));
+    const placed = this.#countPlaced(serviceOf(group));
+    if (drained?.[placed] === undefined) return false;
+    return (lackedBy?.(group) ?? 0) > placed || isEssentialByItself(drained[placed].task);
+  }
+
+  /** An extra Pod is no larger than an old one, or a rollout would be a way to grow. */
+  #isExtraPod(group: TaskGroup): boolean {
+    const { world, workloads, rollingOut } = this.#sources;
+    if (!rollingOut.has(group.jobKey) || group.isOutdated) return false;
+    const live = liveTasksOf(world, serviceOf(group) as string);
+    const size = workloads.get(group.jobKey)?.rolloutSize?.();
+    return (
+      this.#minRunMsIn(group.role) > 0 &&
+      live.length + this.#countStarting(serviceOf(group)) + 1 === size &&
+      live.some(({ resources }) => fits(group.resources, resources))
+    );
+  }
+
+  /** Returns another rollout of the role whose extra Pod is young, is starting, or gathers room. */
+  #rolloutAhead(group: TaskGroup): Workload | undefined {
+    const { world, workloads, rollingOut, nowMs } = this.#sources;
+    const youngFromMs = nowMs - this.#minRunMsIn(group.role);
+    const hasExtraPod = ({ key, uid, records, rolloutSize }: Workload): boolean => {
+      const [pod] = world.pods.byIndex('podSet', key);
+      const service = (pod && serviceOfGuest(pod)) ?? uid;
+      if (service === serviceOf(group)) return false;
+      const [live, starting] = [liveTasksOf(world, service), this.#countStarting(service)];
+      if (live.length + starting !== rolloutSize?.()) return records.gathering !== undefined;
+      return starting > 0 || live.some(({ createdAtMs }) => createdAtMs > youngFromMs);
+    };
+    for (const key of rollingOut) {
+      const other = workloads.get(key);
+      if (other?.role === group.role && other.tier === group.tier && hasExtraPod(other))
+        return other;
+    }
+    return undefined;
+  }
+
+  /** Returns how long a new Pod of the role is safe from every fair share. */
+  #minRunMsIn(role: string): number {
+    const times = [...pathAndAncestors(role).slice(1), undefined]
+      .map((parent) => sharingAt(this.#sources.roles, parent))
+      .flatMap(({ reclaim, minRunMs }) => (reclaim === 'FairShare' ? minRunMs : []));
+    return times.length === 0 ? DEFAULT_SHARING.minRunMs : Math.min(...times);
+  }
+
+  #countPlaced(service: string | undefined): number {
+    return this.#placed.filter((each) => each === service).length;
+  }
+
+  #countStarting(service: string | undefined): number {
+    const launching = this.#sources.launching().filter((group) => serviceOf(group) === service);
+    return launching.length + this.#countPlaced(service);
+  }
+}
+
+/** Production goes first anyway, and a gang starts only in room that a pass holds for it. */
+const isCandidate = (group: TaskGroup): boolean =>
+  group.tier === 'preemptible' && group.gang === undefined && serviceOf(group) !== undefined;
