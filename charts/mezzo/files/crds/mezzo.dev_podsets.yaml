@@ -578,6 +578,12 @@ spec:
                       stopsGang:
                         description: True if the whole gang of the Pod must stop.
                         type: boolean
+                      contestSince:
+                        description: >-
+                          Since when the workload has lost Pods to fair shares and reclaimed for its own, in
+                          turn.
+                        type: string
+                        maxLength: 64
                       message:
                         description: Human-readable details.
                         type: string
