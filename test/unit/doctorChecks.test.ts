@@ -133,6 +133,27 @@ function owning(kind: string, podSpec: object, status = {}, namespace = 'shop') 
   return { ...OF_OLD_OPERATOR, templates: [templateOf(kind, owner as never) ?? []].flat() };
 }
 
+const REPLICA = { service: 'web', labels: {}, isReady: true, sinceMs: 0, cause: undefined };
+/** Role `shop` runs one service beside another role's waiting work. */
+const atShare = (count: number, cpus = '1') => ({
+  roles: [
+    {
+      ...role(),
+      status: { observedGeneration: 1, allocated: { cpus: '1' }, entitlement: { cpus } },
+    },
+  ],
+  pods: Array.from({ length: count }, () => pod({ recordedRole: 'shop', replica: REPLICA })),
+  work: [work({ roles: ['lab'], ...waiting(0) })],
+});
+
+test.each([
+  ['can spare a replica', atShare(2)],
+  ['has room in its share', atShare(1, '2')],
+  ['has no rival', { ...atShare(1), work: [] }],
+])('does not warn before an upgrade of a role that %s', (_name, change) => {
+  expect(describeReport(reportOn(change))).not.toContain('ShareFilledByProtectedPods');
+});
+
 const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] = [
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
   ['NoLeader', { leaders: [] }],
@@ -264,6 +285,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['GatedAfterUpgrade', owning('DaemonSet', {})],
   ['GatedAfterUpgrade', owning('Deployment', { priorityClassName: 'system-cluster-critical' })],
   ['ManagedAfterUpgrade', { ...OF_OLD_OPERATOR, ...lab({ labels: { 'mezzo.dev/stage': 'lab' } }) }],
+  ['ShareFilledByProtectedPods', atShare(1)],
   ['PolicyMissing', { policies: HEALTHY.policies.slice(1) }],
   ['PoliciesLapsed', { grants: HEALTHY.grants.slice(1) }],
   [

@@ -45,3 +45,15 @@ test('a victim cannot evict the task that evicts it, nor one that could evict th
   fc.assert(property, { numRuns: 3000 });
   expect(chains).toBeGreaterThan(20);
 });
+
+test('between roles, only a strictly higher rank evicts, even in a rollout', () => {
+  let evictions = 0;
+  const property = fc.property(ranks, fc.boolean(), ranks, (rank, isGrowing, running) => {
+    const waiting = { ...rank, isGrowing };
+    if (waiting.role === running.role || ruleFor(waiting, running) === undefined) return;
+    evictions += 1;
+    expect(compareRanks(waiting, running)).toBeGreaterThan(0);
+  });
+  fc.assert(property, { numRuns: 3000 });
+  expect(evictions).toBeGreaterThan(100);
+});

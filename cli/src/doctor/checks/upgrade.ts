@@ -3,6 +3,7 @@ import { NAMESPACE_ROLE } from '../../../../common/model/guest.ts';
 import { isUnguarded } from '../../../../common/schema/roleAccess.ts';
 import { fewOf } from '../../inventory/unread.ts';
 import { type Case, type Check, check, patchCommand, shellWord } from '../check.ts';
+import { decideFilledShares } from '../decideFilledShares.ts';
 import { decideListings, type Listing } from '../decideListings.ts';
 import { becomesManaged, decideNewlyGated } from '../decideNewlyGated.ts';
 import type { Facts } from '../facts.ts';
@@ -61,5 +62,15 @@ export const UPGRADE_CHECKS: readonly Check[] = [
       (isBeforeUpgrade(facts) ? facts.namespaces : [])
         .filter(becomesManaged)
         .map(({ name }) => ({ where: name, command: `mezzo doctor --admit ${shellWord(name)}` })),
+  }),
+  check({
+    name: 'ShareFilledByProtectedPods',
+    severity: 'warning',
+    problem:
+      'Protected Pods fill the fair shares of these roles. After the upgrade from 0.6.0, their rollouts and drained Pods evict nothing of other roles, and wait until a Pod ends.',
+    remedy:
+      'If no Pod on your cluster ends by itself, give each role a guarantee with room for one more Pod, or set `maxUnavailable: 1`.',
+    needs: ['roles', 'pods', 'work'],
+    find: (facts) => (isBeforeUpgrade(facts) ? decideFilledShares(facts) : []),
   }),
 ];
