@@ -165,7 +165,7 @@ spec:
                 taskSize:
                   description: >-
                     Resources of one task, for a framework that sends no REQUEST call. While the framework
-                    wants offers, Mezzo frees capacity of this size for it, instead of guessing a size.
+                    wants offers, Mezzo frees capacity of this size for it.
                   type: object
                   minProperties: 1
                   maxProperties: 16
@@ -1479,8 +1479,8 @@ spec:
                           maxLength: 253
                     lastTasks:
                       description: >-
-                        The last task in each role. Without a REQUEST, a new leader takes from it how much
-                        capacity to free.
+                        The last task in each role. Without a REQUEST or `spec.taskSize`, a new leader takes
+                        from it how much capacity to free for a guarantee.
                       type: array
                       maxItems: 64
                       items:
@@ -1533,7 +1533,7 @@ spec:
                             maxLength: 64
                           search:
                             description: >-
-                              Set if no REQUEST asked for the capacity. After the back-off, each size is tried
+                              Set if no REQUEST asked for the capacity. After the back-off, each pool is tried
                               only once more, until the framework launches a task or calls REVIVE.
                             type: object
                             required:
@@ -1555,9 +1555,7 @@ spec:
                                   type: string
                                   maxLength: 32
                               unused:
-                                description: >-
-                                  For each pool, the largest freed capacity that stayed unused after the
-                                  back-off.
+                                description: For each pool, the freed capacity that stayed unused after the back-off.
                                 type: array
                                 maxItems: 64
                                 items:

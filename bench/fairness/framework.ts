@@ -1,12 +1,13 @@
 import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { FRAMEWORKS } from '../../common/schema/mezzoKinds.ts';
 import { ALICE, callOf } from '../../test/support/frameworkHarness.ts';
 import type { Trial } from '../../test/support/trial.ts';
 
 /**
- * Subscribes a framework that fills every offer with tasks of one CPU. Returns a function that
- * counts its running tasks.
+ * Subscribes a framework that fills every offer with tasks of one CPU, and states that size. Returns a
+ * function that counts its running tasks.
  */
 export async function startFramework(
   { operator, clock, api }: Trial,
@@ -24,6 +25,8 @@ export async function startFramework(
     throw new Error('the operator does not lead');
   const [outcome] = await Promise.all([hub.subscribe(subscribe, ALICE), clock.advance(100)]);
   if (outcome.kind !== 'accepted') throw new Error(`the framework was refused: ${outcome.message}`);
+  for (const { metadata } of api.all(FRAMEWORKS))
+    api.patch(FRAMEWORKS, metadata, 'merge', { spec: { taskSize: { cpus: 1, mem: '64Mi' } } });
   const resources = Object.entries({ cpus: 1, mem: 64 }).map(([name, value]) => ({
     name,
     type: 'SCALAR',

@@ -57,7 +57,8 @@ export const SHARE_ROWS: readonly Row[] = [
   },
   {
     row: 10,
-    situation: 'a framework with a guarantee of half arrives at a full cluster (Guarantee)',
+    situation:
+      'a framework with a taskSize and a guarantee of half arrives at a full cluster (Guarantee)',
     right: 'its guarantee',
     config: reclaiming('Guarantee'),
     async measure(trial) {

@@ -205,16 +205,6 @@ describe('on a full cluster', () => {
     expect([running('a'), victims.size]).toEqual([1, 0]);
   });
 
-  test('a first task of two victims gets its room after one back-off, without a REQUEST', async () => {
-    await start('FairShare');
-    await addJob(8);
-    const framework = await subscribe({ cpus: 2, wanted: 9 });
-    await pass(15);
-    framework.call({ type: 'REVIVE' });
-    await pass(40);
-    expect([running('a'), victims.size]).toEqual([2, 5]);
-  });
-
   test('held room waits while a framework reconciles after it has subscribed again', async () => {
     await start('FairShare');
     await addJob(8);
@@ -256,17 +246,6 @@ describe('on a full cluster', () => {
     framework.request(1);
     await pass(10);
     expect([running('a'), victims.size]).toEqual([1, 1]);
-  });
-
-  test('a framework that suppresses when idle soon gets room for a task of four victims', async () => {
-    await start('FairShare');
-    await addJob(8);
-    const framework = await subscribe({ cpus: 4, wanted: 1 });
-    framework.call({ type: 'SUPPRESS' });
-    await pass(2);
-    framework.call({ type: 'REVIVE' });
-    await pass(150);
-    expect([running('a'), victims.size]).toEqual([1, 1 + 4]);
   });
 
   test("the Pod of a framework's reclaimed task gets an event", async () => {

@@ -15,6 +15,8 @@ export interface FrameworkHabits {
   readonly sendsNoRequest?: boolean;
   /** If true, the Framework has `spec.taskSize`. It then sends no REQUEST either. */
   readonly statesSize?: boolean;
+  /** The CPUs in `spec.taskSize`, if they differ from those of its tasks. */
+  readonly statedCpus?: number;
   /** If true, the Framework is production by default. */
   readonly omitsTier?: boolean;
 }
@@ -22,12 +24,12 @@ export interface FrameworkHabits {
 export const habitsOf = (job: object = {}) =>
   'framework' in job ? (job.framework as FrameworkHabits | undefined) : undefined;
 
-/** Whether Mezzo has to guess the size of the framework's tasks. */
-export const isGuessed = (habits?: FrameworkHabits): boolean =>
+/** Whether the framework says what it needs neither by REQUEST nor by `spec.taskSize`. */
+export const isSilent = (habits?: FrameworkHabits): boolean =>
   habits?.sendsNoRequest === true && !habits.statesSize;
 
 export const onlyReclaims = (habits?: FrameworkHabits): boolean =>
-  isGuessed(habits) || habits?.omitsTier === true;
+  isSilent(habits) || habits?.omitsTier === true;
 
 function asJob(object: KubeObject): KubeObject {
   const { metadata, status: { reclaim } = {} } = object as FrameworkObject;

@@ -71,6 +71,10 @@ const counts = () => ({ spark: podsOf('spark').length, batch: podsOf('batch').le
 const object = () => [...world.api.all(FRAMEWORKS)][0] as FrameworkObject;
 const records = () => object().status?.reclaim?.preemptions ?? [];
 const outcomes = () => records().map((it) => `${it.phase} ${it.rule} ${it.victims.length}`);
+const stateSize = () => {
+  const taskSize = { cpus: `${framework.cpus}`, mem: '64Mi' };
+  world.api.patch(FRAMEWORKS, object().metadata, 'merge', { spec: { taskSize } });
+};
 const setTier = (tier: string) =>
   world.api.patch(FRAMEWORKS, object().metadata, 'merge', { spec: { tier } });
 
@@ -100,6 +104,7 @@ describe('a framework on a full cluster', () => {
     await addJob(tasks);
     framework.wanted = wanted;
     await framework.subscribe(operator, more);
+    stateSize();
   }
 
   test('gets its guarantee after the wait, one task at a time, though it declines scraps', async () => {
@@ -207,7 +212,8 @@ describe('a framework on a full cluster', () => {
     guarantee('spark', '4');
     await start('FairShare');
     await framework.subscribe(operator, more);
-    await world.clock.advance(1_000);
+    stateSize();
+    await world.clock.advance(2_000);
     await addJob(6);
     await world.clock.advance(30_000);
     expect([outcomes(), counts().batch]).toEqual([[], 6]);
@@ -233,6 +239,7 @@ describe('a framework on a full cluster', () => {
     guarantee('spark', '800m');
     Object.assign(framework, { wanted: 1, cpus: 0.8 });
     await framework.subscribe(operator);
+    stateSize();
     await world.clock.advance(40_000);
     expect([outcomes(), counts()]).toEqual([[], { spark: 1, batch: 5 }]);
   });

@@ -52,7 +52,8 @@ async function arrive(reclaim: Sharing['reclaim'], instances = 4) {
 }
 
 test('requested tasks count as waiting work, and assumed tasks do not', async () => {
-  const { world, operator, id, pass, why, request } = await arrive('Never');
+  const { world, operator, id, metadata, pass, why, request } = await arrive('Never');
+  world.api.patch(FRAMEWORKS, metadata, 'merge', { spec: { taskSize: { cpus: '1' } } });
   world.quota('spark', { guarantees: { cpus: '2' } });
   const { run } = operator.feed.follow(() => undefined);
   const shown = async () => {
@@ -71,7 +72,7 @@ test('requested tasks count as waiting work, and assumed tasks do not', async ()
   expect(await shown()).toEqual({ waiting: [], owed: 0, inPool: [], inFeed: 0, victims: 0 });
   expect(why()).toMatchObject({ waitingTasks: 0, waiting: [] });
   expect(why()?.notes?.join('\n')).toMatch(
-    /^it has no current REQUEST.* send a REQUEST .*\nif it has such a task: none of 2 agents fits/,
+    /^it asks for offers, so Mezzo assumes .*\nif it has such a task: none of 2 agents fits/,
   );
   request(entry(1), entry(1), entry(1));
   expect(await shown()).toEqual({
@@ -172,7 +173,7 @@ test('advises no larger agent for an idle framework', async () => {
   const { pass, why } = await arrive('FairShare', 0);
   await pass(5);
   expect(why()?.notes).toEqual([
-    expect.stringContaining('Mezzo assumes none'),
+    expect.stringContaining('set spec.taskSize'),
     expect.stringContaining('other work may rescind offers'),
   ]);
 });

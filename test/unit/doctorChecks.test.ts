@@ -265,6 +265,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['RolloutStuck', replicas(['ready 60', 'ready 1', 'waits 5 new'])],
   ['RolloutStuck', heldUpdate(2)],
   ['BudgetSpent', { ...replicas(['ready 60', 'waits 2']), ...budget(0) }],
+  ['TaskSizeUnset', { work: [work({ conditions: condition('DemandKnown False TaskSizeUnset') })] }],
   ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],
   ['NoScaleUp', KARPENTER],
   ['NoScaleUp', { ...DEFAULT_PLACEHOLDERS, ...serviceJob({}) }],

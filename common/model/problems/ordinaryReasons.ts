@@ -88,6 +88,8 @@ export const ORDINARY_REASONS = {
     'MemoryShort',
     'OwnersNeedCpu',
   ],
+  /** This is only advice, which `mezzo doctor` repeats. */
+  advice: ['TaskSizeUnset'],
   /** Another condition, or that of another object, reports the same problem. */
   repeated: ['NoRecentReport', 'JobStalled'],
 } as const satisfies { readonly [why: string]: readonly Reason[] };

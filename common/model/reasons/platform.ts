@@ -141,6 +141,8 @@ export const PLATFORM_REASONS = [
         'The framework was torn down, or did not reconnect within its failover timeout. The scheduler must subscribe again without the old framework id.',
       TaskSizeTooLarge:
         'In `TaskSizeFits`: no node is large enough for a task of `spec.taskSize`. Lower the size, or add a larger node.',
+      TaskSizeUnset:
+        "In `DemandKnown`: the framework asks for offers, but has not said what it needs. Mezzo evicts for it only within its role's guarantee, and only once it has launched a task. Set `spec.taskSize`.",
       OffersHoarded:
         'Only an event: the framework let offers expire without an answer. For a while, it gets offers only if no other workload wants the capacity. Make the framework decline offers or call SUPPRESS. A REVIVE call ends the back-off.',
       RequestIgnored:

@@ -126,7 +126,7 @@ export const FrameworkSpec = z
         'Tier of newly launched tasks; production when left out. Preemptible tasks may use the unused guarantees of other roles, and may be evicted by preemption or reclaim.',
       ),
     taskSize: agentAmounts(
-      'Resources of one task, for a framework that sends no REQUEST call. While the framework wants offers, Mezzo frees capacity of this size for it, instead of guessing a size.',
+      'Resources of one task, for a framework that sends no REQUEST call. While the framework wants offers, Mezzo frees capacity of this size for it.',
     ).optional(),
     podTemplate: TaskDefaults.optional(),
     templates: z

@@ -27,14 +27,13 @@ const SizeSearch = z
       .max(MAX_SEARCHED_POOLS)
       .meta(
         kube({
-          description:
-            'For each pool, the largest freed capacity that stayed unused after the back-off.',
+          description: 'For each pool, the freed capacity that stayed unused after the back-off.',
           list: 'atomic',
         }),
       ),
   })
   .describe(
-    'Set if no REQUEST asked for the capacity. After the back-off, each size is tried only once more, until the framework launches a task or calls REVIVE.',
+    'Set if no REQUEST asked for the capacity. After the back-off, each pool is tried only once more, until the framework launches a task or calls REVIVE.',
   );
 
 export const ReclaimBackOff = z.object({
@@ -85,7 +84,7 @@ export const FrameworkReclaim = z
       .meta(
         kube({
           description:
-            'The last task in each role. Without a REQUEST, a new leader takes from it how much capacity to free.',
+            'The last task in each role. Without a REQUEST or `spec.taskSize`, a new leader takes from it how much capacity to free for a guarantee.',
           list: 'atomic',
         }),
       ),

@@ -1,6 +1,7 @@
 import { amountOf } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { changedKeys } from './patchedMap.ts';
+import { hasGuarantees } from './poolRoles.ts';
 import { hasReclaim, sharingAt } from './sharingAt.ts';
 import type { RoleConsumption, RoleSpec } from './types.ts';
 import { type GuaranteeFloor, guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
@@ -8,6 +9,14 @@ import { type GuaranteeFloor, guaranteedRoles, UnmetResource } from './unmetGuar
 /** Whether any unused guarantee may be lent. */
 export const lendsGuarantees = (roles: readonly RoleSpec[]): boolean =>
   hasReclaim(roles) && guaranteedRoles(roles).resourceNames.size > 0;
+
+/** Sets `isUnlent` for those of the `paths` whose guarantee would be lent. */
+export function withUnlent(roles: readonly RoleSpec[], paths: readonly string[]) {
+  const isKept = (role: RoleSpec): boolean => paths.includes(role.path) && hasGuarantees([role]);
+  return hasReclaim(roles) && roles.some(isKept)
+    ? roles.map((role) => (isKept(role) ? { ...role, isUnlent: true } : role))
+    : roles;
+}
 
 /** The guarantees of one role and its sub-roles, or the sums over the children of a role. */
 interface Figures {
@@ -112,7 +121,8 @@ export class KeptGuarantees {
     const lacking = Math.max(guaranteeLeft, children.open - occupied);
     const open = Math.max(0, Math.min(lacking, this.unmet.limitLeft(path)));
     const spare = Math.max(0, Math.min(children.spare - occupied, -guaranteeLeft));
-    const figures = { open, unlent: Math.min(open, unlent), spare };
+    const isUnlent = guaranteedRoles(this.#consumption.roles).specs.get(path)?.isUnlent;
+    const figures = { open, unlent: isUnlent ? open : Math.min(open, unlent), spare };
     this.#ofRole.set(path, figures);
     return figures;
   }

@@ -107,6 +107,8 @@ export interface RoleSpec {
   readonly sharing?: Sharing;
   /** The same for the top-level roles. The default role carries it, since they have no parent. */
   readonly topLevelSharing?: Sharing;
+  /** Set while a silent framework asks for offers in the role. No task starts in its unused guarantee. */
+  readonly isUnlent?: boolean;
   /** The past use of all paths, which the default role carries too. Read it with `pastShareOf`. */
   readonly past?: { readonly byPool: PastShares; readonly pool?: string };
 }

@@ -1,5 +1,6 @@
 import { type FrameworkId, frameworkId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
+import { withUnlent } from '../allocator/keptGuarantees.ts';
 import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
 import { isUsable } from '../capacity/hold.ts';
 import { PastUse } from '../capacity/pastUse.ts';
@@ -48,6 +49,9 @@ export class CycleParts {
   readonly #snapshots: SnapshotCache;
   readonly #roles = memoize((specs: readonly RoleSpec[]) =>
     withTopLevelSharing(specs, this.options.sharing),
+  );
+  readonly #withUnlent = memoize((specs: readonly RoleSpec[]) =>
+    memoize((silentRoles: readonly string[]) => withUnlent(specs, silentRoles)),
   );
 
   constructor(options: SchedulingOptions, trigger: () => void) {
@@ -110,10 +114,12 @@ export class CycleParts {
     this.divided = new DividedAgents(this.updater, options.demand);
   }
 
-  /** The policies of all roles. The list stays the same object until a Role, a Quota or past use changes. */
+  /** The policies of all roles. The list stays the same object until one of them changes. */
   roles(): readonly RoleSpec[] {
     const { roles, quotas } = this.options.world;
-    return this.pastUse.addTo(this.#roles(roleTableOf(roles.list(), quotas.list()).specs));
+    const specs = this.#roles(roleTableOf(roles.list(), quotas.list()).specs);
+    const silentRoles = this.options.demand?.silentRoles;
+    return this.pastUse.addTo(silentRoles ? this.#withUnlent(specs)(silentRoles) : specs);
   }
 
   snapshot(): GatheredSnapshot {

@@ -207,6 +207,8 @@ export interface AcceptedLaunch extends Pick<LaunchRequest, 'resources' | 'revoc
 
 /** Learns from the calls of frameworks what they wait for. */
 export interface DemandListener {
+  /** The roles in which a framework asks for offers, but has not said what it needs. Replaced on change. */
+  readonly silentRoles: readonly RolePath[];
   onSubscribe(framework: FrameworkId): void;
   onRevive(framework: FrameworkId, roles: Iterable<RolePath>): void;
   onAnswer(answer: OfferAnswer): void;

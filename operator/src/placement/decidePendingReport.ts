@@ -27,6 +27,7 @@ import {
   whyNotSelected,
 } from './fitChecks.ts';
 import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
+import { ifAllWereLent } from './quotaUse.ts';
 import { copiesIn, fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
@@ -197,6 +198,9 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
   };
 }
 
+const KEPT_FOR_FRAMEWORK =
+  'that capacity is not lent while a framework of that role asks for offers without saying what it needs; set spec.taskSize of its Framework';
+
 /** What to say for each value of `protectedBy` that is no PodDisruptionBudget. */
 const PROTECTIONS: ReadonlyMap<string, string> = new Map([
   [
@@ -210,14 +214,16 @@ const PROTECTIONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns a remark if the task's protection is the only obstacle. A protected
- * task may not borrow room that is guaranteed to another role.
+ * Says why the task may not borrow room that is guaranteed to another role, if that is the only
+ * obstacle: the guarantee is kept for a framework, or the task is protected.
  */
-function budgetRemark(
+function lendingRemark(
   { quota }: Simulation,
   group: TaskGroup,
   host: AgentHost,
 ): string | undefined {
+  const lent = ifAllWereLent(quota);
+  if (lent && !quotaVeto(lent, requestOn(host, group))) return KEPT_FOR_FRAMEWORK;
   const { protectedBy, ...unprotected } = group;
   if (protectedBy === undefined || quotaVeto(quota, requestOn(host, unprotected))) return undefined;
   const cause =
@@ -297,7 +303,7 @@ function verdictsOn(
           veto: quota,
           details: () =>
             reservedRemark(simulation.hosts, quota) ??
-            budgetRemark(simulation, group, host) ??
+            lendingRemark(simulation, group, host) ??
             poolRemark(simulation, requestOn(host, group), quota),
         });
       continue;

@@ -94,6 +94,19 @@ export function poolAt({ agents }: QuotaUse, { agent, pool }: Location): string 
   return known === undefined ? (pool ?? DEFAULT_POOL.name) : poolOf(known).name;
 }
 
+const withoutUnlent = memoize((roles: QuotaUse['roles']) =>
+  roles.some(({ isUnlent }) => isUnlent)
+    ? roles.map((role) => ({ ...role, isUnlent: false }))
+    : roles,
+);
+const lendingAll = memoize(
+  (use: QuotaUse): QuotaUse => ({ ...use, roles: withoutUnlent(use.roles) }),
+);
+
+/** Returns the use as if no role were `isUnlent`, or undefined if none is. */
+export const ifAllWereLent = (use: QuotaUse | undefined): QuotaUse | undefined =>
+  use && withoutUnlent(use.roles) !== use.roles ? lendingAll(use) : undefined;
+
 const usesByPool = memoize((_use: QuotaUse) => new Map<string, QuotaUse>());
 
 /** Returns a pool as if it were a cluster of its own, or undefined if no Quota names the pool. */

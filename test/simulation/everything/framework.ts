@@ -70,7 +70,11 @@ export class StoryFramework extends PretendFramework {
       principal: ALICE.name,
       ...(!this.isRevocable && !plan.framework?.omitsTier && { tier }),
       ...(plan.framework?.statesSize && {
-        taskSize: { cpus: String(cpus), mem: `${1024 * memGi}Mi`, ...(gpus && { gpus }) },
+        taskSize: {
+          cpus: String(plan.framework.statedCpus ?? cpus),
+          mem: `${1024 * memGi}Mi`,
+          ...(gpus && { gpus }),
+        },
       }),
       templates: [{ name: 'main', podTemplate: buildPodTemplate(plan) }],
     };

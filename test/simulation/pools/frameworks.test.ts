@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
-import { POOLS, QUOTAS } from '../../../common/schema/mezzoKinds.ts';
+import { FRAMEWORKS, POOLS, QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import type { ConfigChanges } from '../../support/testOperator.ts';
@@ -132,6 +132,10 @@ test('a framework reclaims its guarantee in a pool from a job that has borrowed 
   await start({ sharing: { reclaim: 'Guarantee', afterMs: 2_000, minRunMs: 0 } });
   expect(tasksOf('b', 'fast')).toBe(4);
   await subscribe('a', 4);
+  for (const { metadata } of world.api.all(FRAMEWORKS))
+    world.api.patch(FRAMEWORKS, metadata, 'merge', {
+      spec: { taskSize: { cpus: 1, mem: '64Mi' } },
+    });
   await world.clock.advance(40_000);
   expect([tasksOf('a', 'fast'), tasksOf('b', 'fast')]).toEqual([2, 2]);
 });

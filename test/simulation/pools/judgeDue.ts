@@ -1,3 +1,4 @@
+import { isSilent } from '../frameworkJobs.ts';
 import type { Cases } from '../safety/cases.ts';
 import { poolsNamedBy, quotasIn } from '../safety/facts/quotaRules.ts';
 import { breaksBurst } from '../sharing/bursts.ts';
@@ -14,6 +15,7 @@ import {
   activeTasks,
   branch,
   dropping,
+  hasKnownSize,
   heldPlaces,
   isBackingOff,
   lineage,
@@ -184,6 +186,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   for (const [kind, right] of Object.entries(RIGHTS)) {
     const mayGo = right(waiting);
     const isShare = [byWeight, byStatus].includes(right);
+    if (isShare ? isSilent(job.framework) : !hasKnownSize(scene, job)) continue;
     const victims =
       mayGo &&
       findVictims(scene, {

@@ -1,5 +1,5 @@
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
-import { habitsOf, isGuessed } from '../frameworkJobs.ts';
+import { habitsOf, isSilent } from '../frameworkJobs.ts';
 import { isWithin, type Job, type LivePod } from '../untidy/cluster.ts';
 import { gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { activeTasks, leafOf, quorum, type Scene } from './scene.ts';
@@ -36,7 +36,7 @@ export const holdsAgainst = (burst: Burst, role: string): boolean =>
  */
 export const passesBursts = (scene: Scene, job: Job, owner?: Job): boolean =>
   (!job.isAdhoc && gradeOfNext(scene, job) > SPARE) ||
-  (!isGuessed(habitsOf(job)) &&
+  (!isSilent(habitsOf(job)) &&
     (owner ? [owner] : scene.jobs).some((other) => {
       const burst = burstOf(other);
       return burst !== undefined && !holdsAgainst(burst, job.role);

@@ -8,6 +8,7 @@ import {
   activeTasks,
   branch,
   cpus,
+  hasKnownSize,
   isBackingOff,
   nextCount,
   type Scene,
@@ -79,7 +80,7 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   const isTaken = scene.jobs.some(
     (other) => other.places.length > 0 && (other === job || !other.gang === !job.gang),
   );
-  if (isTaken || isBackingOff(scene, job)) return false;
+  if (isTaken || isBackingOff(scene, job) || !hasKnownSize(scene, job)) return false;
   // Each start of the job has used up its turn.
   const started = past.launches.findLast((launch) => launch.job.name === job.name)?.scene.nowMs;
   const sinceMs = Math.max(job.waitsSinceMs, job.retryMs, past.leaderSinceMs, started ?? 0);

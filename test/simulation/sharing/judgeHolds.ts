@@ -1,5 +1,3 @@
-import { isGuessed } from '../frameworkJobs.ts';
-import { readAmounts } from '../safety/facts/amounts.ts';
 import { freeOn } from '../untidy/books.ts';
 import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
 import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
@@ -171,12 +169,6 @@ function freePlacesElsewhere(scene: Scene, gatherer: SharedJob, node: string): n
     .reduce((sum, count) => sum + count, 0);
 }
 
-/** A guess holds the size that Mezzo tries, which may be less than the framework's task. */
-const heldCpus = (job: SharedJob): number =>
-  isGuessed(job.framework)
-    ? Math.min(cpus(job), readAmounts(job.status.gathering?.resources).cpus ?? 0)
-    : cpus(job);
-
 /** The victims of a gang are a part of its places, also while they run on during a framework's warning. */
 function cpusOfVictims({ pods }: Scene, gatherer: SharedJob, node: string): number {
   const victims = openRecords(gatherer).flatMap((record) => record.victims);
@@ -200,7 +192,7 @@ export const holds: SharingOracle = {
       const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
       if (
         left + cpusOfVictims(soon, gatherer, pod.node) >=
-          Math.min(places, lacking) * heldCpus(gatherer) ||
+          Math.min(places, lacking) * cpus(gatherer) ||
         scene.nowMs - sinceMs < NOTICE_MS
       )
         continue;

@@ -1,11 +1,9 @@
-import { isGuessed } from '../frameworkJobs.ts';
 import { type Moment, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
 import { isHopeless } from './room.ts';
 import { openRecords, type SharedJob } from './scene.ts';
 
-/** A gang that has run starts with its former template while the new one is too large. A guess may be smaller than a framework's task. */
+/** A gang that has run starts with its former template while the new one is too large. */
 const cannotStart = ({ scene, past }: Moment, job: SharedJob): boolean =>
-  !isGuessed(job.framework) &&
   isHopeless(scene, job) &&
   past.launches.every(
     ({ job: { name, gang, amounts } }) =>

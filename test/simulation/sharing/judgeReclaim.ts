@@ -1,11 +1,9 @@
-import { isGuessed } from '../frameworkJobs.ts';
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { extraPodsPaidBy, gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
-import { breaksGang, takesCoveredTask } from './guesses.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
-import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
+import { hasGuarantee, hasRoom, mayBorrow, withLentTo } from './room.ts';
 import {
   activeTasks,
   ageSeconds,
@@ -33,7 +31,6 @@ export const reclaim: SharingOracle = {
     const victims = records.flatMap(({ tasks }) => tasks);
     const standings = standingsOf(decision, victims, job, 'may');
     const rest = dropping(scene, (pod) => victims.includes(pod));
-    if (isGuessed(job.framework)) yield* judgeGuess(decision, victims);
     let isLastResort = false;
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
@@ -76,7 +73,7 @@ export const reclaim: SharingOracle = {
     ];
     const decidedMs = Math.min(...promises.map((time) => (time ? Date.parse(time) : scene.nowMs)));
     if (agent === undefined || decidedMs - past.reconfiguredMs < NOTICE_MS) return;
-    const view = seenBy(scene, job);
+    const view = withLentTo(scene, job);
     // The room of borrowers comes back, so it backs a guarantee as free room does.
     const reclaimed = dropping(
       view,
@@ -95,12 +92,6 @@ export const reclaim: SharingOracle = {
     if (isKept) yield `a ${job.tier} task gets a guarantee that cannot be taken back from it`;
   },
 };
-
-/** `swarm/judges/judgeEssential.ts` checks that a guess takes no essential task. */
-function* judgeGuess({ scene, job }: Decision, victims: readonly LivePod[]) {
-  if (takesCoveredTask(scene, job, victims)) yield 'a guess takes a task within a fair share';
-  if (breaksGang(scene, victims)) yield 'a guess breaks a gang';
-}
 
 /** A gang has run as long as `minCount` of its members. Source: docs/concepts/who-can-evict-whom.md, "Delays". */
 function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): boolean {

@@ -12,7 +12,7 @@ const QUIET_MS = 4000;
 const FOLLOW_MS = 70_000;
 
 /** The reference computes entitlements from the real demand, which Mezzo may not know. */
-const restsOnGuess = (scene: Scene, { oracle, kind }: Finding): boolean =>
+const restsOnUnknownDemand = (scene: Scene, { oracle, kind }: Finding): boolean =>
   oracle === 'reclaim' &&
   /entitled|the taker ends/.test(kind) &&
   scene.jobs.some((job) => hasUnknownDemand(scene, job));
@@ -35,7 +35,7 @@ export function judgeSharing(run: Run, judges?: Judges, describe = describeScene
       if (referee.findings.length > 0 && stage.history.keepsLines)
         for (const line of describe(referee.scene)) stage.history.note('at the end', line);
       for (const finding of referee.findings.splice(0))
-        if (restsOnGuess(referee.scene, finding))
+        if (restsOnUnknownDemand(referee.scene, finding))
           stage.facts.cases.note('entitlements', 'a framework without REQUEST waits');
         else run.findings.push(finding);
     },

@@ -1,13 +1,13 @@
-import { isGuessed, onlyReclaims } from '../frameworkJobs.ts';
+import { isSilent, onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { meetsRefusedLimit, outranks, ranksAbove } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
 import { COVERS } from './entitlements.ts';
-import { isOwedToGuess } from './guesses.ts';
 import { type Past, SLACK_SECONDS, type Suspicion } from './oracle.ts';
 import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
 import {
   ageSeconds,
+  hasKnownSize,
   isBackingOff,
   nextCount,
   openRecords,
@@ -58,7 +58,7 @@ function reclaimable(moment: Moment, job: SharedJob, giver: string) {
   const [isGuaranteed, isBase, isEntitled] = COVERS.map(
     (cover) => reclaim !== 'Never' && staysWithin(moment, cover, need, giver),
   );
-  const isOwedShare = reclaim === 'FairShare' && isEntitled;
+  const isOwedShare = reclaim === 'FairShare' && isEntitled && !isSilent(job.framework);
   const ofShare: Standing[] = isBase ? ['borrowed', 'entitled'] : ['borrowed'];
   return {
     guarantee: isGuaranteed ? ['borrowed', 'entitled', 'base'] : [],
@@ -77,6 +77,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     return hasRoom(job.tier === 'production' ? backedByBorrowers(held) : held, job, agents);
   };
   if (fitsIn(scene)) return { kind: `${who} does not get free room`, job, seconds: SLACK_SECONDS };
+  if (!hasKnownSize(scene, job)) return undefined;
   if (agents.every((agent) => meetsRefusedLimit(scene, job, agent))) return undefined;
   const suspect = (kind: string, victims: readonly LivePod[], waitSeconds = 0): Suspicion => ({
     kind: `${who} ${kind}`,
@@ -100,7 +101,6 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       isCandidate: (pod) =>
         pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
       mayGoTogether: (set) =>
-        (!isGuessed(job.framework) || isOwedToGuess(scene, job, set)) &&
         (right === 'guarantee' ||
           !(
             mayFairSharesPause(moment) ||

@@ -1,3 +1,4 @@
+import { isSilent } from '../frameworkJobs.ts';
 import { namesIn } from '../safety/facts/amounts.ts';
 import type { Quota } from '../safety/facts/quotaRules.ts';
 import { freeOn } from '../untidy/books.ts';
@@ -53,13 +54,22 @@ const onlyLimits = ({ pools = {}, ...quota }: Quota): Quota => ({
 
 export const hasGuarantee = ({ guarantees }: Quota): boolean => namesIn(guarantees).length > 0;
 
-/** Returns the scene without the guarantees that are lent to the job. */
-export const seenBy = (scene: Scene, job: SharedJob): Scene => ({
+/** Returns the scene without the guarantees that the job may occupy, except those of the `kept` roles. */
+export const withLentTo = (scene: Scene, job: SharedJob, kept: readonly string[] = []): Scene => ({
   ...scene,
   quotas: scene.quotas.map((quota) =>
-    mayBorrow(scene, job, quota.role) ? onlyLimits(quota) : quota,
+    mayBorrow(scene, job, quota.role) && !kept.includes(quota.role) ? onlyLimits(quota) : quota,
   ),
 });
+
+/** Returns the scene without the guarantees that are lent anew to the job: none in which a silent framework waits. */
+export const seenBy = (scene: Scene, job: SharedJob): Scene =>
+  withLentTo(scene, job, silentRoles(scene));
+
+const silentRoles = (scene: Scene): readonly string[] =>
+  scene.jobs.flatMap((job) =>
+    isSilent(job.framework) && waitingCount(scene, job) > 0 ? job.role : [],
+  );
 
 /** Returns the gang's domains on these agents: the pool, and the value of its topology key. */
 export const domainsOf = (scene: Scene, job: SharedJob, agents: readonly string[]) =>
@@ -124,6 +134,7 @@ export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
  */
 export function backedByBorrowers(scene: Scene): Scene {
   const lenders = scene.quotas.filter(hasGuarantee);
+  if (lenders.some(({ role }) => silentRoles(scene).includes(role))) return scene;
   const borrowers = scene.pods.filter(
     ({ task, node, state, labels, isFragile }) =>
       task !== undefined &&

@@ -1,6 +1,7 @@
 import { decodeIndexRanges } from '../../../common/model/indexRanges.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import { isSilent } from '../frameworkJobs.ts';
 import {
   type Amounts,
   type Cluster,
@@ -98,6 +99,12 @@ export const waitingJobs = (scene: Scene): readonly SharedJob[] =>
 /** Whether the job is a framework that wants offers, and has not said for what. */
 export const hasUnknownDemand = (scene: Scene, job: Job): boolean =>
   job.framework?.sendsNoRequest === true && waitingCount(scene, job) > 0;
+
+/** False for a silent framework until it has shown a task. Mezzo then neither gathers nor frees room for it. */
+export const hasKnownSize = (scene: Scene, job: SharedJob): boolean =>
+  !isSilent(job.framework) ||
+  activeTasks(scene, job).length + job.finished > 0 ||
+  'lastTasks' in job.status;
 
 /** The number of tasks that the job must run together. Finished instances count as members. */
 export const quorum = (job: SharedJob): number =>

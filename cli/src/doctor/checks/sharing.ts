@@ -207,6 +207,20 @@ export const SHARING_CHECKS: readonly Check[] = [
     },
   }),
   check({
+    name: 'TaskSizeUnset',
+    severity: 'warning',
+    problem:
+      'Frameworks have not said what they need. On a full cluster, they wait for their fair share until capacity comes free.',
+    remedy: 'Set `spec.taskSize` of the Framework, or let the program send the call REQUEST.',
+    needs: ['statuses', 'work'],
+    find: ({ work }) =>
+      work.flatMap(({ title, conditions, hasEnded }) =>
+        conditions
+          .filter(({ reason }) => reason === 'TaskSizeUnset' && !hasEnded)
+          .map(({ message }) => ({ where: title, detail: message })),
+      ),
+  }),
+  check({
     name: 'UnusedRole',
     severity: 'warning',
     problem:

@@ -4,6 +4,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { checksReading, failedCheck } from '../fitChecks.ts';
 import { inPool, type QuotaVeto, quotaVeto, requestOn } from '../quotaChecks.ts';
+import { ifAllWereLent } from '../quotaUse.ts';
 import { seenPodOf } from '../seenPod.ts';
 import { type Sentence, sentenceOf, type Veto, type VetoCode, vetoText } from '../vetoes.ts';
 import type { Forecast } from './forecast.ts';
@@ -76,7 +77,11 @@ export function obstacleOn(
     failed === undefined ||
     (ignoresSpread && failed.code === 'TopologySpread')
   ) {
-    const veto = quotaVeto(forecast.quota, requestOn(host, group));
+    // A task in the room of victims borrows nothing anew. Otherwise it would have to evict further
+    // tasks, until the whole guarantee of a silent framework's role were free.
+    const lent = ifAllWereLent(forecast.quota);
+    const quota = lent && forecast.leavingFrom(agent.id).length > 0 ? lent : forecast.quota;
+    const veto = quotaVeto(quota, requestOn(host, group));
     if (veto === undefined) return undefined;
     const sentence = veto.summary === undefined ? sentenceOf(veto) : atLimit(veto, group);
     // A victim also helps if it frees reserved resources on this agent. The waiting task can use

@@ -16,10 +16,11 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { countOf, type RoleReasons } from '../../offers/decideOfferReasons.ts';
 import { ANSWER_WAIT_MS } from '../../offers/types.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
-import { maxCopies, SMALLEST_TASK } from '../frameworks/decideAssumed.ts';
 import { hasSearched } from '../frameworks/decideBackOff.ts';
 import { countTasks, type FrameworkDemand, requestedLines } from '../frameworks/frameworkDemand.ts';
 import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
+import { SMALLEST_TASK } from '../frameworks/offerUse.ts';
+import { adviseTaskSize } from '../frameworks/taskSizeAdvice.ts';
 import type { WaitingLine } from '../frameworks/waitingTasks.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
@@ -51,10 +52,6 @@ const LEFT_UNUSED = `it recently declined offered room or did not use it ${IN_TI
 const NO_TIER =
   'tasks of lower tiers could make room, but the Framework has no spec.tier: set it to production to preempt them';
 const NOTHING_WAITS = 'its REQUEST lists no waiting task';
-const HOW_TO_STATE =
-  'to state its demand, set spec.taskSize of the Framework, or send a REQUEST with one entry per waiting task';
-const ONLY_SPARE =
-  'a guess evicts only spare tasks of roles that are above their fair share, and stops no gang';
 
 /**
  * Explains, by role, why a framework gets no more offers and why its tasks wait. Returns undefined
@@ -76,16 +73,14 @@ export function explainFramework(
   return roles?.map((reasons) => {
     const role = rolePath(reasons.role);
     if (!wanted.has(role)) return { ...reasons, waitingTasks: 0, waiting: [], notes: [] };
-    const [lines = [], guess] = [byRole.get(role), assumed.get(role)];
+    const [lines = [], next] = [byRole.get(role), assumed.get(role)];
     const others = countTasks(lines.filter((line) => !explained.has(line)));
     const notes = [
       others > 0 && `this answer leaves out ${countOf(others, 'waiting task')} with other needs`,
       ...(demand.hasRequested()
         ? [lines.length === 0 && NOTHING_WAITS]
-        : describeAssumed(subject, role, guess)),
-      guess &&
-        explained.has(guess) &&
-        `if it has such a task: ${explainLine(subject, guess).summary}`,
+        : describeAssumed(subject, role, next)),
+      next && explained.has(next) && `if it has such a task: ${explainLine(subject, next).summary}`,
       describeBackOff(demand, role),
       describeLateOffers(subject, role) ??
         (!demand.hasRequested() && hasLeftRoomUnused(subject, role) && LEFT_UNUSED),
@@ -101,26 +96,14 @@ export function explainFramework(
   });
 }
 
-/** Returns one assumed line per role: the one with held room, or else the one with the least CPU. */
-function assumedLines({
-  demand: { lines, held },
-  allocation,
-}: Subject): ReadonlyMap<RolePath, WaitingLine> {
+/** Returns one assumed line per role, preferably one with held room. */
+function assumedLines({ demand: { lines, held } }: Subject): ReadonlyMap<RolePath, WaitingLine> {
   const served = new Set(held.list().map(({ instance }) => instance));
-  const rankOf = ({ tasks, group }: WaitingLine): number =>
-    tasks.some(({ instance }) => served.has(instance)) ? -1 : (group.resources['cpus'] ?? 0);
-  const { agents } = allocation.snapshot().snapshot;
-  // After a framework has declined whole agents, the next size to try fits nowhere, and has no effect.
-  const assumed = lines.filter(
-    ({ group }) =>
-      group.offer?.isAssumed &&
-      (!group.offer.isGuess || agents.some(({ total }) => fits(group.resources, total))),
+  const assumed = lines.filter(({ group }) => group.offer?.isAssumed);
+  const withRoom = assumed.filter(({ tasks }) =>
+    tasks.some(({ instance }) => served.has(instance)),
   );
-  return new Map(
-    assumed
-      .sort((left, right) => rankOf(right) - rankOf(left))
-      .map((line) => [line.need.role, line]),
-  );
+  return new Map([...assumed, ...withRoom].map((line) => [line.need.role, line]));
 }
 
 function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
@@ -144,7 +127,7 @@ function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
 
 /** Says what keeps Mezzo from making room that it would make for a job. */
 function describeRestraints(subject: Subject, line: WaitingLine) {
-  if (line.group.offer?.isGuess) return [wouldPreemptIfStated(subject, line.group) && ONLY_SPARE];
+  if (line.group.offer?.isGuess) return [];
   return [describePace(subject, line), wouldPreemptByTier(subject, line.group) && NO_TIER];
 }
 
@@ -152,10 +135,7 @@ function describeRestraints(subject: Subject, line: WaitingLine) {
 function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): PendingReport {
   const { world, frameworks, demand, preemption } = subject;
   const role = gatherRoles(world).get(group.role);
-  // A requested task is kept from preempting only if no room would let it start.
-  const fault =
-    tierFault(role, group.tier, 'tier')?.message ??
-    (group.offer?.isGuess ? undefined : group.neverPreempts);
+  const fault = tierFault(role, group.tier, 'tier')?.message ?? group.neverPreempts;
   if (fault !== undefined) return { fits: false, summary: fault, heldBack: [] };
   const { preemptions = [], gathering } = frameworks.get(group.jobKey)?.records ?? {};
   const instances = new Set(tasks.map(({ instance }) => instance));
@@ -190,19 +170,12 @@ const describeNeeds = ({ need: { agent, template }, group }: WaitingLine): strin
 function describeAssumed(subject: Subject, role: RolePath, line: WaitingLine | undefined) {
   const { statedSize, historyOf } = subject.demand;
   const { backOff, lastTask } = historyOf(role);
-  const none = hasSearched(backOff)
-    ? 'it left the largest room that Mezzo could make unused, so no more is made until it launches a task or calls REVIVE'
-    : 'no REQUEST lists a task, and Mezzo assumes none';
-  if (statedSize === undefined) {
-    const guess =
-      line?.need.source === 'probe'
-        ? 'tries task sizes such as'
-        : 'assumes that it can use another task of';
-    const text = line
-      ? `it has no current REQUEST, so Mezzo ${guess} ${describeNeeds(line)}`
-      : none;
-    return [`${text}: ${HOW_TO_STATE}`];
-  }
+  if (statedSize === undefined)
+    return [
+      adviseTaskSize(lastTask),
+      hasSearched(backOff) &&
+        'it left room of that size unused twice, so no more is made until it launches a task or calls REVIVE',
+    ];
   const unused = hasSearched(backOff)
     ? 'it left room of its spec.taskSize unused twice, so no more is made until it launches a task, calls REVIVE or gets another spec.taskSize'
     : hasLeftRoomUnused(subject, role)
@@ -226,8 +199,7 @@ function describeBackOff(demand: FrameworkDemand, role: RolePath): string | unde
   const { pausedUntilMs, backOff } = demand.historyOf(role);
   if (pausedUntilMs === undefined) return undefined;
   const until = isoTime(pausedUntilMs);
-  const advice =
-    until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE or earlier SUPPRESS has shortened';
+  const advice = until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE has shortened';
   return `no room is made for it until ${until}, because it left room unused: ${advice} this back-off`;
 }
 
@@ -247,12 +219,6 @@ const wouldPreemptByTier = ({ preemption, demand }: Subject, group: TaskGroup): 
   group.neverPreempts === undefined &&
   Boolean(preemption.propose({ ...group, onlyReclaims: false }, []).plans[0]?.victims.length);
 
-function wouldPreemptIfStated({ preemption }: Subject, group: TaskGroup): boolean {
-  const hasPlan = (each: TaskGroup) => preemption.propose(each, []).plans.length > 0;
-  const offer = group.offer && { ...group.offer, isGuess: false };
-  return offer !== undefined && !hasPlan(group) && hasPlan({ ...group, offer });
-}
-
 function describeLateOffers({ allocation, clock, member }: Subject, role: RolePath) {
   const { length } = [...allocation.offersOf(member.id)].filter(
     (offer) => offer.role === role && clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS,
@@ -266,6 +232,6 @@ function describeLateOffers({ allocation, clock, member }: Subject, role: RolePa
 function hasLeftRoomUnused({ allocation, demand }: Subject, role: RolePath): boolean {
   const history = demand.historyOf(role);
   const pools = [...(allocation.lastTotals().pools?.keys() ?? [DEFAULT_POOL.name])];
-  const rooms = pools.flatMap((pool) => history.unusedIn(pool)).map(({ resources }) => resources);
-  return maxCopies(rooms, demand.statedSize ?? history.lastTask ?? SMALLEST_TASK) > 0;
+  const size = demand.statedSize ?? history.lastTask ?? SMALLEST_TASK;
+  return pools.some((pool) => history.hasLeftUnused(pool, size));
 }

@@ -1,19 +1,18 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import type { AgentId, RolePath } from '../../../../common/model/ids.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
 import { amountOf, fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AcceptedLaunch } from '../../offers/types.ts';
 import {
   afterSignOfWork,
-  afterUnusedGuess,
+  afterUnrequestedRoom,
   backOffEndMs,
   decideBackOff,
   hasSearched,
-  hasStopped,
   justifies,
   type RoomBackOff,
   type SearchSubject,
-  type UnusedGuess,
+  type UnrequestedRoom,
 } from './decideBackOff.ts';
 import type { Need } from './needs.ts';
 
@@ -22,8 +21,7 @@ const REMEMBER = { minMs: 300_000, maxMs: 3_600_000 };
 /** Maximum number of unused rooms per pool. Those with the most CPU are kept. */
 const MAX_UNUSED = 16;
 
-export interface UnusedRoom {
-  readonly agent: AgentId;
+interface UnusedRoom {
   readonly resources: Resources;
   readonly untilMs: number;
 }
@@ -34,6 +32,7 @@ export class AnswerHistory {
   lastTask: Resources | undefined;
   /** The last task that the status of the Framework has for a new leader. */
   storedTask: Resources | undefined;
+  launchedAtMs = Number.NEGATIVE_INFINITY;
   hasBorrowed = false;
   backOff: RoomBackOff | undefined;
   readonly #role: RolePath;
@@ -43,8 +42,6 @@ export class AnswerHistory {
   /** For each requested need, until when it counts as passed over. */
   #passedOver = new WeakMap<Need, number>();
   #revivedAtMs = 0;
-  /** True once it has suppressed the role. While it does not, it then probably has work. */
-  #suppressesWhenIdle = false;
   /** The room that it asked for and left unused, if that is the cause of the back-off. */
   #wasted: Resources | undefined;
 
@@ -55,14 +52,8 @@ export class AnswerHistory {
 
   /** The end of the back-off, while it lasts. */
   get pausedUntilMs(): number | undefined {
-    const wasTooSmall = this.#suppressesWhenIdle && this.backOff?.search !== undefined;
-    const endMs = backOffEndMs(this.backOff, wasTooSmall ? Infinity : this.#revivedAtMs);
+    const endMs = backOffEndMs(this.backOff, this.#revivedAtMs);
     return this.#clock.nowMs() < endMs ? endMs : undefined;
-  }
-
-  /** True if no more tasks are assumed until the framework launches one or calls REVIVE. */
-  get hasStopped(): boolean {
-    return hasStopped(this.backOff, this.#clock.nowMs());
   }
 
   /** If room is held, the answer to its offer will show the new work, so a search goes on. */
@@ -73,9 +64,8 @@ export class AnswerHistory {
       this.backOff = afterSignOfWork(this.backOff, this.#clock.nowMs());
   }
 
-  /** The framework has left the room unused for lack of work, and not for its size. */
+  /** The framework has left the room unused for lack of work, and will call REVIVE when it has some. */
   noteSuppressed(): void {
-    this.#suppressesWhenIdle = true;
     if (this.backOff?.search === undefined) return;
     const { search: _, ...backOff } = this.backOff;
     this.backOff = backOff;
@@ -97,22 +87,21 @@ export class AnswerHistory {
     if (need !== undefined) this.#passedOver.delete(need);
     if (!isEmpty(revocable)) this.hasBorrowed = true;
     if (!isEmpty(revocable) || isEmpty(resources)) return;
-    this.lastTask = resources;
+    [this.lastTask, this.launchedAtMs] = [resources, this.#clock.nowMs()];
     this.#unused.set(
       pool,
       this.unusedIn(pool).filter((room) => !fits(resources, room.resources)),
     );
   }
 
-  noteUnused(pool: string, left: Omit<UnusedRoom, 'untilMs'>, refuseMs: number): void {
+  noteUnused(pool: string, left: Resources, refuseMs: number): void {
     const untilMs =
       this.#clock.nowMs() + Math.min(Math.max(refuseMs, REMEMBER.minMs), REMEMBER.maxMs);
     const known = this.unusedIn(pool);
-    if (known.some((room) => room.untilMs >= untilMs && fits(left.resources, room.resources)))
-      return;
+    if (known.some((room) => room.untilMs >= untilMs && fits(left, room.resources))) return;
     const unused = known
-      .filter((room) => room.untilMs > untilMs || !fits(room.resources, left.resources))
-      .concat({ ...left, untilMs })
+      .filter((room) => room.untilMs > untilMs || !fits(room.resources, left))
+      .concat({ resources: left, untilMs })
       .sort(
         (first, other) => amountOf(other.resources, 'cpus') - amountOf(first.resources, 'cpus'),
       );
@@ -121,6 +110,10 @@ export class AnswerHistory {
 
   unusedIn(pool: string): readonly UnusedRoom[] {
     return this.#unused.get(pool)?.filter(({ untilMs }) => untilMs > this.#clock.nowMs()) ?? [];
+  }
+
+  hasLeftUnused(pool: string, size: Resources): boolean {
+    return this.unusedIn(pool).some(({ resources }) => fits(size, resources));
   }
 
   /** Notes that the framework did not use an offer in which a requested task fitted. */
@@ -138,14 +131,14 @@ export class AnswerHistory {
    */
   noteNewPod(size: Resources, isInHeldRoom: boolean): void {
     if (this.backOff === undefined || (this.#wasted && !justifies(size, this.#wasted))) return;
-    // A larger room or a retry has paid off, so the earlier attempts count no more.
+    // A retry has paid off, so the earlier attempts count no more.
     const isVindicated = isInHeldRoom && (hasSearched(this.backOff) || this.#wasted !== undefined);
     this.backOff = isVindicated ? undefined : afterSignOfWork(this.backOff, this.#clock.nowMs());
   }
 
   /**
    * Notes how much of the room that it asked for the framework has used. Here and in
-   * `noteUnusedGuess`, room that stays unused during a back-off belongs to the attempt that caused
+   * `noteUnrequested`, room that stays unused during a back-off belongs to the attempt that caused
    * the back-off, and changes nothing.
    */
   noteEndOfHold(held: Resources, used: Resources): void {
@@ -155,10 +148,10 @@ export class AnswerHistory {
     this.#wasted = this.backOff && held;
   }
 
-  noteUnusedGuess(room: Pick<UnusedGuess, 'subject' | 'pool' | 'offered'>): void {
+  noteUnrequested(room: Pick<UnrequestedRoom, 'subject' | 'pool' | 'offered'>): void {
     if (this.pausedUntilMs !== undefined) return;
-    const guess = { ...room, role: this.#role, nowMs: this.#clock.nowMs() };
-    this.backOff = afterUnusedGuess(this.backOff, guess);
+    const unused = { ...room, role: this.#role, nowMs: this.#clock.nowMs() };
+    this.backOff = afterUnrequestedRoom(this.backOff, unused);
     this.#wasted = undefined;
   }
 }

@@ -6,36 +6,23 @@
  * A framework that sends REQUEST has said that it wants the room. So Mezzo tries again for ever,
  * after back-offs that grow (`decideBackOff`).
  *
- * Any other framework may simply have no work, or its tasks may be larger than the room. A back-off
- * before each larger room would make the second kind wait for hours, and would never stop evicting
- * for the first. So there is one back-off, and then one *search* that settles the question:
+ * Any other framework may simply have no work, so Mezzo gives up. After the first unused room there
+ * is one back-off. Then each pool gets one more attempt, because the framework may decline one kind of
+ * node and need another. The status calls these attempts the `search`. A launch or a REVIVE starts
+ * over, with a back-off that is five times as long.
  *
- *            unused room               the back-off ends     unused room: try a larger one at once
- *   ┌───────┐ ──────────► ┌──────────┐ ────────────────► ┌───────────┐ ──┐
- *   │ first │             │ back-off │                   │ searching │ ◄─┘
- *   └───────┘ ◄────────── └──────────┘                   └───────────┘
- *     ▲  ▲     a launch                                    │      │ no larger room within SEARCH_MS
- *     │  └─────────────────────────────────────────────────┘      ▼
- *     │                   a launch or a REVIVE               ┌─────────┐
- *     └───────────────────────────────────────────────────── │ stopped │
- *                                                            └─────────┘
- *
- * Example: a framework wants 8 CPUs beside Pods of 1 CPU. It declines the room of one victim. After
- * five minutes it is offered 1, 2, 4 and 8 CPUs on one node, and launches. That costs 9 victims.
- * An idle framework is offered the whole node or its role's whole share, and then nothing more.
- *
- * Each search that finds nothing makes the back-off before the next one five times as long. So a
- * framework that launches a small task every hour does not empty a node every hour.
+ * Example: Spark has reached `spark.cores.max`, and still asks for offers. In a cluster of one pool,
+ * it costs the victims of two executors, five minutes apart, and no more.
  */
 
 import type { z } from 'zod';
-import { isEmpty, max, type Resources } from '../../../../common/model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import {
   MAX_SEARCHED_POOLS,
   type ReclaimBackOff,
 } from '../../../../common/schema/crd/frameworkReclaim.ts';
-import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { shareOf } from '../../placement/userShares.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
@@ -48,8 +35,6 @@ export type SearchSubject = Omit<Search, 'unused'>;
 const BACK_OFF = { firstMs: 300_000, factor: 5, maxMs: 86_400_000 };
 /** REVIVE only divides the back-off, because some idle frameworks send it regularly. */
 const REVIVED_DIVISOR = 16;
-/** How long a search waits for its next room. The default delays of reclaim take 330 s. */
-const SEARCH_MS = 600_000;
 
 interface Attempt {
   readonly role: string;
@@ -82,19 +67,18 @@ function backOffFrom(nowMs: number, role: string, attempts: number): RoomBackOff
   return { role, attempts, since: isoTime(nowMs), until: isoTime(nowMs + forMs) };
 }
 
-export interface UnusedGuess {
+export interface UnrequestedRoom {
   readonly role: string;
   readonly subject: SearchSubject;
   readonly pool: string;
-  /** What the framework was offered. Empty if the room was never gathered in full. */
   readonly offered: Resources;
   readonly nowMs: number;
 }
 
 /** Returns the record after room that no REQUEST asked for has stayed unused. */
-export function afterUnusedGuess(
+export function afterUnrequestedRoom(
   before: RoomBackOff | undefined,
-  { role, subject, pool, offered, nowMs }: UnusedGuess,
+  { role, subject, pool, offered, nowMs }: UnrequestedRoom,
 ): RoomBackOff {
   if (before?.search === undefined) {
     // SUPPRESS ends a search and leaves its back-off. That attempt counts too, or an idle framework
@@ -103,10 +87,8 @@ export function afterUnusedGuess(
     return { ...backOffFrom(nowMs, role, attempts), search: { ...subject, unused: [] } };
   }
   const { search, attempts } = before;
-  // Room that never came is no step, so it does not prolong a search that has begun.
-  if (isEmpty(offered) && search.unused.length > 0) return before;
-  const largest = { pool, resources: formatResources(max(offered, declinedIn(before, pool))) };
-  const unused = [...search.unused.filter((room) => room.pool !== pool), largest];
+  const room = { pool, resources: formatResources(offered) };
+  const unused = [...search.unused.filter((other) => other.pool !== pool), room];
   return {
     ...ended({ role, attempts: attempts + (search.unused.length === 0 ? 1 : 0) }, nowMs),
     search: { ...search, unused: unused.slice(-MAX_SEARCHED_POOLS) },
@@ -130,12 +112,8 @@ const ended = ({ role, attempts }: Pick<RoomBackOff, 'role' | 'attempts'>, nowMs
 export const hasSearched = (backOff: RoomBackOff | undefined): boolean =>
   (backOff?.search?.unused.length ?? 0) > 0;
 
-export const hasStopped = (backOff: RoomBackOff | undefined, nowMs: number): boolean =>
-  hasSearched(backOff) && nowMs >= backOffEndMs(backOff) + SEARCH_MS;
-
-/** Returns the largest room of a pool that the search has tried. */
-export const declinedIn = (backOff: RoomBackOff | undefined, pool: string): Resources =>
-  parseResources(backOff?.search?.unused.find((room) => room.pool === pool)?.resources);
+export const hasGivenUpIn = (backOff: RoomBackOff | undefined, pool: string): boolean =>
+  backOff?.search?.unused.some((room) => room.pool === pool) === true;
 
 export function backOffEndMs(backOff: RoomBackOff | undefined, revivedAtMs = 0): number {
   const [sinceMs = 0, untilMs = 0] = [timeOf(backOff?.since), timeOf(backOff?.until)];

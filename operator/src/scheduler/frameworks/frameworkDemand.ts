@@ -2,19 +2,26 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { FrameworkTier, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../../common/model/memo.ts';
-import { equal, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import {
+  equal,
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+  resources as validResources,
+} from '../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import type { OfferAnswer } from '../../offers/types.ts';
+import { mapBound } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isSameList } from '../holds/holdTable.ts';
 import type { Demand } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
 import type { RoomBackOff } from './decideBackOff.ts';
-import { type FrameworkSources, gatherAssumed } from './gatherAssumed.ts';
+import { type FrameworkSources, gatherAssumed, runningOf } from './gatherAssumed.ts';
 import { HeldOffers, PATIENCE_MS } from './heldOffers.ts';
 import {
   frameworkKey,
@@ -37,7 +44,7 @@ export const REQUEST_MS = 600_000;
 
 /**
  * Turns the calls of one framework into pending tasks: the entries of its last REQUEST, minus its
- * launches since then. Without a REQUEST, `decideAssumed` says what it may be waiting for.
+ * launches since then. Without a REQUEST, `gatherAssumed` says what it may be waiting for.
  */
 export class FrameworkDemand {
   readonly held: HeldOffers;
@@ -81,7 +88,7 @@ export class FrameworkDemand {
       tasks: this.#tasks,
       historyOf: this.historyOf,
       hasRequested: () => this.hasRequested(),
-      noteUnusedGuess: (where, offered) => this.offers.noteUnusedGuess(where, offered),
+      noteUnrequested: (where, offered) => this.offers.noteUnrequested(where, offered),
       publish: () => this.#publish(),
     });
     this.#tier = object.status?.reclaim?.tier;
@@ -139,7 +146,10 @@ export class FrameworkDemand {
     const [before, heldOn] = [this.#tasks.all, lazy(() => this.#heldOn())];
     this.held.noteAnswer(answer, this.offers.poolOf(offer), (instance) => heldOn()(instance));
     this.offers.noteUnused(offer, answer);
-    if (this.#tasks.all !== before) this.#publish();
+    if (this.#tasks.all === before) return;
+    // Mezzo may have given up, and a pass that is running must not make the room again.
+    if (answer.launches.length === 0) this.refresh(this.#subscriber.object);
+    else this.#publish();
   }
 
   /**
@@ -161,7 +171,7 @@ export class FrameworkDemand {
       !heldOn(instance);
     const heir =
       member === undefined && !this.hasRequested()
-        ? this.#tasks.add({ role, resources, revocable: NO_RESOURCES, source: 'assumed' })
+        ? this.#tasks.add({ role, resources, revocable: NO_RESOURCES, source: 'lastTask' })
         : this.#tasks.all.find(isHeir);
     if (heir === undefined) return;
     const holder = {
@@ -181,6 +191,7 @@ export class FrameworkDemand {
   refresh(object: FrameworkObject): void {
     const { allocation, clock } = this.#sources;
     const connected = allocation().member(subscriberId(object));
+    for (const role of connected?.roles ?? []) this.#recallTasks(role);
     for (const role of connected?.suppressedRoles ?? []) this.historyOf(role).noteSuppressed();
     for (const history of this.#histories.values())
       history.forgetSearchUnlessOf(searchSubjectOf(object));
@@ -194,7 +205,7 @@ export class FrameworkDemand {
     this.#tier = frameworkTierOf(object);
     if (member !== undefined) {
       this.#readRoles(member);
-      for (const offer of this.offers.takeOverdue()) this.held.noteKept(offer);
+      this.offers.noteOverdue();
       this.held.expire();
       if (!this.hasRequested()) this.#assume(member);
     }
@@ -204,12 +215,30 @@ export class FrameworkDemand {
     this.#publish();
   }
 
-  /** False for a task that the framework may not have, or has recently passed over. */
+  /** False for a task that the framework has recently passed over. */
   isLikelyToStart(group: TaskGroup): boolean {
     const need = this.lines.find((line) => line.group === group)?.need;
-    return (
-      need !== undefined && need.source !== 'probe' && !this.historyOf(need.role).isPassedOver(need)
-    );
+    return need !== undefined && !this.historyOf(need.role).isPassedOver(need);
+  }
+
+  /** True if it has said what it needs neither by a REQUEST nor by `spec.taskSize`. */
+  get isSilent(): boolean {
+    return this.statedSize === undefined && !this.hasRequested();
+  }
+
+  /** The roles in which it has asked for offers since this time. */
+  rolesWantedSince(atMs: number): readonly RolePath[] {
+    const wanted = this.#isConnected ? [...this.#wantedRoles] : [];
+    return wanted.flatMap(([role, sinceMs]) => (sinceMs <= atMs ? role : []));
+  }
+
+  /** The sizes of last tasks that the status lacks. While tasks run, a new leader can read theirs. */
+  get unstoredSizes(): ReadonlyMap<RolePath, Resources> {
+    const sizes = new Map<RolePath, Resources>();
+    for (const [role, { lastTask, storedTask }] of this.#histories)
+      if (lastTask && !equalJson(lastTask, storedTask) && this.#runningIn(role).tasks === 0)
+        sizes.set(role, lastTask);
+    return sizes;
   }
 
   hasRequested(): boolean {
@@ -236,17 +265,28 @@ export class FrameworkDemand {
       const own = held.flatMap(
         ({ need }) => (need.role === role && restated(need, this.statedSize)) || [],
       );
-      const countOf = ({ source }: Need) =>
-        (source === 'probe' ? 1 : this.held.maxOpen) - own.length;
       const client = { member, role, history: this.historyOf(role), stated: this.statedSize };
-      const more = isPaused ? [] : gatherAssumed(this.#sources, client);
-      return own.concat(more.flatMap((need) => Array.from({ length: countOf(need) }, () => need)));
+      const need = isPaused ? undefined : gatherAssumed(this.#sources, client);
+      const length = this.held.maxOpen - own.length;
+      return need ? own.concat(Array.from({ length }, () => need)) : own;
     });
-    const before = this.#tasks.all;
     this.#tasks.replace(needs, heldOn);
-    // A pass tries the lowest number first, and the probes are in the order of preference.
-    if (this.#tasks.all !== before)
-      this.#tasks.renumber(({ need, instance }) => need.source === 'probe' && !heldOn(instance));
+  }
+
+  /** A new leader has seen no launch, so it takes the mean of the running tasks for the last one. */
+  #recallTasks(role: RolePath): void {
+    const history = this.historyOf(role);
+    if (history.lastTask !== undefined) return;
+    const { tasks, allocated, revocable } = this.#runningIn(role);
+    history.hasBorrowed ||= !isEmpty(revocable) && !allocated['cpus'];
+    history.lastTask =
+      tasks > 0 && isEmpty(revocable) && !isEmpty(allocated)
+        ? validResources(mapBound(allocated, (amount) => Math.floor(amount / tasks)))
+        : history.storedTask;
+  }
+
+  #runningIn(role: RolePath) {
+    return runningOf(this.#sources.world, subscriberId(this.#subscriber.object), role);
   }
 
   #isGone(): boolean {

@@ -1,4 +1,3 @@
-import { equalJson } from '../../../../common/model/hash.ts';
 import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
@@ -28,7 +27,7 @@ import {
   type WorkloadSource,
 } from '../workload.ts';
 import { FrameworkDemand } from './frameworkDemand.ts';
-import { type FrameworkSources, runningOf } from './gatherAssumed.ts';
+import type { FrameworkSources } from './gatherAssumed.ts';
 import { PATIENCE_MS, SUPPRESS_MS } from './heldOffers.ts';
 import {
   budgetOver,
@@ -39,8 +38,10 @@ import {
   subscriberId,
 } from './needs.ts';
 import { reclaimStatus, storedPreemptions, storedTasksOf, withHistories } from './storedRoom.ts';
+import { withAdvice } from './taskSizeAdvice.ts';
 
-type Options = FrameworkSources & Pick<SchedulerTools, 'kube' | 'recorder'>;
+type Options = FrameworkSources &
+  Pick<SchedulerTools, 'kube' | 'recorder'> & { readonly trigger: () => void };
 
 const MAX_REQUESTED = 1_000;
 const NOT_KNOWN: readonly Demand[] = [];
@@ -60,6 +61,7 @@ const byId = memoize(
 export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly kinds = [FRAMEWORKS.kind];
   readonly version = 0;
+  silentRoles: readonly RolePath[] = [];
   readonly #options: Options;
   /** Only a leader has entries. */
   readonly #demands = new Map<FrameworkId, FrameworkDemand>();
@@ -144,40 +146,38 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   /** Brings the waiting tasks of all frameworks up to date. */
   refresh(): void {
-    for (const [id, object] of byId(this.#options.world.frameworks.list()))
-      this.#open(id)?.refresh(object);
+    const { world, clock, trigger } = this.#options;
+    for (const [id, object] of byId(world.frameworks.list())) this.#open(id)?.refresh(object);
+    const silent = [...this.#demands.values()].filter(({ isSilent }) => isSilent);
+    const roles = [...new Set(silent.flatMap((each) => each.rolesWantedSince(clock.nowMs())))];
+    if (isSameList(roles, this.silentRoles)) return;
+    this.silentRoles = roles;
+    trigger();
   }
 
   /**
-   * Stores what a new leader needs so that it evicts for no guess that is already refuted: the
-   * back-offs, and the sizes of the last tasks.
+   * Stores what a new leader needs, which is the back-offs and the sizes of the last tasks, and the
+   * condition that advises `spec.taskSize`.
    */
   async storeHistories(): Promise<void> {
+    const { kube, clock, allocation } = this.#options;
     await tryEach(this.#demands, async ([id, demand]) => {
       const object = this.#objectOf(id);
-      const sizes = this.#unstoredSizes(id, demand);
+      if (object === undefined) return;
+      const isReclaimOn = hasReclaim(allocation().roles());
+      const sizes = demand.isSilent && isReclaimOn ? demand.unstoredSizes : new Map();
       const { backOffs } = demand;
-      if (!object || (sizes.size === 0 && isSameList(backOffs, demand.storedBackOffs))) return;
-      const reclaim = withHistories(object, backOffs, sizes);
-      const status = { ...object.status, reclaim };
-      if (!equalJson(reclaim, object.status?.reclaim))
-        await writeStatus<FrameworkObject>(this.#options.kube, FRAMEWORKS, object, status);
+      const isStored = sizes.size === 0 && isSameList(backOffs, demand.storedBackOffs);
+      const conditions = withAdvice(object, demand, { isReclaimOn, nowMs: clock.nowMs() });
+      if (isStored && conditions === undefined) return;
+      await writeStatus<FrameworkObject>(kube, FRAMEWORKS, object, {
+        ...object.status,
+        ...(!isStored && { reclaim: withHistories(object, backOffs, sizes) }),
+        ...(conditions && { conditions }),
+      });
       demand.storedBackOffs = backOffs;
       for (const [role, size] of sizes) demand.historyOf(role).storedTask = size;
     });
-  }
-
-  /** A new leader sees the size of a running task and of a REQUEST, so these need no record. */
-  #unstoredSizes(id: FrameworkId, demand: FrameworkDemand): ReadonlyMap<RolePath, Resources> {
-    const { world, allocation } = this.#options;
-    const sizes = new Map<RolePath, Resources>();
-    if (demand.hasRequested() || !hasReclaim(allocation().roles())) return sizes;
-    for (const role of new Set(demand.pending.map(({ task }) => task.group.role))) {
-      const { lastTask, storedTask } = demand.historyOf(role);
-      if (lastTask && !equalJson(lastTask, storedTask) && runningOf(world, id, role).tasks === 0)
-        sizes.set(role, lastTask);
-    }
-    return sizes;
   }
 
   waiting(): readonly PendingTask[] {

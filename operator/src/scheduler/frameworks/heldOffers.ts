@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
-import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import {
   add,
   equal,
@@ -12,8 +12,8 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { type Hold, isUsable, isWhole, PURPOSES } from '../../capacity/hold.ts';
-import type { AcceptedLaunch, Offer, OfferAnswer } from '../../offers/types.ts';
+import { type Hold, isUsable, PURPOSES } from '../../capacity/hold.ts';
+import type { AcceptedLaunch, OfferAnswer } from '../../offers/types.ts';
 import { FREE_ATTEMPTS } from '../records/decidePause.ts';
 import { MAX_OPEN } from '../records/preemptionRecords.ts';
 import type { Demand, OfferOutcome } from '../workload.ts';
@@ -23,8 +23,6 @@ import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
 
 /** How long held room waits for a framework that is disconnected, or that does not answer. */
 export const PATIENCE_MS = 60_000;
-/** How long room is gathered for a task that the framework may not have. */
-const PROBE_MS = 300_000;
 /** A framework has this long to call SUPPRESS, after a launch in the room of victims or a change of leader. */
 export const SUPPRESS_MS = 5_000;
 /** A series of launches ends after a pause of this length. */
@@ -54,10 +52,8 @@ export class HeldOffers {
   #series = NO_SERIES;
   /** How often in a row it has stopped waiting after victims were evicted. */
   #withdrawals = 0;
-  /** Since when each hold has been in its state. */
-  #sinceMs = new Map<string, number>();
-  /** The offers of the guesses that have stayed unused since the last pass, by instance. */
-  readonly #unusedGuesses = new Map<number, Resources>();
+  /** Since when the room of each instance has been usable. */
+  #usableSinceMs = new Map<number, number>();
 
   constructor(sources: FrameworkSources, owner: Owner) {
     this.#sources = sources;
@@ -73,39 +69,15 @@ export class HeldOffers {
     return byFramework(this.#sources.holds().list()).get(this.#owner.id) ?? [];
   }
 
-  /**
-   * Ends the holds that have waited too long, and those of unused guesses. A pass begins with this,
-   * so it plans a larger guess before anybody else can take the room of the smaller one. A search
-   * then costs only the victims of its largest room.
-   */
+  /** Ends the holds that have waited too long for an answer. */
   expire(): void {
-    const [former, nowMs] = [this.#sinceMs, this.#sources.clock.nowMs()];
-    this.#sinceMs = new Map();
-    for (const hold of this.list()) {
-      const key = `${hold.instance} ${hold.state}`;
-      const waitedMs = nowMs - entryOf(this.#sinceMs, key, () => former.get(key) ?? nowMs);
-      const offered = this.#unusedGuesses.get(hold.instance);
-      if (offered !== undefined) this.#endUnused(hold, offered);
-      else if (isUsable(hold) && waitedMs > PATIENCE_MS) this.#endUnused(hold, hold.resources);
-      else if (waitedMs > PROBE_MS && !isWhole(hold) && this.#isProbe(hold))
-        this.#endUnused(hold, NO_RESOURCES);
+    const [former, nowMs] = [this.#usableSinceMs, this.#sources.clock.nowMs()];
+    this.#usableSinceMs = new Map();
+    for (const hold of this.list().filter(isUsable)) {
+      const sinceMs = former.get(hold.instance) ?? nowMs;
+      this.#usableSinceMs.set(hold.instance, sinceMs);
+      if (nowMs - sinceMs > PATIENCE_MS) this.#endUnused(hold, hold.resources);
     }
-    this.#unusedGuesses.clear();
-  }
-
-  /**
-   * Some frameworks keep an offer that is too small, and hope to join it with the next one. So a
-   * probe that is not answered in time counts as declined, and is taken back with the framework's
-   * other offers of that agent. Room of a known size waits longer.
-   */
-  noteKept(offer: Offer): void {
-    const probes = [...this.#holdsIn([offer]).values()].filter((hold) => this.#isProbe(hold));
-    if (probes.length === 0) return;
-    const kept = [...this.#sources.allocation().offersOf(this.#owner.id)].filter(
-      ({ agent, role }) => agent === offer.agent && role === offer.role,
-    );
-    for (const { instance } of probes) this.#unusedGuesses.set(instance, resourcesOf(kept));
-    this.#sources.rescind(kept.map(({ id }) => id));
   }
 
   /** Call this before the pending tasks change. Like a job, a framework may cancel a few in vain. */
@@ -148,7 +120,7 @@ export class HeldOffers {
       if (fits(hold.resources, rest)) rest = subtract(rest, hold.resources);
       else if (this.#owner.hasRequested()) this.#end(hold, used);
       else if (launches.length > 0) this.#release(hold, used);
-      else this.#unusedGuesses.set(hold.instance, resourcesOf(offers));
+      else this.#endUnused(hold, resourcesOf(offers));
   }
 
   /** Returns the holds whose whole room is in these offers, by instance. Older tasks go first. */
@@ -189,7 +161,7 @@ export class HeldOffers {
     if (isCreated && isEmpty(launch.revocable))
       this.#owner.historyOf(role).noteNewPod(launch.resources, hold !== undefined);
     const wasRequested = task?.need.source === 'requested';
-    // The framework is not to blame if a guess was larger than its task. Nor is it for what
+    // The framework is not to blame if the assumed task was larger than its task. Nor is it for what
     // admission has added, which the next room includes.
     if (hold && isCreated && !wasRequested) this.#release(hold, used);
     else if (hold && (isCreated || !hasGrown))
@@ -199,15 +171,9 @@ export class HeldOffers {
       this.#series = { launches: this.#launches() + growth, untilMs: clock.nowMs() + SERIES_MS };
   }
 
-  #isProbe(hold: Hold): boolean {
-    return this.#owner.tasks.all.some(
-      ({ instance, need }) => instance === hold.instance && need.source === 'probe',
-    );
-  }
-
   #endUnused(hold: Hold, offered: Resources): void {
     if (this.#owner.hasRequested()) return this.#end(hold, NO_RESOURCES);
-    this.#owner.noteUnusedGuess(hold, offered);
+    this.#owner.noteUnrequested(hold, offered);
     this.#release(hold, NO_RESOURCES);
   }
 
@@ -235,7 +201,7 @@ interface Owner {
   readonly tasks: WaitingTasks;
   readonly historyOf: (role: RolePath) => AnswerHistory;
   readonly hasRequested: () => boolean;
-  readonly noteUnusedGuess: (where: Pick<Hold, 'role' | 'agent'>, offered: Resources) => void;
+  readonly noteUnrequested: (where: Pick<Hold, 'role' | 'agent'>, offered: Resources) => void;
   readonly publish: () => void;
 }
 

@@ -54,13 +54,10 @@ export interface Need extends RequestedTask {
   /**
    * - `requested`: an entry of a REQUEST.
    * - `stated`: the framework sends no REQUEST, and may want a task of its `spec.taskSize`.
-   * - `assumed`: it states no size either, and may want more tasks of the size that it has shown.
-   * - `probe`: Mezzo does not know that size, or the framework has declined it, and tries this one.
+   * - `lastTask`: it states no size either, and may want another task like its last one.
    */
-  readonly source: 'requested' | 'stated' | 'assumed' | 'probe';
+  readonly source: 'requested' | 'stated' | 'lastTask';
   readonly pools?: readonly string[];
-  /** True if room may be gathered for the task, but no task may be stopped. */
-  readonly onlyGathers?: boolean;
 }
 
 /** A Framework, and the allocator's view of it while it is connected. */
@@ -86,10 +83,9 @@ export const statedSizeOf = ({ spec }: FrameworkObject): Resources | undefined =
  */
 export function restated(need: Need, size: Resources | undefined): Need | undefined {
   if (need.source === 'requested') return need;
-  if (size === undefined) return need.source === 'stated' ? { ...need, source: 'assumed' } : need;
+  if (size === undefined) return need.source === 'stated' ? { ...need, source: 'lastTask' } : need;
   if (need.source === 'stated' && equal(need.resources, size)) return need;
-  const { onlyGathers: _, ...held } = need;
-  return fits(size, need.resources) ? { ...held, resources: size, source: 'stated' } : undefined;
+  return fits(size, need.resources) ? { ...need, resources: size, source: 'stated' } : undefined;
 }
 
 /** The spec may change while a task waits, so its template is looked up at each use. */
@@ -142,7 +138,7 @@ export function groupOfNeed(
   const minimums = tier === 'revocable' ? [] : (member?.minAllocatableByRole?.[role] ?? []);
   const minimum = minimums.find((least) => fits(least, size)) ?? minimums[0] ?? {};
   const devices = Object.keys(size).some(isDevice) ? [ANY_DEVICE] : [];
-  const isGuess = source === 'assumed' || source === 'probe';
+  const isGuess = source === 'lastTask';
   const seesGpus = member?.capabilities.gpu ?? true;
   return {
     jobKey: frameworkKey(object),
@@ -163,9 +159,8 @@ export function groupOfNeed(
       labels: { ...placement.labels, ...labelsOf(object, role) },
       tolerations: [...placement.tolerations, ...devices],
     },
-    // Otherwise an upgrade of Mezzo would begin to evict for programs that never asked for it.
+    // Production is the default tier, so only a written one may preempt.
     onlyReclaims: isGuess || object.spec.tier === undefined,
-    ...(need.onlyGathers && { neverPreempts: 'the framework has recently left room unused' }),
     ...(!claims && { neverPreempts: 'a claim of its template is missing, not bound or in use' }),
     protectedBy: budgetOver(world, object, role),
     offer: {

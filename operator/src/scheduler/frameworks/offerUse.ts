@@ -1,17 +1,17 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import { amountOf, fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
+import { totalsIn } from '../../capacity/clusterTotals.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { ANSWER_WAIT_MS, type Offer, type OfferAnswer } from '../../offers/types.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
 import { copiesIn } from '../../placement/roomWhenEmpty.ts';
 import type { AnswerHistory } from './answerHistory.ts';
-import { maxCopies, SMALLEST_TASK, unitsOf } from './decideAssumed.ts';
 import type { SearchSubject } from './decideBackOff.ts';
-import { type FrameworkSources, gatherEvidence } from './gatherAssumed.ts';
+import type { FrameworkSources } from './gatherAssumed.ts';
 import { type Subscriber, statedSizeOf, subscriberId } from './needs.ts';
 import type { WaitingLine } from './waitingTasks.ts';
 
@@ -20,6 +20,19 @@ interface Owner {
   readonly lines: () => readonly WaitingLine[];
   readonly hasRequested: () => boolean;
   readonly historyOf: (role: RolePath) => AnswerHistory;
+}
+
+/** An offer is measured in such tasks until the framework has shown the size of its own. */
+export const SMALLEST_TASK = { cpus: 100, mem: 32 * 2 ** 20 };
+
+/** With the proportions of the pool's `total`, the scarcer resource decides how many fit in an offer. */
+function smallestTasksIn(total: Resources): readonly Resources[] {
+  const { cpus, mem: step } = SMALLEST_TASK;
+  const steps = (amountOf(total, 'mem') * cpus) / Math.max(1, amountOf(total, 'cpus')) / step;
+  return [
+    { ...SMALLEST_TASK, gpus: 1_000 },
+    { cpus, mem: step * Math.max(1, Math.floor(steps)) },
+  ];
 }
 
 export const searchSubjectOf = memoize((object: FrameworkObject): SearchSubject => {
@@ -51,12 +64,16 @@ export class OfferUse {
       return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
     // No task is assumed in a role that the framework has suppressed since the offer.
     if (member.suppressedRoles?.includes(role)) return undefined;
-    const client = { member, role, history, stated: statedSizeOf(object) };
-    const evidence = gatherEvidence(this.#sources, client, this.poolOf(offer));
-    const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
-    return (
-      evidence &&
-      unitsOf(evidence).find((unit) => copiesIn(offer.resources, unit) > maxCopies(unused, unit))
+    const known = statedSizeOf(object) ?? history.lastTask;
+    if (known === undefined && history.hasBorrowed) return undefined;
+    const [pool, [minimum] = []] = [this.poolOf(offer), member.minAllocatableByRole?.[role]];
+    const size = known ?? (minimum && { ...SMALLEST_TASK, ...minimum });
+    const { total } = totalsIn(this.#sources.allocation().lastTotals(), pool);
+    const unused = history.unusedIn(pool);
+    return (size ? [size] : smallestTasksIn(total)).find(
+      (task) =>
+        copiesIn(offer.resources, task) >
+        Math.max(0, ...unused.map(({ resources }) => copiesIn(resources, task))),
     );
   }
 
@@ -68,8 +85,8 @@ export class OfferUse {
     return sizes.length > 0 && sizes.every((size) => !fits(size, room));
   }
 
-  /** Counts the offers that the framework has not answered in time as unused, and returns them. */
-  takeOverdue(): readonly Offer[] {
+  /** Counts the offers that the framework has not answered in time as unused. */
+  noteOverdue(): void {
     const { allocation, clock } = this.#sources;
     const overdue = [
       ...allocation().offersOf(subscriberId(this.#owner.subscriber().object)),
@@ -81,25 +98,24 @@ export class OfferUse {
       this.#overdue.add(offer);
       this.noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
     }
-    return overdue;
   }
 
   noteUnused(offer: Offer, { launches, left, refuseMs }: Omit<OfferAnswer, 'offers'>): void {
     const [history, { clock }] = [this.#owner.historyOf(offer.role), this.#sources];
     if (isEmpty(offer.fromHold) || launches.length > 0)
-      history.noteUnused(this.poolOf(offer), { agent: offer.agent, resources: left }, refuseMs);
+      history.noteUnused(this.poolOf(offer), left, refuseMs);
     const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
     for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : []) {
       if (sinceMs > issuedAtMs) continue;
       if (need.source === 'requested') history.notePassedOver(need);
       // The free room may be a node that was added for this task, and must not be added for ever.
-      else if (isEmpty(offer.fromHold)) this.noteUnusedGuess(offer, offer.resources);
+      else if (isEmpty(offer.fromHold)) this.noteUnrequested(offer, offer.resources);
     }
   }
 
-  noteUnusedGuess(where: Pick<Offer, 'role' | 'agent'>, offered: Resources): void {
+  noteUnrequested(where: Pick<Offer, 'role' | 'agent'>, offered: Resources): void {
     const [subject, pool] = [searchSubjectOf(this.#owner.subscriber().object), this.poolOf(where)];
-    this.#owner.historyOf(where.role).noteUnusedGuess({ subject, pool, offered });
+    this.#owner.historyOf(where.role).noteUnrequested({ subject, pool, offered });
   }
 
   poolOf({ agent }: Pick<Offer, 'agent'>): string {

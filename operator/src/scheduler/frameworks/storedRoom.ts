@@ -33,7 +33,7 @@ export const storedTasksOf = memoize((object: FrameworkObject) => {
           role: rolePath(role),
           resources: parseResources(resources),
           revocable: NO_RESOURCES,
-          source: object.spec.taskSize ? 'stated' : 'assumed',
+          source: object.spec.taskSize ? 'stated' : 'lastTask',
         };
         return [instance, { instance, need, agent: agentId(agent) }];
       },

@@ -248,7 +248,7 @@
 - name: unusedRoomHasNoBackOff
   bug: room is made again at once for a framework that left it unused
   file: scheduler/frameworks/answerHistory.ts
-  text: this.backOff = afterUnusedGuess(this.backOff, guess);
+  text: this.backOff = afterUnrequestedRoom(this.backOff, unused);
   replacement: ''
   scenario: swarm
 
@@ -260,27 +260,19 @@
   scenario: swarm
 
 - name: taskSizeIsIgnored
-  bug: Mezzo guesses although the Framework has spec.taskSize
+  bug: a Framework with spec.taskSize counts as silent
   file: scheduler/frameworks/needs.ts
   text: spec.taskSize && parseSize(spec.taskSize);
   replacement: undefined;
   scenario: swarm
 
-- name: guessTakesEssential
-  bug: a guess evicts an essential task
+- name: guessReclaimsShare
+  bug: a silent framework evicts for its fair share
   file: placement/preemption/rights.ts
-  text: (isEssential(victim.grade) || !taker.isBorrowed(victim))
-  replacement: '!taker.isBorrowed(victim)'
+  text: this.#group.offer?.isGuess && rule !== EVICTION_RULES.guarantee
+  replacement: 'false'
   scenario: swarm
-  caughtBy: 'essential: a guess takes an essential task'
-
-- name: guessHasLastResort
-  bug: a guess has the rights of a stated size, and evicts a task within its role's share
-  file: scheduler/frameworks/needs.ts
-  text: "      isGuess,"
-  replacement: "      isGuess: false,"
-  scenario: sharing
-  caughtBy: 'reclaim: a guess takes a task within a fair share'
+  caughtBy: 'preemption: a task is evicted on a guess'
 
 - name: budgetFrameworkBorrows
   bug: a framework under a budget borrows a guarantee

@@ -7,7 +7,7 @@ actions:
   - {kind: create, of: role, name: b, spec: {path: b}}
   - {kind: job, name: fill, role: a, instances: 2, cpus: 1}
   - {kind: rest}
-  - {kind: job, name: large, role: b, instances: 1, cpus: 3, framework: {sendsNoRequest: true}}
+  - {kind: job, name: large, role: b, instances: 1, cpus: 3, framework: {sendsNoRequest: true, statesSize: true, statedCpus: 1}}
   - {kind: wait, seconds: 60}
   - {kind: delete, of: service, name: large}
   - {kind: rest}

@@ -1,4 +1,4 @@
-import { isGuessed } from '../../frameworkJobs.ts';
+import { isSilent } from '../../frameworkJobs.ts';
 import { isGated } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { namesIn } from '../../safety/facts/amounts.ts';
@@ -6,13 +6,13 @@ import type { Facts } from '../../safety/facts/facts.ts';
 import { isOperator, isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
 import { burstOf, passesBursts } from '../../sharing/bursts.ts';
-import { isOwedToGuess } from '../../sharing/guesses.ts';
 import { mayBorrow, placing } from '../../sharing/room.ts';
 import {
   activeTasks,
   branch,
   DEFAULT_POLICY,
   dropping,
+  hasKnownSize,
   ownerOf,
   policyBetween,
   type Scene,
@@ -52,7 +52,8 @@ import {
 /** Whether a guarantee covers the task beside all other work of its role, and borrowers have the room. */
 function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
   const [{ scene }, { job, gang }] = [rest, demand];
-  if (gang || job.tier !== 'preemptible' || !job.mayPreempt) return false;
+  if (gang || job.tier !== 'preemptible' || !job.mayPreempt || !hasKnownSize(scene, job))
+    return false;
   const unit = job.amounts.gpus ? 'gpus' : 'cpus';
   const wanted = sum(demandsOf(rest), ({ job: other, tasks }) => {
     const count = other === job ? 1 : Math.max(1, waitingCount(scene, other));
@@ -73,22 +74,11 @@ function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
       guaranteed.every(({ role }) => !branch(owner.role, job.role).includes(role))
     );
   });
-  const victimsOn = (node: string): readonly LivePod[] => {
-    const victims: LivePod[] = [];
-    for (const pod of borrowers.filter((each) => each.node === node))
-      if (isOwedToGuess(scene, job, [...victims, pod])) victims.push(pod);
-    return victims;
-  };
-  const choices = isGuessed(job.framework)
-    ? scene.agents.map(({ name }) => victimsOn(name))
-    : [borrowers];
-  return choices.some((victims) =>
-    canStart(
-      rest,
-      demand,
-      dropping(scene, (pod) => victims.includes(pod)),
-      (agent) => covers(scene) || covers(onlyPool(scene, poolOf(agent).name)),
-    ),
+  return canStart(
+    rest,
+    demand,
+    dropping(scene, (pod) => borrowers.includes(pod)),
+    (agent) => covers(scene) || covers(onlyPool(scene, poolOf(agent).name)),
   );
 }
 
@@ -145,7 +135,7 @@ function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
 }
 
 const mayMoveFor = ({ run }: Rest, { job: { mayPreempt, tier, framework } }: Demand): boolean =>
-  run.story.moves === true && mayPreempt && tier !== 'revocable' && !isGuessed(framework);
+  run.story.moves === true && mayPreempt && tier !== 'revocable' && !isSilent(framework);
 
 /** Returns a task whose move would start the demand. A job gets three attempts an hour. */
 function helperOf(rest: Rest, demand: Demand): LivePod | undefined {

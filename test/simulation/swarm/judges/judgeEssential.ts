@@ -1,7 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { asJobCommit, isGuessed } from '../../frameworkJobs.ts';
+import { asJobCommit } from '../../frameworkJobs.ts';
 import { guestJobs, isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readRollout } from '../../guests/rolloutFacts.ts';
 import { copiesIn, namesIn } from '../../safety/facts/amounts.ts';
@@ -184,7 +184,6 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   )
     return 'a fair share or an unnamed tier takes an exempt task';
   if (grade === SPARE) return undefined;
-  if (isGuessed(taker.framework)) return 'a guess takes an essential task';
   if (rule === 'PriorityWithinRole' && arePeers(taker, owner))
     return 'an essential task is evicted for an equal priority';
   return (

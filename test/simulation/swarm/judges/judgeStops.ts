@@ -6,10 +6,9 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { asJobCommit, habitsOf, isGuessed } from '../../frameworkJobs.ts';
+import { asJobCommit, habitsOf, isSilent } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { hasMetDefect } from '../../kubelet.ts';
-import { readAmounts } from '../../safety/facts/amounts.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import {
@@ -115,39 +114,25 @@ function firstStrays(facts: Facts): readonly PodRecord[] {
   );
 }
 
-/**
- * Whether these unused rooms are one search for a size: a whole back-off has passed since an earlier
- * unused room, and each is larger than the one before it.
- * Source: docs/reference/framework-demand.md, "If Mezzo has to guess the size".
- */
-function isOneSearch(rooms: readonly PreemptionRecord[], earlier: readonly PreemptionRecord[]) {
-  const startMs = ({ startedAt }: PreemptionRecord) => Date.parse(startedAt);
-  const steps = rooms.toSorted((left, right) => left.instance - right.instance);
-  const cpus = steps.map(({ resources }) => readAmounts(resources).cpus ?? 0);
-  const pauseMs = Math.min(...steps.map(startMs)) - Math.max(...earlier.map(startMs));
-  return (
-    earlier.length > 0 &&
-    pauseMs >= FIRST_BACK_OFF_MS &&
-    cpus.every((size, at) => size > (cpus[at - 1] ?? 0))
-  );
-}
-
-/**
- * Without REQUEST, a framework may waste one preemption per back-off, and a quarter of its launches.
- * If it states no size either, the attempt after a back-off is a search.
- */
-function isAffordableGuess({ stage: { facts }, editedMs }: Run, job: KubeObject): boolean {
+/** Without REQUEST, a framework may waste one preemption per back-off, and a quarter of its launches. */
+function isAffordableWaste({ stage: { facts }, editedMs }: Run, job: KubeObject): boolean {
   const sinceMs = facts.api.clock.nowMs() - Math.min(FIRST_BACK_OFF_MS, facts.nowMs - editedMs);
-  const { wasted = [], earlier = [] } = Object.groupBy(
-    recordsOf(job).filter(({ phase }) => phase === 'Abandoned'),
-    ({ startedAt }) => (Date.parse(startedAt) > sinceMs ? 'wasted' : 'earlier'),
+  const wasted = recordsOf(job).filter(
+    ({ phase, startedAt }) => phase === 'Abandoned' && Date.parse(startedAt) > sinceMs,
   );
   const launches = facts.podsOf(job.metadata.uid ?? '').length;
-  const habits = habitsOf(job);
-  return (
-    (habits?.sendsNoRequest === true && wasted.length <= 1 + launches / 4) ||
-    (isGuessed(habits) && isOneSearch(wasted, earlier))
-  );
+  return habitsOf(job)?.sendsNoRequest === true && wasted.length <= 1 + launches / 4;
+}
+
+/** Source: docs/reference/framework-demand.md, "If the framework says nothing". */
+function judgeSilentTaker(run: Run, record: PreemptionRecord, owner: KubeObject): void {
+  const hasLaunched = run.stage.facts.podsOf(owner.metadata.uid ?? '').length > 0;
+  const evicts = record.victims.length + (record.moves?.length ?? 0) > 0;
+  const isAllowed = hasLaunched && record.rule === 'ReclaimGuarantee';
+  pronounce(run, 'preemptions for silent frameworks', 'preemption', {
+    subject: `${record.preemptor}: ${record.rule}`,
+    fault: evicts && !isAllowed && 'a task is evicted on a guess',
+  });
 }
 
 /**
@@ -209,7 +194,7 @@ function judgeOutcome(
   const clocks = [run.stage, ...run.stage.replicas].map(({ clock }) => clock.nowMs());
   const soonMs = facts.nowMs + REACTION_MS + Math.max(...clocks) - facts.api.clock.nowMs();
   const excuses = {
-    'a framework without REQUEST leaves room unused': isAffordableGuess(run, owner),
+    'a framework without REQUEST leaves room unused': isAffordableWaste(run, owner),
     'a framework withdraws its request for a task that has returned':
       message?.includes('no longer needed') && hasWithdrawn(run, owner, sinceMs),
     'a Deployment that was down serves again, and withdraws its waiting Pod':
@@ -295,6 +280,9 @@ export function judgeStops(run: Run): Judge {
     for (const record of recordsOf(object))
       if (!isOpen(record) && recordsOf(previous).some((old) => old.id === record.id && isOpen(old)))
         judgeOutcome(run, record, object, { recoveries, gangNodes });
+    for (const record of isSilent(habitsOf(object)) ? recordsOf(object) : [])
+      if (recordsOf(previous).every(({ id }) => id !== record.id))
+        judgeSilentTaker(run, record, object);
     const { phase, places = [] } = (object as ServiceJobObject).status?.gathering ?? {};
     if (phase === 'Starting')
       gangNodes.set(

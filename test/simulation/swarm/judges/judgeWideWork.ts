@@ -1,4 +1,4 @@
-import { isGuessed } from '../../frameworkJobs.ts';
+import { isSilent } from '../../frameworkJobs.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { burstOf } from '../../sharing/bursts.ts';
 import { GATHER_AFTER_MS } from '../../sharing/judgeHolds.ts';
@@ -26,7 +26,7 @@ function runMsOf({ plans }: Run, job = ''): number {
 
 function isClearlyDue(rest: Rest, demand: Demand): boolean {
   const [{ run, facts, scene }, { job, tasks }] = [rest, demand];
-  if (job.tier !== 'preemptible' || isGuessed(job.framework)) return false;
+  if (job.tier !== 'preemptible' || isSilent(job.framework)) return false;
   const unit = job.amounts.gpus ? 'gpus' : 'cpus';
   const size = sum(tasks, ({ amounts }) => amounts[unit]);
   const rivals = demandsOf(rest).filter((other) => other.job.role !== job.role);

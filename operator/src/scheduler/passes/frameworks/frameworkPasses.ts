@@ -83,7 +83,7 @@ const MAX_ROLES = 8;
 function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   const { world, front, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];
-  const waiting = front().filter(({ group }) => !group.offer?.isGuess);
+  const waiting = front();
   if (waiting.length === 0) return [];
   const roles = allocation.roles();
   if (!hasReclaim(roles) || !hasGuarantees(roles)) return [];
