@@ -216,7 +216,7 @@ const DOCTOR_ONLY = {
   ],
   security: ['Security'],
   namespaces: ['Namespaces', 'Changes since 0.6.0'],
-  'the use of roles': ['UnusedRole', 'QuotaWithoutNode'],
+  'the use of roles': ['UnusedRole', 'QuotaWithoutNode', 'TaskSizeUnset'],
   'revocable Pods': [
     'BorrowerAboveMemory',
     'BorrowerScalesOnUtilization',

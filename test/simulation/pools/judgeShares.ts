@@ -4,6 +4,7 @@ import { capacityOf } from '../sharing/entitlements.ts';
 import type { SharingOracle } from '../sharing/oracle.ts';
 import { isHopeless } from '../sharing/room.ts';
 import {
+  hasKnownSize,
   hasUnknownDemand,
   isBackingOff,
   leafOf,
@@ -85,7 +86,9 @@ function* lowerBound(whole: Scene, pool: string, role: string, cases: Cases): Ge
   const wanted = whole.jobs.map((job) => {
     if (job.role !== role || job.update || usablePools(whole, job).join() !== pool) return 0;
     const waiting =
-      isBackingOff(whole, job) || isHopeless(whole, job) ? 0 : waitingCount(whole, job);
+      isBackingOff(whole, job) || isHopeless(whole, job) || !hasKnownSize(whole, job)
+        ? 0
+        : waitingCount(whole, job);
     const count = pods.filter(({ task }) => task?.job === job.name).length + waiting;
     const most = Math.min(
       placesOn(agents, job),

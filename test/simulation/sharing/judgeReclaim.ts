@@ -2,6 +2,7 @@ import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { extraPodsPaidBy, gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
+import { entitlements } from './entitlements.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, withLentTo } from './room.ts';
 import {
@@ -25,8 +26,19 @@ import {
   staysWithin,
 } from './standings.ts';
 
+/** A framework without REQUEST counts as waiting until it suppresses, which may be after its last launch. */
+function withAssumedTasks(decision: Decision): Decision {
+  const { scene, job, records } = decision;
+  const lacking = records.length - waitingCount(scene, job);
+  if (!job.framework?.sendsNoRequest || lacking <= 0) return decision;
+  const assumed = { ...job, instances: job.instances + lacking };
+  const after = { ...scene, jobs: scene.jobs.map((other) => (other === job ? assumed : other)) };
+  return { ...decision, scene: after, job: assumed, entitled: entitlements(after) };
+}
+
 export const reclaim: SharingOracle = {
-  *onDecision(decision) {
+  *onDecision(given) {
+    const decision = withAssumedTasks(given);
     const { scene, job, records } = decision;
     const victims = records.flatMap(({ tasks }) => tasks);
     const standings = standingsOf(decision, victims, job, 'may');
@@ -36,7 +48,7 @@ export const reclaim: SharingOracle = {
       for (const pod of tasks) {
         const owner = ownerOf(scene, pod);
         if (owner === undefined || mayDisplace(scene, job, pod)) continue;
-        yield* judgePolicy(decision, rule, pod);
+        yield* judgePolicy(given, rule, pod);
         const alike = records.filter(
           (other) =>
             other.rule === rule && other.tasks.some(({ task }) => task?.role === owner.role),
