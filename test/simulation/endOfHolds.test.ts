@@ -97,7 +97,8 @@ test('the hold of a missing worker yields to the guarantee of a framework', asyn
   world.budget('batch/leader', { minAvailable: 1 }, matchLabels);
   world.quota('web', { guarantees: { cpus: 1 } });
   const plan = { name: 'web', role: 'web', instances: 1, cpus: 1 };
-  const framework = new StoryFramework(world.api, { ...plan, framework: { sendsNoRequest: true } });
+  const habits = { sendsNoRequest: true, statesSize: true };
+  const framework = new StoryFramework(world.api, { ...plan, framework: habits });
   for (let second = 0; second < 40; second += 1) {
     framework.poll(world.leader.operator);
     await world.pass(1);

@@ -2,12 +2,18 @@ import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { suggestedPoolIn } from '../../../common/model/pools.ts';
 import type { ReclaimPolicy } from '../../../common/model/sharing.ts';
+import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { Deployment } from '../guests/controllers.ts';
 import { offersOnly } from '../jobs.ts';
 import { placeOf, roleOf } from '../podFacts.ts';
 import type { JobPlan } from '../untidy/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
+
+function stateSize({ api }: KindsWorld): void {
+  for (const { metadata } of api.all(FRAMEWORKS))
+    api.patch(FRAMEWORKS, metadata, 'merge', { spec: { taskSize: { cpus: 1, mem: '64Mi' } } });
+}
 
 const DEAR = { nodeSelector: { kind: 'dear' } };
 const CHEAP = { nodeSelector: { kind: 'cheap' } };
@@ -66,6 +72,7 @@ describe('two roles that need the same pool get half of it each', () => {
     await world.add('a', 4, DEAR);
     const framework = Object.assign(new PretendFramework(world.clock, 'b'), { wanted: 4 }, habits);
     await framework.subscribe(world.leader.operator, subscription);
+    stateSize(world);
     await world.pass(60);
     expect(world.pods.filter((pod) => roleOf(pod) === 'b')).toHaveLength(2);
     expect([framework.wanted, ...world.outcome('a')]).toEqual([2, { dear: 2 }, 2]);
@@ -76,6 +83,7 @@ test('an idle framework gets one attempt in a full pool, and its victims start a
   const world = await World.with([12]);
   await world.add('a', 4, DEAR);
   await new PretendFramework(world.clock, 'b').subscribe(world.leader.operator);
+  stateSize(world);
   await world.pass(120);
   expect(world.kindsOf('a')).toEqual({ dear: 4 });
   expect(world.victims.size).toBeLessThanOrEqual(2);
