@@ -26,6 +26,7 @@ import { hrefOf } from '../../route/route.ts';
 import { Dependencies } from './graph/dependencies.tsx';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
+import { WhatIf } from './lazyWhatIf.ts';
 import { RightSize } from './rightSize.tsx';
 import { runsOf } from './runsOf.ts';
 
@@ -118,7 +119,7 @@ export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
   return (
     <>
       <JobHead job={job} actions={cronJobActions(object)}>
-        <EditButton object={object} kind="CronJob" />
+        <EditButton object={object} kind="CronJob" WhatIf={WhatIf} />
       </JobHead>
       <JobFacts row={row} role={reportedRoleOf(object)}>
         {spec.schedule === undefined ? (

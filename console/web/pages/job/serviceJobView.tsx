@@ -10,6 +10,7 @@ import { Dependencies } from './graph/dependencies.tsx';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { LogsLink, tasksPart } from './jobTasks.tsx';
+import { WhatIf } from './lazyWhatIf.ts';
 import { Preemptions } from './preemptions.tsx';
 import { RevisionChange } from './revisionChange.tsx';
 import { Revisions } from './revisions.tsx';
@@ -28,6 +29,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
     <>
       <JobHead job={job} actions={serviceJobActions(object, Date.now())}>
         <EditButton
+          WhatIf={WhatIf}
           object={object}
           kind="ServiceJob"
           notesOf={(edited) => editNotes(object, edited as ServiceJobObject)}

@@ -1,3 +1,4 @@
+import type { ComponentType } from 'preact';
 import { useState } from 'preact/hooks';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
@@ -8,7 +9,6 @@ import { writeObject } from '../../actions/writeObject.ts';
 import { rightTo } from '../../actions/writes.ts';
 import { session } from '../../data/api.ts';
 import type { Kind } from '../../data/kinds.ts';
-import { lazy } from '../lazy.tsx';
 import { PanelButton } from '../panelButton.tsx';
 import { Fault, Loading } from '../states.tsx';
 import { withCause, withoutCause } from './cause.ts';
@@ -17,13 +17,13 @@ import { aroundChanges, type DiffLine, lineDiff } from './lineDiff.ts';
 import { YamlField } from './yamlField.tsx';
 import { useYaml } from './yamlView.tsx';
 
-const WhatIf = lazy(async () => (await import('../../app/rarePages.ts')).WhatIf);
-
 interface EditProps {
   readonly object: KubeObject;
   readonly kind: Kind;
   /** Returns the effects to warn about, given the object as it would be stored. */
   readonly notesOf?: ((edited: KubeObject) => readonly string[]) | undefined;
+  /** Shows what the scheduler would do with an edited job. */
+  readonly WhatIf?: ComponentType<{ readonly job: KubeObject }> | undefined;
 }
 
 interface DryRunResult {
@@ -51,6 +51,7 @@ function Editor({
   object: newest,
   kind,
   notesOf,
+  WhatIf,
   close,
 }: EditProps & { readonly close: () => void }) {
   const yaml = useYaml();
@@ -103,7 +104,7 @@ function Editor({
       <Fault text={fault} />
       {isChecked ? <DryRunView {...checked} /> : null}
       <div class="actions in-view">
-        {isChecked && kind.endsWith('Job') ? <WhatIf job={checked.edited} /> : null}
+        {isChecked && WhatIf ? <WhatIf job={checked.edited} /> : null}
         {isChecked && checked.lines.length > 0 ? (
           <button type="button" class="button main" onClick={() => void write()}>
             Apply
@@ -129,8 +130,8 @@ function Editor({
 export function EditButton({
   object,
   kind,
-  notesOf,
   title = 'Edit',
+  ...rest
 }: EditProps & { readonly title?: string }) {
   const { namespace, name } = object.metadata;
   const refusal = useRefusal(rightTo('update', { kind, namespace, name }));
@@ -143,7 +144,7 @@ export function EditButton({
       refusal={refusal}
       button={{ 'data-key': 'edit' }}
     >
-      {(close) => <Editor object={object} kind={kind} notesOf={notesOf} close={close} />}
+      {(close) => <Editor object={object} kind={kind} {...rest} close={close} />}
     </PanelButton>
   );
 }
