@@ -13,7 +13,7 @@ import { configOf } from '../operator/src/configOf.ts';
 import { parseFlags, shownFlags } from '../operator/src/flags.ts';
 import { appOptions } from '../operator/src/manager/appOptions.ts';
 import { createOperator, type Operator } from '../operator/src/manager/operator.ts';
-import type { ClusterView } from '../operator/src/mesos/state/types.ts';
+import type { ClusterView } from '../operator/src/mesosAdmin/state/types.ts';
 import { atOnce } from '../operator/src/runtime/inSlices.ts';
 import { createMetrics } from '../operator/src/views/metrics.ts';
 

@@ -13,13 +13,13 @@ import type { AgentFacts, AllocatorSnapshot } from '../../operator/src/allocator
 import { countTotals } from '../../operator/src/capacity/clusterTotals.ts';
 import { UsageBoard } from '../../operator/src/capacity/usage.ts';
 import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
-import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
+import { gatherClusterView } from '../../operator/src/mesosAdmin/state/gatherClusterView.ts';
 import type {
   ClusterView,
   ClusterViewer,
   ViewedAgent,
   ViewScope,
-} from '../../operator/src/mesos/state/types.ts';
+} from '../../operator/src/mesosAdmin/state/types.ts';
 import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
 import type { Tracker } from '../../operator/src/runtime/cache.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';

@@ -2,7 +2,7 @@ import type {
   ClusterView,
   ViewedFramework,
   ViewedTask,
-} from '../../operator/src/mesos/state/types.ts';
+} from '../../operator/src/mesosAdmin/state/types.ts';
 
 const GIB = 2 ** 30;
 

@@ -49,6 +49,11 @@ describe('the import rules between layers', () => {
   /** For each rule, a source file and a file that it must not import. */
   const BREACHES: readonly { rule: string; from: string; to: string }[] = [
     {
+      rule: 'kinds-of-work-stand-side-by-side',
+      from: 'operator/src/guests/side.ts',
+      to: 'operator/src/jobs/side.ts',
+    },
+    {
       rule: 'shared-job-code-imports-no-kind',
       from: 'operator/src/jobs/shared/a.ts',
       to: 'operator/src/jobs/service/x.ts',

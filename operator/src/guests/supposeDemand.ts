@@ -1,8 +1,8 @@
 import { podSetKeyOf } from '../../../common/model/guest.ts';
-import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
-import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
+import type { ClaimsVerdict } from '../workloads/claims/decideClaims.ts';
+import { gatherJobPolicy } from '../workloads/gatherJobPolicy.ts';
 import { type DemandFacts, decideDemand, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang } from './decideGuestGang.ts';
 import { decideTickets } from './decideTickets.ts';

@@ -6,13 +6,13 @@ import { rememberFor } from '../runtime/rememberFor.ts';
 import { CONCURRENT_CREATIONS } from '../tasks/launcher.ts';
 import { ProbeResults } from '../tasks/probeResults.ts';
 import type { RunnerSource } from '../tasks/runnerPod.ts';
+import { PodTrials } from '../workloads/podTrials.ts';
 import { createAdhocJobController } from './adhoc/adhocJobController.ts';
 import { createCronJobController } from './cron/cronJobController.ts';
 import type { PreparationOptions } from './service/prepareServiceJobs.ts';
 import { createServiceJobController } from './service/serviceJobController.ts';
 import type { JobContext } from './shared/jobContext.ts';
 import { joinKinds } from './shared/jobQueues.ts';
-import { PodTrials } from './shared/podTrials.ts';
 import { ProcessWatch } from './shared/processWatch.ts';
 
 interface Options

@@ -1,9 +1,9 @@
 import { createFrameworkHub, type FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { MasterCounts } from '../mesos/frameworks/masterCounts.ts';
 import type { FrameworkHubOptions } from '../mesos/frameworks/types.ts';
-import { departedTasks } from '../mesos/state/departedTasks.ts';
-import { type ClusterViewInput, gatherClusterView } from '../mesos/state/gatherClusterView.ts';
-import type { ClusterListener, ClusterView, ViewScope } from '../mesos/state/types.ts';
+import { departedTasks } from '../mesosAdmin/state/departedTasks.ts';
+import { type ClusterViewInput, gatherClusterView } from '../mesosAdmin/state/gatherClusterView.ts';
+import type { ClusterListener, ClusterView, ViewScope } from '../mesosAdmin/state/types.ts';
 import type { World } from '../runtime/world.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { OperatorConfig } from './operatorConfig.ts';

@@ -1,16 +1,16 @@
 import { isAuxiliary } from '../../../common/model/gang.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
-import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
-import { withDomain } from '../jobs/gang/gangDomain.ts';
-import { withGangPools } from '../jobs/gang/gangPools.ts';
-import { hostnameOf } from '../jobs/shared/hostnameOf.ts';
 import { decidePendingReport } from '../placement/decidePendingReport.ts';
 import { decideStarts } from '../placement/decideStarts.ts';
 import { poolOfAgent } from '../placement/gather/possibleNodes.ts';
 import type { Simulation } from '../placement/simulation.ts';
 import type { World } from '../runtime/world.ts';
 import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
+import type { ClaimsVerdict } from '../workloads/claims/decideClaims.ts';
+import { withDomain } from '../workloads/gangDomain.ts';
+import { withGangPools } from '../workloads/gangPools.ts';
+import { hostnameOf } from '../workloads/hostnameOf.ts';
 import type { Line, WhatIf, WhatIfOptions } from './types.ts';
 import { inBestPlace } from './whatIfGang.ts';
 

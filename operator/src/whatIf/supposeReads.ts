@@ -8,9 +8,9 @@ import {
 import { effectOf, groupOf } from '../../../common/schema/http/whatIfKinds.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../common/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim } from '../../../common/schema/kubeObjects.ts';
-import { isStatic, waitsForConsumer } from '../jobs/claims/claimUse.ts';
-import { findStorageClass } from '../jobs/claims/gatherClaims.ts';
 import { overriding } from '../runtime/overriding.ts';
+import { isStatic, waitsForConsumer } from '../workloads/claims/claimUse.ts';
+import { findStorageClass } from '../workloads/claims/gatherClaims.ts';
 
 /**
  * Returns a client whose `get` also finds the claims, storage classes and PodGroups of a manifest.

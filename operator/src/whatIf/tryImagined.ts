@@ -1,6 +1,6 @@
-import { PodTrials, type Trial } from '../jobs/shared/podTrials.ts';
 import { templateHashOf } from '../jobs/shared/revision.ts';
 import { trialOf } from '../jobs/shared/tryTemplate.ts';
+import { PodTrials, type Trial } from '../workloads/podTrials.ts';
 import type { SupposedCluster } from './supposeCluster.ts';
 import type { ImaginedJob } from './types.ts';
 

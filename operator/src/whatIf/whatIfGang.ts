@@ -1,12 +1,12 @@
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { poolOf, poolsToTry } from '../../../common/model/pools.ts';
 import { poolsAmong } from '../allocator/poolRoles.ts';
-import { largestDomains, withDomain } from '../jobs/gang/gangDomain.ts';
-import { inGangPools } from '../jobs/gang/gangPools.ts';
 import { brokenConstraint } from '../placement/constraints.ts';
 import { decideStarts } from '../placement/decideStarts.ts';
 import { copiesIn, fitsWhenEmpty } from '../placement/roomWhenEmpty.ts';
 import type { Simulation } from '../placement/simulation.ts';
+import { largestDomains, withDomain } from '../workloads/gangDomain.ts';
+import { inGangPools } from '../workloads/gangPools.ts';
 
 /** Each trial reads every agent, so only the domains with the most free resources are tried. */
 const MAX_TRIED_DOMAINS = 8;

@@ -1,9 +1,9 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { World } from '../runtime/world.ts';
 import { preemptsFromMs } from '../scheduler/mayPreempt.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import { gatherJobPolicy } from '../workloads/gatherJobPolicy.ts';
 import type { WhatIf } from './types.ts';
 
 interface Sources {

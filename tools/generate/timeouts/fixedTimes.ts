@@ -23,7 +23,6 @@ import * as stuckRollouts from '../../../operator/src/guests/stuckRollouts.ts';
 import * as takeBackController from '../../../operator/src/guests/takeBackController.ts';
 import * as decideReleases from '../../../operator/src/guests/unplaced/decideReleases.ts';
 import * as cron from '../../../operator/src/jobs/cron/rules/cron.ts';
-import * as decideGang from '../../../operator/src/jobs/gang/decideGang.ts';
 import * as decideAgentRun from '../../../operator/src/jobs/perAgent/decideAgentRun.ts';
 import * as stalledUpdate from '../../../operator/src/jobs/service/stalledUpdate.ts';
 import * as stepGate from '../../../operator/src/jobs/service/stepGate.ts';
@@ -63,6 +62,7 @@ import * as decideBinding from '../../../operator/src/tasks/decideBinding.ts';
 import * as discovery from '../../../operator/src/tasks/discovery.ts';
 import { ownerKindOf } from '../../../operator/src/tasks/ownerKinds.ts';
 import * as terminating from '../../../operator/src/tasks/terminating.ts';
+import * as gangBackOff from '../../../operator/src/workloads/gangBackOff.ts';
 import { MINUTE_MS, SECOND_MS } from './spelledTime.ts';
 
 export interface TimeSection {
@@ -220,10 +220,10 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'If a gang has been free of errors for this long, the timeout for stuck members starts anew.',
       ],
       [
-        decideGang.GANG_BACK_OFF.firstMs,
+        gangBackOff.GANG_BACK_OFF.firstMs,
         "The first pause of a gang that was evicted for a stuck member, or of a Mezzo job's gang that timed out.",
       ],
-      [decideGang.GANG_BACK_OFF.longestMs, 'The longest pause of such a gang.'],
+      [gangBackOff.GANG_BACK_OFF.longestMs, 'The longest pause of such a gang.'],
       [
         ownerReads.RECHECK_MS,
         'How often Mezzo reads the owner that describes a gang, such as a JobSet.',

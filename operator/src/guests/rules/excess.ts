@@ -8,13 +8,13 @@ import {
 } from '../../../../common/model/job.ts';
 import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
-import type { ClaimsVerdict } from '../../jobs/claims/decideClaims.ts';
-import { exceedsLimit, gangExcess } from '../../jobs/gang/decideGangFault.ts';
+import type { ClaimsVerdict } from '../../workloads/claims/decideClaims.ts';
+import { exceedsLimit, gangExcess } from '../../workloads/decideGangFault.ts';
 import {
   type JobPolicy,
   limitBelowOneTask,
   unreadableQuota,
-} from '../../jobs/shared/decideJobFault.ts';
+} from '../../workloads/decideJobFault.ts';
 import type { GuestPod } from './members.ts';
 import { readSettings } from './settings.ts';
 

@@ -4,7 +4,6 @@ import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { requestsAsked } from '../../../../common/schema/podRequests.ts';
-import { GANG_BACK_OFF } from '../../jobs/gang/decideGang.ts';
 import { admittedAsOf } from '../../tasks/admittedAs.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { stateOf } from '../../tasks/containerFacts.ts';
@@ -12,6 +11,7 @@ import { inGangService, isReplica } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs, readySince, timeOf } from '../../tasks/podTimes.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { waitingErrorOf } from '../../tasks/waitingError.ts';
+import { GANG_BACK_OFF } from '../../workloads/gangBackOff.ts';
 import {
   countLacking,
   type GuestGangFacts,

@@ -17,8 +17,8 @@ import {
   isUserBudget,
 } from '../../tasks/rules/jobBudget.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import { jobOwner } from '../shared/jobOwner.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
 import { budgetKept, leftToUser, nameTaken } from './slaCondition.ts';
 
 export interface BudgetInput {

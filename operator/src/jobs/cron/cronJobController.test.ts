@@ -21,7 +21,7 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { Channel } from '../../runtime/controller.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { PodTrials } from '../shared/podTrials.ts';
+import { PodTrials } from '../../workloads/podTrials.ts';
 import { createCronJobController } from './cronJobController.ts';
 
 type Spec = CronJobObject['spec'];

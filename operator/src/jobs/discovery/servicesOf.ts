@@ -10,7 +10,7 @@ import {
 import { instancesServiceOf } from '../../tasks/discovery.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import { recordAnnotation, recordOf } from './appliedRecord.ts';
 import { willHaveNodePorts } from './decideServicePatch.ts';
 import { mappedPorts, type TargetHistory, withTargets } from './mappedPorts.ts';

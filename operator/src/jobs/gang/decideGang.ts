@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
+import { backOffMs } from '../../../../common/model/backOff.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -9,6 +9,7 @@ import { decideGangLoss } from '../../scheduler/records/decideGangLoss.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
+import { GANG_BACK_OFF } from '../../workloads/gangBackOff.ts';
 import { describeUnready } from '../shared/describeTask.ts';
 
 type Status = NonNullable<JobObject['status']>;
@@ -35,7 +36,6 @@ export interface GangPlan {
   readonly warning?: string;
 }
 
-export const GANG_BACK_OFF: BackOff = { firstMs: 30_000, longestMs: 1_800_000 };
 /** A failed create or a stuck Pod causes no Pod event, so a gang also polls while members stop. */
 const STOP_CHECK_MS = 5_000;
 const MAX_MESSAGE = 600;

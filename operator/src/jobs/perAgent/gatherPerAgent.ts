@@ -2,7 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { perAgentConflict } from '../shared/decideJobFault.ts';
+import { perAgentConflict } from '../../workloads/decideJobFault.ts';
 import type { JobFacts } from '../shared/types.ts';
 import { decidePerAgent, type PerAgentInstances, type PerAgentUpdate } from './decidePerAgent.ts';
 import { type MatchingAgents, matchAgents } from './matchingAgents.ts';

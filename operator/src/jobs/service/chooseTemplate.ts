@@ -1,6 +1,7 @@
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isSameTemplate, type Revision, type RevisionSpec } from '../shared/revision.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
+import { isSameTemplate, type Revision } from '../shared/revision.ts';
 import { withPinnedImages } from './ranImages.ts';
 import type { TemplatesOfJob } from './revisionBook.ts';
 import { isUpdateTo } from './rules/requests.ts';

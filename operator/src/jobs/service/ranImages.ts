@@ -1,6 +1,6 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 
 const DIGEST = /@sha256:[0-9a-f]{64}$/;
 

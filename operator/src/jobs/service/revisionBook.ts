@@ -14,13 +14,9 @@ import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ChangeCauses } from '../../runtime/changeCauses.ts';
 import { REFUSALS } from '../../runtime/refusalCodes.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import { lastConfigChange } from '../shared/followedConfig.ts';
-import {
-  isSameTemplate,
-  type Revision,
-  type RevisionSpec,
-  templateHashOf,
-} from '../shared/revision.ts';
+import { isSameTemplate, type Revision, templateHashOf } from '../shared/revision.ts';
 import { hasNewRestart, hasNewTemplate } from './rules/requests.ts';
 import { alreadyRestarted, stillFailed } from './rules/restarts.ts';
 

@@ -1,6 +1,6 @@
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import { hasWorked } from './currentUpdate.ts';
 import { ranImages } from './ranImages.ts';
 import { hasFailedBefore } from './rules/readiness.ts';

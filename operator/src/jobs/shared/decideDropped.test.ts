@@ -2,9 +2,9 @@ import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { StoredCondition } from '../../runtime/rules/conditions.ts';
 import type { JobTemplateFields } from '../../tasks/podTemplateOf.ts';
+import type { Trial } from '../../workloads/podTrials.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { droppedFields } from './droppedFields.ts';
-import type { Trial } from './podTrials.ts';
 
 const WEB = { name: 'web', image: 'app:1' };
 const WHOLE_POD = { containers: [WEB], resources: { requests: { cpu: '1' } } };

@@ -8,8 +8,8 @@ import {
   withCondition,
 } from '../../runtime/rules/conditions.ts';
 import type { JobTemplateFields } from '../../tasks/podTemplateOf.ts';
+import type { Trial } from '../../workloads/podTrials.ts';
 import { droppedFields } from './droppedFields.ts';
-import type { Trial } from './podTrials.ts';
 import type { JobFacts } from './types.ts';
 
 /** A job has this condition only while the cluster drops fields of its podTemplate. */

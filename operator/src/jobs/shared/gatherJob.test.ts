@@ -13,7 +13,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { decideJobFault } from './decideJobFault.ts';
+import { decideJobFault } from '../../workloads/decideJobFault.ts';
 import { type GatherOptions, gatherJob } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
 import { templateHashOf } from './revision.ts';

@@ -20,17 +20,18 @@ import {
   type ClaimsVerdict,
   startsOf,
   withClaims,
-} from '../claims/decideClaims.ts';
+} from '../../workloads/claims/decideClaims.ts';
+import { withRecheck } from '../../workloads/decideGangFault.ts';
+import { decideJobFault } from '../../workloads/decideJobFault.ts';
+import { besideMembers } from '../../workloads/gangDomain.ts';
+import { gatherJobPolicy } from '../../workloads/gatherJobPolicy.ts';
+import { isLeftToScheduler } from '../../workloads/leftToScheduler.ts';
+import { refusalBy, type Trial } from '../../workloads/podTrials.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import { decideGang } from '../gang/decideGang.ts';
-import { withRecheck } from '../gang/decideGangFault.ts';
-import { besideMembers } from '../gang/gangDomain.ts';
-import { decideJobFault } from './decideJobFault.ts';
-import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { gatherRoleReport, keptRoleOf, withoutGrowth } from './jobRole.ts';
-import { isLeftToScheduler } from './leftToScheduler.ts';
-import { refusalBy, type Trial } from './podTrials.ts';
-import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
+import { type Revision, templateHashOf } from './revision.ts';
 import type { JobFacts, JobPart, JobStatus, JobTemplate } from './types.ts';
 import { uidHashOf } from './uidHashOf.ts';
 import { withStoppedInstances } from './unwritten.ts';

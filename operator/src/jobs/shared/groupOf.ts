@@ -11,10 +11,10 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { placementOf } from '../../placement/podRules/placementOf.ts';
 import type { World } from '../../runtime/world.ts';
 import { hashedTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { admittedPodOf, type Trial } from '../../workloads/podTrials.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { amountsOf } from './amountsOf.ts';
 import { gatherJobRole } from './jobRole.ts';
-import { admittedPodOf, type Trial } from './podTrials.ts';
 import { templateHashOf } from './revision.ts';
 
 type JobSpec = JobObject['spec'];

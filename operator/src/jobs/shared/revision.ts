@@ -1,16 +1,10 @@
 import { equalJson, shortHash, stableJson } from '../../../../common/model/hash.ts';
 import { hashWithConfig } from '../../../../common/model/templateHash.ts';
-import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { readTemplate } from '../../tasks/podTemplateOf.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import { configMarkOf } from './followedConfig.ts';
 import { POD_TEMPLATE, type Rules, shortestForm } from './templateForm.ts';
-
-/** The fields of a job's spec that form its template; `templateHashOf` covers them. */
-export type RevisionSpec = Pick<
-  ServiceJobObject['spec'],
-  'template' | 'podTemplate' | 'tier' | 'constraints'
->;
 
 /** A current or earlier template of a job. */
 export interface Revision {

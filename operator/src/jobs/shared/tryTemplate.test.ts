@@ -6,7 +6,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { PodTrials } from './podTrials.ts';
+import { PodTrials } from '../../workloads/podTrials.ts';
 import { tryTemplate } from './tryTemplate.ts';
 
 test('dry-runs a podTemplate while instances are missing or about to leave a draining agent', async () => {

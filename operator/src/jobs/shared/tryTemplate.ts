@@ -4,13 +4,13 @@ import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema
 import type { World } from '../../runtime/world.ts';
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
 import { launchTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { PodTrials, Trial } from '../../workloads/podTrials.ts';
 import { mayDropFields } from './decideDropped.ts';
 import { withTemplate } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
 import { hasEnded, isStarting } from './isStarting.ts';
 import { jobOwner } from './jobOwner.ts';
 import { gatherJobRole } from './jobRole.ts';
-import type { PodTrials, Trial } from './podTrials.ts';
 import type { Revision } from './revision.ts';
 import type { JobPart } from './types.ts';
 

@@ -7,10 +7,10 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { PlannedRoom } from '../../scheduler/holds/assumedHolds.ts';
 import type { Intent } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { ClaimStarts } from '../claims/decideClaims.ts';
+import type { ClaimStarts } from '../../workloads/claims/decideClaims.ts';
+import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
 import type { GangPlan } from '../gang/decideGang.ts';
 import type { RoleReport } from './jobRole.ts';
-import type { RevisionSpec } from './revision.ts';
 import type { ComingPod } from './rules/slots.ts';
 
 /** A template of a job, with the requirements of its instances. */

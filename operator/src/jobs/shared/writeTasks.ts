@@ -19,7 +19,7 @@ import {
   spareTask,
   stopSidecars,
 } from '../../tasks/taskWrites.ts';
-import { bindingPlanOf } from '../claims/bindingPlan.ts';
+import { bindingPlanOf } from './bindingPlan.ts';
 import { executeKill } from './executeKill.ts';
 import { type Prepared } from './gatherJob.ts';
 import type { FactsOf, JobContext, JobControllerOptions } from './jobContext.ts';

@@ -17,7 +17,7 @@ import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { gatherReach, type Reach, usersOf } from '../claims/gatherClaims.ts';
+import { gatherReach, type Reach, usersOf } from '../../workloads/claims/gatherClaims.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
 import { firstNumbers } from '../shared/rules/slots.ts';
 import { type ClaimSlot, type ClaimWrite, decideClaimWrite } from './decideClaimWrite.ts';

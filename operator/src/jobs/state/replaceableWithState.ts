@@ -3,7 +3,7 @@ import { hasInstanceClaims } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { withClaims } from '../claims/decideClaims.ts';
+import { withClaims } from '../../workloads/claims/decideClaims.ts';
 import type { JobState } from './decideState.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { type ClaimUse, isBoundLater } from '../claims/claimUse.ts';
+import { type ClaimUse, isBoundLater } from '../../workloads/claims/claimUse.ts';
 import { type ClaimSlot, isLeaving, otherJobOf } from './decideClaimWrite.ts';
 
 /** An instance's claim with its volume. */

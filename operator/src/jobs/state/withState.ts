@@ -6,7 +6,7 @@ import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { isUnbound } from '../../tasks/agentOfPod.ts';
-import { withClaims } from '../claims/decideClaims.ts';
+import { withClaims } from '../../workloads/claims/decideClaims.ts';
 import { withRemarks } from '../shared/decideKept.ts';
 import type { DemandSlot, JobFacts, JobPlan, KillOrder } from '../shared/types.ts';
 import type { JobState } from './decideState.ts';

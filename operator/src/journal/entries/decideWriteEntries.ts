@@ -1,5 +1,5 @@
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import type { PlannedWrite, WrittenCall } from '../../mesos/calls/types.ts';
+import type { PlannedWrite, WrittenCall } from '../../mesosAdmin/calls/types.ts';
 import { objectSubject } from './objectSubject.ts';
 
 export interface WriteEntriesInput {

@@ -5,8 +5,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { templateFault } from '../../jobs/shared/templateFault.ts';
 import { needsOf } from '../../tasks/shortTemplate.ts';
+import { templateFault } from '../../workloads/templateFault.ts';
 
 const KUBE = 'nvidia.com/gpu';
 

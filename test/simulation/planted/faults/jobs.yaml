@@ -129,7 +129,7 @@
 
 - name: gangAcrossPools
   bug: the members of a gang start in any pool
-  file: jobs/gang/gangPools.ts
+  file: workloads/gangPools.ts
   text: world.pools.size === 0 || needsSeveralPools(world, group)
   replacement: 'true'
   scenario: pools

@@ -11,7 +11,7 @@ import {
   type AgentViewTask,
 } from '../../../../../common/schema/http/agentView.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import { BUCKETS, type ViewedTask } from '../../../mesos/state/types.ts';
+import { BUCKETS, type ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { atOnce } from '../../../runtime/inSlices.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';

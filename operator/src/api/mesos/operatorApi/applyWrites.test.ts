@@ -7,8 +7,8 @@ import {
 } from '../../../../../common/ports/kubeApi.ts';
 import { FRAMEWORKS, ROLES } from '../../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../../common/system/errors.ts';
-import { decideWeights } from '../../../mesos/calls/decideWeights.ts';
-import type { PlannedWrite } from '../../../mesos/calls/types.ts';
+import { decideWeights } from '../../../mesosAdmin/calls/decideWeights.ts';
+import type { PlannedWrite } from '../../../mesosAdmin/calls/types.ts';
 import { applyWrites, type Writer } from './applyWrites.ts';
 
 const WRITES: readonly PlannedWrite[] = [

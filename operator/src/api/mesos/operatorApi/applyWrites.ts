@@ -7,7 +7,7 @@ import {
   type WriteOptions,
 } from '../../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../../../../common/system/errors.ts';
-import type { CallRefusal, PlannedWrite } from '../../../mesos/calls/types.ts';
+import type { CallRefusal, PlannedWrite } from '../../../mesosAdmin/calls/types.ts';
 
 export interface Writer {
   readonly kube: KubeApi;

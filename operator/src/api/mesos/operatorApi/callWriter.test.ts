@@ -7,8 +7,8 @@ import {
 import { viewerOf } from '../../../../../test/support/clusterOf.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
-import type { WriteCall } from '../../../mesos/calls/planCall.ts';
-import type { WrittenCall } from '../../../mesos/calls/types.ts';
+import type { WriteCall } from '../../../mesosAdmin/calls/planCall.ts';
+import type { WrittenCall } from '../../../mesosAdmin/calls/types.ts';
 import type { RouteContext } from '../../context.ts';
 import { createCallWriter } from './callWriter.ts';
 

@@ -2,8 +2,8 @@ import { type BackOff, backOffMs } from '../../../../../common/model/backOff.ts'
 import type { Principal } from '../../../../../common/ports/access.ts';
 import { sleep } from '../../../../../common/ports/clock.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
-import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
-import type { CallRefusal } from '../../../mesos/calls/types.ts';
+import { planCall, type WriteCall } from '../../../mesosAdmin/calls/planCall.ts';
+import type { CallRefusal } from '../../../mesosAdmin/calls/types.ts';
 import { atOnce } from '../../../runtime/inSlices.ts';
 import type { RouteContext } from '../../context.ts';
 import { applyWrites } from './applyWrites.ts';

@@ -5,7 +5,7 @@ import type { Principal } from '../../../../../common/ports/access.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import { OPERATOR_EVENT_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
-import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import type { ClusterView, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { mapInSteps } from '../../../runtime/inSlices.ts';
 import { inViewSlices } from '../../../views/gatherViews.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { viewedTask, viewOf } from '../../../../../test/support/clusterViews.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
-import type { ClusterListener, ViewedTask } from '../../../mesos/state/types.ts';
+import type { ClusterListener, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { ClusterWatch } from './clusterWatch.ts';
 
 let clock: FakeClock;

@@ -1,5 +1,5 @@
 import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
-import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import type { ClusterView, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { inViewSlices } from '../../../views/gatherViews.ts';
 import type { ObservedChange } from './clusterUpdate.ts';
 import { diffEvents } from './diffEvents.ts';

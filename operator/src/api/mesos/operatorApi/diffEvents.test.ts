@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { viewOf as view, viewedTask } from '../../../../../test/support/clusterViews.ts';
-import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import type { ClusterView, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { atOnce } from '../../../runtime/inSlices.ts';
 import { diffEvents } from './diffEvents.ts';
 

@@ -5,7 +5,7 @@ import {
   type ViewedAgent,
   type ViewedFramework,
   type ViewedTask,
-} from '../../../mesos/state/types.ts';
+} from '../../../mesosAdmin/state/types.ts';
 import { filterInSteps, forEachInSteps } from '../../../runtime/inSlices.ts';
 
 /** A change between two views of the cluster, as a Mesos event. */

@@ -3,8 +3,8 @@ import type { AccessReviewer } from '../../../../../common/access/accessReview.t
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
-import { viewedExecutors } from '../../../mesos/state/gatherExecutors.ts';
-import type { ClusterView } from '../../../mesos/state/types.ts';
+import { viewedExecutors } from '../../../mesosAdmin/state/gatherExecutors.ts';
+import type { ClusterView } from '../../../mesosAdmin/state/types.ts';
 import { atOnce } from '../../../runtime/inSlices.ts';
 import { getExecutors } from './v1.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';

@@ -4,8 +4,8 @@ import { OPERATOR_REPLY_CODEC } from '../../../../../common/schema/mesos/operato
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import { AN_AGENT } from '../../../../../test/support/clusterOf.ts';
 import { viewedFramework, viewedTask, viewOf } from '../../../../../test/support/clusterViews.ts';
-import { taskIndexSteps } from '../../../mesos/state/taskIndex.ts';
-import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { taskIndexSteps } from '../../../mesosAdmin/state/taskIndex.ts';
+import type { ClusterView, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { atOnce, mapInSteps } from '../../../runtime/inSlices.ts';
 import { diffEvents } from './diffEvents.ts';
 import { jsonTexts } from './jsonTexts.ts';

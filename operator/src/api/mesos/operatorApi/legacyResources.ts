@@ -1,7 +1,7 @@
 import type { Resources } from '../../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
 import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
-import type { Holding } from '../../../mesos/state/types.ts';
+import type { Holding } from '../../../mesosAdmin/state/types.ts';
 
 /** Scalar resources by name, in Mesos's units. */
 export type Scalars = { readonly [name: string]: number };

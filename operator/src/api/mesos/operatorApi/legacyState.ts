@@ -4,16 +4,16 @@ import { entryOf } from '../../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import { sumOfHoldings } from '../../../mesos/state/holdings.ts';
-import { TaskSet } from '../../../mesos/state/taskIndex.ts';
+import { sumOfHoldings } from '../../../mesosAdmin/state/holdings.ts';
+import { TaskSet } from '../../../mesosAdmin/state/taskIndex.ts';
 import type {
   ClusterView,
   TaskBucket,
   ViewedAgent,
   ViewedFramework,
   ViewedTask,
-} from '../../../mesos/state/types.ts';
-import { indexOf } from '../../../mesos/state/viewIndex.ts';
+} from '../../../mesosAdmin/state/types.ts';
+import { indexOf } from '../../../mesosAdmin/state/viewIndex.ts';
 import { forEachInSteps, mapInSteps } from '../../../runtime/inSlices.ts';
 import { quantities, scalars, written } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';

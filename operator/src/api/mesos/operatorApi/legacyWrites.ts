@@ -9,7 +9,7 @@ import {
   parseOperatorCall,
 } from '../../../../../common/schema/mesos/operatorCall.ts';
 import { isRemovingOperatorCall } from '../../../../../common/schema/mesos/removingCalls.ts';
-import type { WriteCall } from '../../../mesos/calls/planCall.ts';
+import type { WriteCall } from '../../../mesosAdmin/calls/planCall.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
 import { answeredElsewhere, createGuard, tooManyRequests } from '../../routes/guard.ts';

@@ -3,7 +3,7 @@ import type {
   ViewedAgent,
   ViewedInverseAnswer,
   ViewedWindow,
-} from '../../../mesos/state/types.ts';
+} from '../../../mesosAdmin/state/types.ts';
 
 /**
  * JSON form of Mesos's `maintenance.Schedule` and `maintenance.ClusterStatus`. It is the same in

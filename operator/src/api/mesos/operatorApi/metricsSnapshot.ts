@@ -2,7 +2,7 @@ import { systemFigures } from '../../../../../common/http/systemFigures.ts';
 import { add, type Resources, sumOf } from '../../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
-import { type TaskSet, taskIndexOf } from '../../../mesos/state/taskIndex.ts';
+import { type TaskSet, taskIndexOf } from '../../../mesosAdmin/state/taskIndex.ts';
 import {
   BUCKETS,
   type ClusterView,
@@ -10,7 +10,7 @@ import {
   type ViewedAgent,
   type ViewedFramework,
   type ViewedRole,
-} from '../../../mesos/state/types.ts';
+} from '../../../mesosAdmin/state/types.ts';
 
 export interface SnapshotInput {
   /** The whole cluster. It is used for the totals, which any authenticated caller may see. */

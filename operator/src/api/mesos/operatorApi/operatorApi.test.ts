@@ -22,8 +22,8 @@ import { ApiHarness, type RawStream, until } from '../../../../../test/support/a
 import { clusterOf, viewerOf } from '../../../../../test/support/clusterOf.ts';
 import { launchOf, silentLog, taskInfo } from '../../../../../test/support/frameworkHarness.ts';
 import { nodeOf, RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
-import { departedTasks } from '../../../mesos/state/departedTasks.ts';
-import type { ClusterListener, ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { departedTasks } from '../../../mesosAdmin/state/departedTasks.ts';
+import type { ClusterListener, ClusterView, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { Cache } from '../../../runtime/cache.ts';
 
 let api: ApiHarness;

@@ -1,7 +1,7 @@
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
 import type { KubeApi } from '../../../../../common/ports/kubeApi.ts';
-import type { WrittenCall } from '../../../mesos/calls/types.ts';
-import type { ClusterListener, ClusterViewer } from '../../../mesos/state/types.ts';
+import type { WrittenCall } from '../../../mesosAdmin/calls/types.ts';
+import type { ClusterListener, ClusterViewer } from '../../../mesosAdmin/state/types.ts';
 import type { MasterFacts } from './masterFacts.ts';
 
 /** Options of the read endpoints and the operator API. */

@@ -1,6 +1,6 @@
 import type { Resources } from '../../../../../common/model/resources.ts';
-import { hasMesosQuota } from '../../../mesos/calls/decideQuota.ts';
-import type { ClusterView } from '../../../mesos/state/types.ts';
+import { hasMesosQuota } from '../../../mesosAdmin/calls/decideQuota.ts';
+import type { ClusterView } from '../../../mesosAdmin/state/types.ts';
 import { quantities } from './legacyResources.ts';
 
 const scalarMap = (of: Resources): object =>

@@ -1,6 +1,6 @@
 import { markPartial } from '../../../../../common/http/markPartial.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';
-import type { ClusterView } from '../../../mesos/state/types.ts';
+import type { ClusterView } from '../../../mesosAdmin/state/types.ts';
 import type { RouteContext } from '../../context.ts';
 import type { Reader } from './readQueue.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';

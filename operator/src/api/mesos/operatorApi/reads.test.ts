@@ -7,7 +7,7 @@ import {
   viewedFramework as framework,
   viewedTask as task,
 } from '../../../../../test/support/clusterViews.ts';
-import type { ClusterView } from '../../../mesos/state/types.ts';
+import type { ClusterView } from '../../../mesosAdmin/state/types.ts';
 
 const GIB = 2 ** 30;
 

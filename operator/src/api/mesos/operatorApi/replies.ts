@@ -2,7 +2,7 @@ import { LongList } from '../../../../../common/model/longList.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import type { ClusterView } from '../../../mesos/state/types.ts';
+import type { ClusterView } from '../../../mesosAdmin/state/types.ts';
 import { wireMaintenanceStatus, wireSchedule } from './maintenanceWire.ts';
 import type { MasterFacts } from './masterFacts.ts';
 import { wireQuota, wireWeights } from './quotaWire.ts';

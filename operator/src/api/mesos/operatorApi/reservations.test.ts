@@ -12,7 +12,7 @@ import {
   startOperatorApi,
 } from '../../../../../test/support/operatorApiHarness.ts';
 import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
-import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
+import { planCall, type WriteCall } from '../../../mesosAdmin/calls/planCall.ts';
 
 let harness: OperatorApiHarness;
 let api: ApiHarness;

@@ -13,7 +13,7 @@ import {
   parseOperatorCall,
   parseOperatorProtoCall,
 } from '../../../../../common/schema/mesos/operatorCall.ts';
-import type { WriteCall } from '../../../mesos/calls/planCall.ts';
+import type { WriteCall } from '../../../mesosAdmin/calls/planCall.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
 import { readCall } from '../../readCall.ts';

@@ -6,7 +6,7 @@ import { until } from '../../../../../test/support/apiHarness.ts';
 import { AN_AGENT, viewerOf } from '../../../../../test/support/clusterOf.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
-import type { ClusterView } from '../../../mesos/state/types.ts';
+import type { ClusterView } from '../../../mesosAdmin/state/types.ts';
 import { readSocketQueues } from '../../streams/socketQueues.ts';
 import { Subscribers } from './subscribers.ts';
 

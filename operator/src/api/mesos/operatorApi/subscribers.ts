@@ -8,7 +8,7 @@ import type { Principal } from '../../../../../common/ports/access.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
-import type { ClusterListener, ClusterViewer } from '../../../mesos/state/types.ts';
+import type { ClusterListener, ClusterViewer } from '../../../mesosAdmin/state/types.ts';
 import { type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../../streams/streamReaders.ts';
 import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';

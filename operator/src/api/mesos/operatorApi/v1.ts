@@ -11,8 +11,8 @@ import type {
   ViewedFramework,
   ViewedStatus,
   ViewedTask,
-} from '../../../mesos/state/types.ts';
-import { indexOf } from '../../../mesos/state/viewIndex.ts';
+} from '../../../mesosAdmin/state/types.ts';
+import { indexOf } from '../../../mesosAdmin/state/viewIndex.ts';
 import { scalars } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { heldResources, heldTogether, inBothForms, totalResources } from './wireResources.ts';

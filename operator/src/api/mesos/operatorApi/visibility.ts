@@ -10,9 +10,9 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
-import { sumOfHoldings, sumOfHoldingsInSteps } from '../../../mesos/state/holdings.ts';
-import { taskIndexOf, taskIndexSteps } from '../../../mesos/state/taskIndex.ts';
-import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesos/state/types.ts';
+import { sumOfHoldings, sumOfHoldingsInSteps } from '../../../mesosAdmin/state/holdings.ts';
+import { taskIndexOf, taskIndexSteps } from '../../../mesosAdmin/state/taskIndex.ts';
+import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import { filterInSteps } from '../../../runtime/inSlices.ts';
 
 const KINDS = [AGENTS, ROLES, QUOTAS, MAINTENANCE_WINDOWS, FRAMEWORKS, PODS];

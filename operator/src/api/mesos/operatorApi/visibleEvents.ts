@@ -1,5 +1,5 @@
-import { taskIndexOf } from '../../../mesos/state/taskIndex.ts';
-import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { taskIndexOf } from '../../../mesosAdmin/state/taskIndex.ts';
+import type { ClusterView, ViewedTask } from '../../../mesosAdmin/state/types.ts';
 import type { ClusterEvent } from './diffEvents.ts';
 import { type Visibility, visibleFramework } from './visibility.ts';
 

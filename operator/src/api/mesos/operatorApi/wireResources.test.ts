@@ -8,7 +8,7 @@ import {
   launchOf,
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
-import type { ViewedAgent } from '../../../mesos/state/types.ts';
+import type { ViewedAgent } from '../../../mesosAdmin/state/types.ts';
 import { legacyState } from './legacyState.ts';
 import type { MasterFacts } from './masterFacts.ts';
 import { agentResources } from './wireResources.ts';

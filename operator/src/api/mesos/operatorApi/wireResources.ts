@@ -2,8 +2,8 @@ import { min, type Resources, subtract, sumOf } from '../../../../../common/mode
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
 import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
 import { PORTS } from '../../../mesos/frameworks/pod/ports.ts';
-import { sumOfHoldings } from '../../../mesos/state/holdings.ts';
-import type { Holding, ViewedAgent, ViewedReservation } from '../../../mesos/state/types.ts';
+import { sumOfHoldings } from '../../../mesosAdmin/state/holdings.ts';
+import type { Holding, ViewedAgent, ViewedReservation } from '../../../mesosAdmin/state/types.ts';
 
 /** A Mesos `Resource` of the operator API, with its full reservations. */
 export interface FullResource {

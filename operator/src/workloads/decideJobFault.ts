@@ -1,0 +1,171 @@
+import { NAMESPACE_ROLE } from '../../../common/model/guest.ts';
+import { type RolePath, rolePath } from '../../../common/model/ids.ts';
+import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
+import { amountOf } from '../../../common/model/resources.ts';
+import { strictNumbersField } from '../../../common/schema/instanceClaims.ts';
+import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
+import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+import { decideAccess, type Tenancy } from '../../../common/schema/roleAccess.ts';
+import type { AgentReservation } from '../allocator/types.ts';
+import { namespaceFault, shortList, tierFault } from '../capacity/rolePermissions.ts';
+import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
+import { describeUnreadableQuota, hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
+import { runnerResources } from '../tasks/runnerPod.ts';
+import { decideGangFault, type GangPolicy } from './decideGangFault.ts';
+import { excessEverywhere, isMadeUpBy, limitsBelow, usableBy } from './rules/limitExcess.ts';
+import { templateFault } from './templateFault.ts';
+
+/** What roles allow their jobs. */
+export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom' | 'hasPool'> {
+  readonly tenancy: Tenancy;
+  /** The closed role in which an allowance covers the tasks that are judged. */
+  readonly keptRole?: RolePath | undefined;
+  /** Returns the reservations by agent. It is called only for a job above a limit. */
+  readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
+}
+
+type JobCheck = (job: JobObject, group: TaskGroup, policy: JobPolicy) => JobFault | undefined;
+
+/** The reasons why a job starts nothing, in the order in which they are reported. */
+const JOB_CHECKS: readonly JobCheck[] = [
+  restoredWithoutResult,
+  roleNotFound,
+  namespaceNotAllowed,
+  tierNotAllowed,
+  perAgentConflict,
+  (job) => templateFault(job.spec),
+  instanceExceedsLimit,
+  decideGangFault,
+];
+
+/** Returns the first reason why the job cannot run as written. */
+export function decideJobFault(
+  job: JobObject,
+  group: TaskGroup,
+  policy: JobPolicy,
+): JobFault | undefined {
+  for (const check of JOB_CHECKS) {
+    const fault = check(job, group, policy);
+    if (fault !== undefined) return fault;
+  }
+  return undefined;
+}
+
+/** Source: Velero `pkg/restore/restore.go`, `addRestoreLabels`. */
+const RESTORE_LABEL = 'velero.io/restore-name';
+
+/**
+ * Velero creates an object without its status, and adds that later only on request. A restored
+ * AdhocJob may therefore have run already, and a migration must not run twice.
+ */
+function restoredWithoutResult(
+  { metadata, status = {} }: JobObject,
+  { jobKey }: TaskGroup,
+): JobFault | undefined {
+  const { name, namespace, labels } = metadata;
+  if (labels?.[RESTORE_LABEL] === undefined || parseJobKey(jobKey).kind !== 'AdhocJob')
+    return undefined;
+  if (['placedAt', 'startedAt', 'result', 'retry'].some((field) => field in status))
+    return undefined;
+  return {
+    reason: 'RestoredFromBackup',
+    message: `Velero restored this job, and its status does not show whether it has run; delete it, or start it with \`kubectl label aj ${name} -n ${namespace} ${RESTORE_LABEL}-\``,
+  };
+}
+
+function roleNotFound(job: JobObject, group: TaskGroup, table: JobPolicy): JobFault | undefined {
+  const { role } = group;
+  if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
+  if (job.spec.role === DEFAULT_ROLE)
+    return {
+      reason: 'RoleNotFound',
+      message: `role \`${role}\` in ${NAMESPACE_ROLE} of the namespace does not exist; correct the name, or create the Role`,
+    };
+  const isUsable = (other: TaskGroup): boolean =>
+    (namespaceNotAllowed(job, other, table) ?? tierNotAllowed(job, other, table)) === undefined;
+  const known = shortList(
+    [...table.roleOf.keys()].filter((path) => isUsable({ ...group, role: path })),
+  );
+  // The role of a stored job is immutable, unlike the role in the template of a CronJob.
+  const isStored = job.metadata.creationTimestamp !== undefined;
+  const change = isStored ? 'delete the job and create it again with' : 'use';
+  return {
+    reason: 'RoleNotFound',
+    message: `spec.role \`${role}\` does not exist; create a Role object with spec.path \`${role}\`${known === '' ? '' : `, or ${change} one of: ${known}`}`,
+  };
+}
+
+function namespaceNotAllowed(
+  job: JobObject,
+  { role }: TaskGroup,
+  { tenancy, keptRole }: JobPolicy,
+) {
+  const { namespace = '' } = job.metadata;
+  const isKept = role === keptRole && decideAccess(tenancy, namespace, role) === 'closed';
+  return isKept ? undefined : namespaceFault(tenancy, namespace, role);
+}
+
+function tierNotAllowed(_job: JobObject, { role, tier }: TaskGroup, { roleOf }: RoleTable) {
+  return tierFault(roleOf.get(role), tier, 'spec.tier');
+}
+
+/** The numbers of a job with `perAgent` come and go with the agents, so they cannot be strict. */
+export function perAgentConflict({ spec }: Pick<JobObject, 'spec'>): JobFault | undefined {
+  if (!('perAgent' in spec) || spec.perAgent !== true) return undefined;
+  const field = strictNumbersField(spec);
+  if (field === undefined) return undefined;
+  return {
+    reason: 'PerAgentConflict',
+    message: `spec.perAgent cannot be combined with ${field}, which needs instance numbers without gaps; remove one of them`,
+  };
+}
+
+/**
+ * A single instance that exceeds a limit of its role or of an ancestor role can never run, unless
+ * the reservations of one agent make up for all such limits.
+ */
+export const limitBelowOneTask = (group: TaskGroup, policy: JobPolicy) =>
+  excessEverywhere(group, policy, (specs) => {
+    const excesses = limitsBelow(specs, group);
+    if (excesses.length === 0) return undefined;
+    for (const onAgent of policy.reserved().values()) {
+      const usable = usableBy(group, onAgent);
+      if (excesses.every((excess) => isMadeUpBy(usable, excess))) return undefined;
+    }
+    return excesses[0];
+  });
+
+/** Returns the fault to report for an exceeded limit of a role, if its Quota cannot be read. */
+export function unreadableQuota(path: string, { quotaOf }: RoleTable): JobFault | undefined {
+  const quota = quotaOf.get(rolePath(path));
+  if (quota === undefined || !hasSubstituteLimits(quota)) return undefined;
+  return { reason: 'QuotaExceeded', message: describeUnreadableQuota(quota.metadata.name, path) };
+}
+
+function instanceExceedsLimit(
+  { spec }: JobObject,
+  group: TaskGroup,
+  policy: JobPolicy,
+): JobFault | undefined {
+  const excess = limitBelowOneTask(group, policy);
+  if (excess === undefined) return undefined;
+  const { path, name, needed, limit, where } = excess;
+  const unreadable = unreadableQuota(path, policy);
+  if (unreadable !== undefined) return unreadable;
+  const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
+  const field =
+    spec.template === undefined
+      ? `requests of ${name} in spec.podTemplate`
+      : `spec.template.resources.${name}`;
+  const written = amountOf(parseResources(spec.template?.resources), name);
+  const runner = amountOf(runnerResources(spec.template), name);
+  const admission = spec.template === undefined ? 0 : needed - written - runner;
+  const added = Object.entries({ 'the runner of its processes': runner, admission })
+    .map(([cause, amount]) => (amount > 0 ? ` (${cause} adds ${text(amount)})` : ''))
+    .join('');
+  return {
+    reason: 'QuotaExceeded',
+    message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}${where}; lower it or raise the Quota`,
+  };
+}
