@@ -24,6 +24,15 @@ export const endOf = ({ pod }: TaskView, nowMs: number): number =>
 const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
 
+const deedOf = ({ length }: readonly unknown[]): string =>
+  length === 0 ? 'holds room' : `evicts ${length} task(s)`;
+
+export function withoutVictims(record: Preemption, spared: readonly TaskView[]): Preemption {
+  const victims = record.victims.filter(({ pod }) => spared.every(({ key }) => key !== pod));
+  const message = record.message?.replace(deedOf(record.victims), deedOf(victims));
+  return { ...record, victims, ...(message && { message }) };
+}
+
 /** Returns the entry of `status.preemptions` for a plan. */
 export function newRecord(
   workload: Workload,
@@ -45,7 +54,6 @@ export function newRecord(
     : [...victims, ...forecast.leavingFrom(agent.id)];
   const evictedAtMs = nowMs + Math.max(0, ...victims.map((victim) => warningMsOf(rule, victim)));
   const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
-  const what = victims.length === 0 ? 'holds room' : `evicts ${victims.length} task(s)`;
   return {
     id: `${podName}.${Math.max(0, ...attempts) + 1}`,
     phase: 'Intended',
@@ -68,7 +76,7 @@ export function newRecord(
     ),
     startedAt: isoTime(nowMs),
     message: withGround(
-      `${what} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+      `${deedOf(victims)} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
       plan.rules,
     ),
   };

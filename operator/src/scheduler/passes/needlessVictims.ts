@@ -1,0 +1,97 @@
+import type { OfferId } from '../../../../common/model/ids.ts';
+import { holdKey } from '../../capacity/hold.ts';
+import { obstacleAfterGangs, withBrokenGangs } from '../../placement/preemption/brokenGangs.ts';
+import { compareDamage } from '../../placement/preemption/damage.ts';
+import { delayOn } from '../../placement/preemption/delay.ts';
+import type { Placed } from '../../placement/preemption/forecast.ts';
+import { expectEnd } from '../../placement/preemption/state.ts';
+import { topOf } from '../../sharing/decideEntitlements.ts';
+import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
+import { liveVictims } from '../records/preemptionRecords.ts';
+import type { Preemption } from '../workload.ts';
+import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { withoutVictims } from './newRecord.ts';
+import type { PlanTools } from './planTools.ts';
+
+interface Spared {
+  /** The records that have lost victims. */
+  readonly records: readonly Preemption[];
+  /** The offers of the room that their holds take instead. */
+  readonly rescind: readonly OfferId[];
+}
+
+/**
+ * Drops the victims without which the tasks now fit on their agents, the most damaging first.
+ *
+ * Example: a task needs 3 CPUs, and has three victims of 1 CPU. While they are warned, another task
+ * of 1 CPU ends on the agent. One victim stays, and the hold takes the free CPU instead.
+ */
+export function spareNeedless(
+  tools: PlanTools,
+  jobKey: string,
+  records: readonly Preemption[],
+): Spared {
+  const state = gatherPreemption(tools);
+  const rescind: OfferId[] = [];
+  const changed = records.flatMap((record) => {
+    const holder = state.placed.get(holdKey({ ...record, jobKey }));
+    if (holder === undefined) return [];
+    const { group, agent } = holder;
+    const running = liveVictims(tools.world, record).filter((task) => !isLeaving(task));
+    const isOwn = ({ role }: TaskView): boolean => topOf(role) === topOf(group.role);
+    // A reclaim from other roles may be allowed only because victims lower the role's own use.
+    const keepsOwn = record.rule.startsWith('Reclaim') && !running.every(isOwn);
+    const candidates = keepsOwn ? running.filter((task) => !isOwn(task)) : running;
+    const spared: TaskView[] = [];
+    for (const tasks of worstFirst(state, candidates)) {
+      // One record of a gang may have the victims of several members.
+      const agents = new Set([agent.id, ...tasks.map((task) => task.agent)]);
+      const holders = state.forecast.placedOf(jobKey).filter((each) => agents.has(each.agent.id));
+      const offers = trySparing(state, tasks, holders);
+      if (offers === undefined) continue;
+      spared.push(...tasks);
+      rescind.push(...offers);
+    }
+    return spared.length > 0 ? withoutVictims(record, spared) : [];
+  });
+  return { records: changed, rescind };
+}
+
+/** The members of a gang stay or go together. */
+function worstFirst({ order }: GatheredState, victims: readonly TaskView[]) {
+  const together = Map.groupBy(victims, (task) =>
+    order.standingOf(task).gang ? task.jobUid : task,
+  );
+  return Array.from(together.values(), (tasks) => ({ tasks, damage: order.damageOf(tasks) }))
+    .sort((left, right) => compareDamage(right.damage, left.damage))
+    .map(({ tasks }) => tasks);
+}
+
+/**
+ * Puts the victims back into the forecast if the holders still fit, and then returns the offers that
+ * are in their way.
+ */
+function trySparing(
+  state: GatheredState,
+  victims: readonly TaskView[],
+  holders: readonly Placed[],
+): readonly OfferId[] | undefined {
+  const { forecast } = state;
+  const rescind: OfferId[] = [];
+  for (const task of victims) {
+    forecast.handedOver.delete(task);
+    expectEnd(state, task, -1);
+  }
+  const isSpared =
+    withBrokenGangs(state, victims).length === victims.length &&
+    holders.every((placed) => {
+      const { group, agent } = placed;
+      forecast.unplace(placed);
+      const fits = obstacleAfterGangs(state, group, agent) === undefined;
+      if (fits) rescind.push(...delayOn(forecast, group, agent).rescind);
+      forecast.place(group, agent, placed);
+      return fits;
+    });
+  if (!isSpared) for (const task of victims) expectEnd(state, task);
+  return isSpared ? rescind : undefined;
+}

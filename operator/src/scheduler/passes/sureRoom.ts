@@ -1,0 +1,58 @@
+import { holdKey, isAssumed, PURPOSES } from '../../capacity/hold.ts';
+import { isOfFramework } from '../../tasks/jobOfPod.ts';
+import { isLeaving } from '../../tasks/taskView.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
+import { isAged } from '../records/decideStep.ts';
+import type { Preemption } from '../workload.ts';
+import { gatherPreemption } from './gatherPreemption.ts';
+import type { PlanTools } from './planTools.ts';
+
+/** The open preemptions of one workload. */
+interface Plans {
+  readonly jobKey: string;
+  /** Those that have victims to evict now. */
+  readonly due: readonly Preemption[];
+  /** Those whose victims are being warned. */
+  readonly warned: readonly Preemption[];
+}
+
+/** True if the hold waits for tasks that run on for a while. A new plan evicts at once, unless it warns. */
+function isDelayed(hold: HoldRequest): boolean {
+  const isNew = isAssumed(hold) || hold.purpose === PURPOSES.plannedPreemption;
+  return hold.victims.some((task) => !isLeaving(task) && (!isNew || isOfFramework(task.pod)));
+}
+
+/**
+ * Returns the due preemptions whose task fits even if all delayed preemptions are dropped. The
+ * others must not evict yet.
+ *
+ * Example: on a full node, A needs 1 CPU and its victim has 2. B needs 3 CPUs, so it counts on the
+ * CPU that A leaves, and on its own victim of 2. While A's victim is warned, A may start elsewhere,
+ * and its victim then stays. So B evicts only after A has.
+ *
+ * A search that ignored A's victim would be simpler, but would choose a second victim for B.
+ * Two plans do not wait for each other, because the earlier one was made without the later one.
+ */
+export function withSureRoom(
+  tools: PlanTools,
+  { jobKey, due, warned }: Plans,
+): readonly Preemption[] {
+  if (due.length === 0) return due;
+  const { holds, clock } = tools;
+  const { unsure = [], sure = [] } = Object.groupBy(holds.requests(), (hold) => {
+    const isWarned = () => warned.some(({ instance }) => instance === hold.instance);
+    return (hold.jobKey === jobKey ? isWarned() : isDelayed(hold)) ? 'unsure' : 'sure';
+  });
+  if (unsure.length === 0 && !due.some((record) => isAged(record, clock.nowMs()))) return due;
+  // If room is short, the later hold counts as broken. That must not be a plan that has evicted.
+  const turnOf = (hold: HoldRequest): number =>
+    hold.jobKey === jobKey ? 1 : hold.purpose.yieldsTo === 'nothing' ? 0 : 2;
+  const requests = () => sure.toSorted((left, right) => turnOf(left) - turnOf(right));
+  const state = gatherPreemption({ ...tools, holds: { gathered: holds.gathered, requests } });
+  // A member of a gang that needs no victims may count on those of a delayed preemption too.
+  const { record: gang, places = [] } = state.gathered.of(jobKey) ?? {};
+  const isShort = gang?.phase === 'Starting' && places.some((place) => place.state === 'short');
+  return isShort && unsure.length > 0
+    ? []
+    : due.filter(({ instance }) => state.placed.has(holdKey({ jobKey, instance })));
+}
