@@ -4,7 +4,7 @@ import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
 import { describeGaps } from './gaps/describeGaps.ts';
 import { ORACLES } from './oracles.ts';
 import { huntFaults } from './planted/huntFaults.ts';
-import { type RunRequest, runOne } from './runOne.ts';
+import { endedEarly, type RunRequest, runOne } from './runOne.ts';
 import { kindOf, type RunResult } from './runResult.ts';
 import { Cases } from './safety/cases.ts';
 import { type ScenarioName, storyOf } from './scenarios.ts';
@@ -166,19 +166,20 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
   reportCoverage(tally);
 }
 
-/** Runs the queued seeds in a child process. */
-const drain = (queue: Run[], options: CliOptions, tally: Tally): Promise<void> =>
-  withWorker(
-    options.fault,
-    async (runSeed) => {
-      const { checkDeterminism } = options;
-      for (let run = queue.shift(); run !== undefined; run = queue.shift()) {
-        const result = await runSeed({ ...run, checkDeterminism });
-        report(result, run, options, tally);
-      }
-    },
-    options.coverageFolder,
-  );
+/** Runs the queued seeds in a child process. If a seed ends that process, it fails, and a new one goes on. */
+async function drain(queue: Run[], options: CliOptions, tally: Tally): Promise<void> {
+  const { checkDeterminism, fault, coverageFolder } = options;
+  let run: Run | undefined;
+  const runAllQueued = async (runSeed: RunSeed): Promise<void> => {
+    for (run = queue.shift(); run !== undefined; run = queue.shift())
+      report(await runSeed({ ...run, checkDeterminism }), run, options, tally);
+  };
+  while (queue.length > 0)
+    await withWorker(fault, runAllQueued, coverageFolder).catch((error: unknown) => {
+      if (run === undefined) throw error;
+      report(endedEarly(run.seed, error), run, options, tally);
+    });
+}
 
 /** Parses the options. Returns undefined if help was requested or the arguments are invalid. */
 function readOptions(): CliOptions | undefined {

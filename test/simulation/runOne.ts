@@ -1,6 +1,7 @@
 import { RunFailure } from '../support/failures/runFailure.ts';
 import { RecountError } from '../support/recount/recount.ts';
 import type { History } from './history.ts';
+import type { Violation } from './oracles.ts';
 import type { RunResult } from './runResult.ts';
 import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 import type { StoryOptions } from './stage.ts';
@@ -16,16 +17,25 @@ export interface RunRequest {
   readonly checkDeterminism?: boolean;
 }
 
-/** A recount that differs, an error in the log or a judge that throws ends the run at that step. */
-function endedEarly({ seed }: RunRequest, error: unknown, history?: History): RunResult {
-  if (!(error instanceof RecountError || error instanceof RunFailure)) throw error;
-  const { atMs, message } = error;
-  const kind = message.replaceAll(/\S*\d\S*/g, '_').slice(0, 100);
+function failureOf(error: unknown): Omit<Violation, 'kind'> {
+  if (error instanceof RecountError)
+    return { oracle: 'recount', atMs: error.atMs, message: error.message };
+  if (error instanceof RunFailure)
+    return { oracle: error.source, atMs: error.atMs, message: error.message };
+  return { oracle: 'harness', atMs: 0, message: (error as Error | undefined)?.stack ?? `${error}` };
+}
+
+/** Any error ends only its own run: a recount that differs, an error in the log, or one of the test code. */
+export function endedEarly(seed: number, error: unknown, history?: History): RunResult {
+  const failure = failureOf(error);
+  const { atMs, message } = failure;
+  const kind = message
+    .replaceAll(/\S*\d\S*/g, '_')
+    .replaceAll(/\s+/g, ' ')
+    .slice(0, 100);
   return {
     seed: String(seed),
-    violations: [
-      { oracle: error instanceof RunFailure ? error.source : 'recount', atMs, kind, message },
-    ],
+    violations: [{ ...failure, kind }],
     hash: history?.hash() ?? '',
     history: history?.lines ?? [],
     events: history?.count ?? 0,
@@ -38,12 +48,17 @@ export async function runOne(request: RunRequest): Promise<RunResult> {
   const { scenario = 'faults', story } = request;
   let history: History | undefined;
   const start = story ? (options: StoryOptions) => play(story, options) : SCENARIOS[scenario].run;
-  const run = (): Promise<RunResult> =>
-    start({
-      seed: String(request.seed),
-      keepsHistory: request.keepsHistory ?? false,
-      onHistory: (begun) => void (history = begun),
-    }).catch((error: unknown) => endedEarly(request, error, history));
+  const run = async (): Promise<RunResult> => {
+    try {
+      return await start({
+        seed: String(request.seed),
+        keepsHistory: request.keepsHistory ?? false,
+        onHistory: (begun) => void (history = begun),
+      });
+    } catch (error) {
+      return endedEarly(request.seed, error, history);
+    }
+  };
   const first = await run();
   if (!request.checkDeterminism) return first;
   const second = await run();

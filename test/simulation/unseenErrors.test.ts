@@ -32,6 +32,14 @@ test('a judge that throws during a write of the operator fails the seed', async 
   ]);
 });
 
+test('an action that throws fails only its seed', async () => {
+  const story = { actions: [{ kind: 'create', of: 'role', name: 'a', spec: {} }] } as const;
+  const { violations } = await runOne({ ...REQUEST, story });
+  expect(violations).toMatchObject([
+    { oracle: 'harness', message: expect.stringContaining('Role "a" is invalid') },
+  ]);
+});
+
 test('an admission hook that throws fails the test, although the launcher catches the error', async () => {
   const shop = new Shop();
   shop.admit = (ref) => (ref === PODS ? mistake() : undefined);

@@ -19,13 +19,5 @@ let seeds = 0;
 process.on('disconnect', () => void saveGaps?.(seeds).then(() => process.exit()));
 process.on('message', (request: RunRequest) => {
   seeds += 1;
-  runOne(request).then(
-    (result) => process.send?.(result),
-    (error: unknown) => {
-      process.stderr.write(
-        `seed ${request.seed}: ${error instanceof Error ? error.stack : String(error)}\n`,
-      );
-      process.exit(1);
-    },
-  );
+  void runOne(request).then((result) => process.send?.(result));
 });

@@ -11,12 +11,12 @@ import { readGang } from '../safety/facts/gang.ts';
 import { isServing, type PodRecord } from '../safety/facts/podRecord.ts';
 import { stickPod } from '../training/stickPod.ts';
 import { GangController } from '../training/story/gangController.ts';
-import { type Change, cordon } from '../untidy/changes.ts';
+import { type Change, cordon, KINDS } from '../untidy/changes.ts';
 import { compact, describeChange } from '../untidy/narrate.ts';
 import { withReceiver } from '../untidy/noticeLog.ts';
 import { ask } from './ask.ts';
 import { breakNextTemplate } from './breakNextTemplate.ts';
-import { FAULT_EVENTS } from './faultEvents.ts';
+import { FAULT_EVENTS, UNREADABLE } from './faultEvents.ts';
 import { reportShortage } from './reportShortage.ts';
 import { Run } from './run.ts';
 import { startLimitedJob } from './startLimitedJob.ts';
@@ -89,11 +89,22 @@ export const EVENTS: Table = {
 
 export const isChange = (event: Event): event is Change => !(event.kind in EVENTS);
 
-/** Lets an event happen. An event whose subject does not exist does nothing. */
+/** Whether the event edits an unreadable object without repairing it, which the API server refuses. */
+function isRefused({ api }: Run['stage'], event: Event): boolean {
+  const isUpdate = ['restart', 'resize', 'brokenRollout'].includes(event.kind);
+  if (!('name' in event) || !(isUpdate || ['edit', 'label'].includes(event.kind))) return false;
+  const ref = KINDS['of' in event ? event.of : 'service'];
+  const key = { name: event.name, ...(ref.namespaced && { namespace: NAMESPACE }) };
+  const { spec } = (api.peek(ref, key) ?? {}) as { spec?: object };
+  return Object.values({ ...spec, ...('spec' in event && event.spec) }).includes(UNREADABLE);
+}
+
+/** Lets an event happen. It does nothing if its subject does not exist, or cannot be edited. */
 export function act(run: Run, written: Event, isAimed = false): void {
   const { stage } = run;
   const event = run.aimed(written);
-  run.editedMs = stage.facts.nowMs;
+  if (isRefused(stage, event)) return;
+  run.events.push({ atMs: stage.facts.nowMs, event });
   stage.changedMs = run.editedMs;
   for (const { onEvent } of run.judges) onEvent?.(event, isAimed);
   if (isChange(event)) return change(run, event);

@@ -30,6 +30,8 @@ const MONITOR_GRACE_MS = 40_000;
 /** A Pod that is deleted this soon after its exit may look as if the deletion had ended it. */
 const ambiguousMsOf = ({ spec }: Pod): number =>
   1000 * (Math.max(5, spec.terminationGracePeriodSeconds ?? 0) + 6);
+/** The value that makes a spec unreadable. */
+export const UNREADABLE = 'many';
 const BY_USER = { by: 'user' };
 const CONTROLLERS = { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet };
 const ADMIT = { 'mezzo.dev/admit': 'true' };
@@ -182,11 +184,11 @@ export const FAULT_EVENTS: {
         : [SERVICE_JOBS, { name, namespace: NAMESPACE }, 'instances'];
     const read = () => (api.peek(ref, key) as { spec?: Record<string, unknown> } | undefined)?.spec;
     const spec = read();
-    if (spec === undefined || spec[field] === 'many') return;
-    api.forceSpec(ref, key, { ...spec, [field]: 'many' }, BY_USER);
+    if (spec === undefined || spec[field] === UNREADABLE) return;
+    api.forceSpec(ref, key, { ...spec, [field]: UNREADABLE }, BY_USER);
     stage.disturb(
       seconds * 1000,
-      () => read()?.[field] === 'many' && api.forceSpec(ref, key, spec, BY_USER),
+      () => read()?.[field] === UNREADABLE && api.forceSpec(ref, key, spec, BY_USER),
     );
   },
   image({ stage }, { name, image }) {

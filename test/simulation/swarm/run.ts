@@ -50,8 +50,8 @@ export class Run {
   readonly frameworks = new Map<string, StoryFramework>();
   /** True while the cluster has room for all work. */
   hasPlenty = false;
-  /** The monotonic time of the latest event. */
-  editedMs = 0;
+  /** The events so far, with their monotonic times. */
+  readonly events: { readonly atMs: number; readonly event: Event }[] = [];
   readonly #awaited = new Map<() => void, Moment>();
   readonly #aliases = new Map<string, string | undefined>();
 
@@ -62,6 +62,11 @@ export class Run {
     this.observer = new Observer(this.stage.api);
     this.webhooks = new WebhookServer(this.stage);
     this.nodeAgents = new NodeAgents(this.stage.api);
+  }
+
+  /** The time of the latest event. */
+  get editedMs(): number {
+    return this.events.at(-1)?.atMs ?? 0;
   }
 
   get hasFailed(): boolean {
