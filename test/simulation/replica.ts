@@ -98,7 +98,12 @@ export class Replica implements Transport {
   watch(exchange: WatchExchange): Promise<WatchEnd> {
     const plural = exchange.what.replace('watch ', '');
     this.#unseen.set(plural, this.#unseen.get(plural) ?? []);
-    this.#watchSignals.push(exchange.signal);
+    const { signal } = exchange;
+    this.#watchSignals.push(signal);
+    // An owner's kind is watched only while it is needed. Later writes of that kind are no lag.
+    signal.addEventListener('abort', () => {
+      if (String(signal.reason).includes('reflector was stopped')) this.#unseen.delete(plural);
+    });
     return this.#link.watch(exchange);
   }
 

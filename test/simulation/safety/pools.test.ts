@@ -27,6 +27,18 @@ test("an ancestor's limit in a pool counts only the tasks in that pool", async (
 });
 
 test.each([
+  { limit: 1, expected: [] },
+  { limit: 2, expected: ['a gang spans several pools'] },
+])('judges a gang of two in two pools, if a zone may have $limit members', async (row) => {
+  const cluster = await twoPools();
+  const constraints = [{ attribute: 'zone', operator: 'MaxPerValue', limit: row.limit }];
+  cluster.job('web', { instances: 2, gang: { minCount: 2 }, constraints });
+  cluster.launch('web-0', ON_NODE_2);
+  cluster.launch('web-1');
+  expect(cluster.found).toEqual(row.expected);
+});
+
+test.each([
   { name: 'count in its new pool', lagMs: 0, expected: PASSED },
   { name: 'may count in its old pool while a watch is late', lagMs: 60_000, expected: [] },
 ])('the tasks of a relabelled node $name', async ({ lagMs, expected }) => {

@@ -1,7 +1,10 @@
+import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { hasOtherScheduler, isGated } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
+import { matches, poolOf, readAgent, readJob } from '../untidy/cluster.ts';
+import { nodeFaults } from '../untidy/reference.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
-import { isWithin, namesIn } from './facts/amounts.ts';
+import { copiesIn, isWithin, namesIn } from './facts/amounts.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { listedPools } from './facts/nodePools.ts';
@@ -56,10 +59,33 @@ function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean
   return !leavesItsGang(facts, bound) && facts.poolsOf(bound.node).some(isOpen);
 }
 
-/** Whether a guest's gang has members that may need other nodes. */
+/** Whether a limit for each zone or rack spreads a job's gang over more of them than any one pool has. */
+function outgrowsEachPool(facts: Facts, { owner = '' }: PodRecord): boolean {
+  const object = facts.jobs.get(owner)?.latest;
+  if (object?.spec.gang === undefined) return false;
+  const [job, { minCount }] = [readJob(object as ServiceJobObject, []), object.spec.gang];
+  const agents = facts.nodes
+    .map((node) => ({ ...readAgent(node, facts.pools.latest ?? []), isCordoned: false }))
+    .filter((agent) => copiesIn(agent.allocatable, job.amounts) > 0)
+    .filter((agent) => nodeFaults(job, { ...agent, isReady: true }).length === 0);
+  const byPool = [...Map.groupBy(agents, (agent) => poolOf(agent).name).values()];
+  const apart = job.antiAffinity
+    .filter(({ labels }) => matches(labels, job.labels))
+    .map(({ topologyKey }) => ({ attribute: topologyKey, limit: 1 }));
+  return [...job.maxPerValue, ...apart].some(
+    ({ attribute, limit }) =>
+      !attribute.endsWith('hostname') &&
+      byPool.every(
+        (own) => limit * new Set(own.map(({ labels }) => labels[attribute])).size < minCount,
+      ),
+  );
+}
+
+/** Whether a gang has members that may need the nodes of another pool. */
 function hasOwnRules(facts: Facts, record: PodRecord): boolean {
   if (record.kind === 'guest' && settingOf(record.pod, 'child-requests') !== undefined) return true;
-  if (record.kind !== 'guest' || readGang(facts, record) === undefined) return false;
+  if (record.kind !== 'guest') return outgrowsEachPool(facts, record);
+  if (readGang(facts, record) === undefined) return false;
   const rulesOf = ({ pod }: PodRecord) => JSON.stringify([pod.spec.nodeSelector, listedPools(pod)]);
   return facts.podsOf(record.owner ?? '').some((other) => rulesOf(other) !== rulesOf(record));
 }

@@ -8,7 +8,7 @@ import { fits } from '../../untidy/reference.ts';
 import type { JudgeOf, Run } from '../run.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { workloads } from './restScene.ts';
-import { failuresAt, hasFailed, otherAgents } from './retries.ts';
+import { endOf, failuresAt, hasFailed, otherAgents } from './retries.ts';
 
 /** A Pod may be placed this long after its node was chosen, for example in held room. */
 const CHOICE_MS = 4000;
@@ -103,8 +103,10 @@ function judgeWait(
   const former = own.findLast(
     (other) => other !== record && instanceOf(other) === instanceOf(record),
   );
-  // Only the Pod of a Job that runs one at a time is surely the retry of the one before it.
-  const isRetry = former && hasFailed(former) && !(job.isGuest && job.instances > 1);
+  // A Job's Pod is surely a retry only if it is the only one, and did not exist before the failure.
+  const mayBeSibling =
+    job.isGuest && (job.instances > 1 || record.createdMs < endOf(former ?? record));
+  const isRetry = former && hasFailed(former) && !mayBeSibling;
   if (!isRetry || former.node !== node || (former.endedMs ?? 0) < facts.nowMs - MEMORY_MS)
     return undefined;
   const sinceMs = (former.endedMs ?? 0) - facts.lagMs - CHOICE_MS;

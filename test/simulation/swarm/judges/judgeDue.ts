@@ -1,4 +1,4 @@
-import { isSilent } from '../../frameworkJobs.ts';
+import { isSilent, onlyReclaims } from '../../frameworkJobs.ts';
 import { isGated } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { namesIn } from '../../safety/facts/amounts.ts';
@@ -227,7 +227,8 @@ export function delayedUntilMs(rest: Rest): number {
   const { run, facts, scene } = rest;
   const afterMs = ({ afterSeconds } = DEFAULT_POLICY) => run.stage.changedMs + 1000 * afterSeconds;
   const times = demandsOf(rest).flatMap((demand) => {
-    const { role, tier } = demand.job;
+    const { role, framework } = demand.job;
+    const tier = onlyReclaims(framework) ? 'preemptible' : demand.job.tier;
     const hasQuota = scene.quotas.some((quota) => isWithin(role, quota.role));
     const dueMs = (pod: LivePod): number => {
       const record = recordOf(facts, pod);

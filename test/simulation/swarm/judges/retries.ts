@@ -32,7 +32,8 @@ function failsEveryPod(facts: Facts, node: string, atMs: number): boolean {
 }
 
 /** A Pod that is stopped with an error has failed from then on. */
-const endOf = ({ stopped, endedMs = Infinity }: PodRecord): number => stopped?.atMs ?? endedMs;
+export const endOf = ({ stopped, endedMs = Infinity }: PodRecord): number =>
+  stopped?.atMs ?? endedMs;
 
 const isClose = (left: PodRecord, right: PodRecord): boolean =>
   Math.abs(endOf(left) - endOf(right)) < RETRY_WAIT_MS;
