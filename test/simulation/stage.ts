@@ -136,6 +136,10 @@ export class Stage {
     return this.clock.monotonicMs() <= this.#disturbedUntilMs;
   }
 
+  get books(): Safety['books'] {
+    return this.#safety.books;
+  }
+
   get facts(): Safety['books']['facts'] {
     return this.#safety.books.facts;
   }

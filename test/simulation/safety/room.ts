@@ -93,7 +93,11 @@ function withNeed(cluster: Cluster, need: Need): Cluster {
 }
 
 /** Counts the waiting tasks that fit after those of the rivals. */
-export function countPlaced(moment: Moment, need: Need): number {
+export function countPlaced(
+  moment: Moment,
+  need: Need,
+  { ignoresGuarantees = false } = {},
+): number {
   const { facts, quotas, rivals } = moment;
   const mayBorrow =
     !need.shapes.every(({ isFragile }) => isFragile) &&
@@ -105,7 +109,9 @@ export function countPlaced(moment: Moment, need: Need): number {
   });
   let cluster: Cluster = {
     ...toCluster(moment),
-    quotas: quotas.stored.map((quota) => (mayBorrow ? onlyLimits(quota) : quota)),
+    quotas: quotas.stored.map((quota) =>
+      mayBorrow || ignoresGuarantees ? onlyLimits(quota) : quota,
+    ),
     pools: readPools(
       ([...facts.api.all(RESERVATIONS)] as ReservationObject[]).map(readReservation),
     ),

@@ -400,6 +400,27 @@ describe('victims', () => {
     },
   );
 
+  test.each([
+    { cpus: 3, seconds: 10, expected: ['a victim makes room for nobody'] },
+    { cpus: 3, seconds: 0, expected: [] },
+    { cpus: 2, seconds: 10, expected: [] },
+  ])(
+    'judges a victim for $cpus CPUs, $seconds s after production has taken half of each node',
+    async ({ cpus, seconds, expected }) => {
+      cluster.job('batch', { instances: 2 });
+      cluster.launch('batch-0');
+      cluster.launch('batch-1', ON_NODE_2);
+      cluster.job('db', { ...URGENT, instances: 2 });
+      await cluster.lead(10);
+      cluster.launch('db-0');
+      cluster.launch('db-1', ON_NODE_2);
+      cluster.job('web', { ...URGENT, cpus });
+      await cluster.lead(seconds);
+      cluster.stop('batch-0', 'preempt');
+      expect(cluster.found).toEqual(expected);
+    },
+  );
+
   const needing = (rules: object, hostPort?: number) => {
     const container = { name: 'main', image: 'a:1', resources: { requests: { cpu: '2' } } };
     const ports = [{ containerPort: 80, hostPort }];

@@ -26,6 +26,7 @@ import {
 import { hasGuarantee, type Quota, readQuota } from './facts/quotaRules.ts';
 import { stuckGangLeftMs } from './facts/stuckGang.ts';
 import { hidesBehindBudget, isOverLimit, repaysForOther, yieldsToDaemon } from './limits.ts';
+import { mayHaveHadPlace } from './mayHaveHadPlace.ts';
 import { makesWayForRollout } from './rollouts.ts';
 import { conflicts, countPlaced, keepsFreeRoom, type Moment, mayUse, surelyFits } from './room.ts';
 
@@ -79,7 +80,8 @@ export const victims = (books: Books): Check => ({
 
 /**
  * A victim is wrong if its takers fit in the fullest state that the operator can have seen. It is
- * right if one of them lacks room now, and evictions can give it room. Any other victim is excused.
+ * also wrong if no eviction can have given one of them a place. It is right if one of them lacks room
+ * now, and evictions can give it room. Any other victim is excused.
  */
 function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: string } {
   const { facts } = books;
@@ -102,18 +104,19 @@ function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: s
   );
   const now = { ...past, sinceMs: Infinity, occupants: staying };
   const holders = rivals.filter((need) => keepsFreeRoom(now, need) || takers.includes(need));
+  const fixedFor = (taker: Need) => staying.filter((record) => !mayTake(past, taker, record));
   const gains = (taker: Need): boolean => {
-    const rest = staying.filter((record) => !mayTake(past, taker, record));
-    const most = countPlaced({ ...now, occupants: rest }, taker);
+    const most = countPlaced({ ...now, occupants: fixedFor(taker) }, taker);
     return [[], holders].some((first) => countPlaced({ ...now, rivals: first }, taker) < most);
   };
   if (takers.some(gains)) return {};
   if (takers.some(({ isOpaque }) => isOpaque))
     return { excuse: 'a framework without REQUEST or an unknown rule may ask for more' };
   const allFit = takers.every((taker) => countPlaced(now, taker) === taker.tasks.length);
-  return {
-    excuse: allFit ? 'the free room may be held or new' : 'no place was found for the taker',
-  };
+  if (allFit) return { excuse: 'the free room may be held or new' };
+  return takers.some((taker) => mayHaveHadPlace(past, taker, fixedFor(taker)))
+    ? { excuse: 'no place was found for the taker' }
+    : { kind: 'a victim makes room for nobody' };
 }
 
 /** A task keeps its tier if the raised tasks do not fit in a limit of `production`, or if it runs by an allowance. */

@@ -10,6 +10,7 @@ import type { GangController } from '../../training/story/gangController.ts';
 import { consumed } from '../../untidy/books.ts';
 import { isOpen, isWithin, matches } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
+import { hasEventFor } from './concerns.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 import { objectOf, readRest, workloads } from './restScene.ts';
 
@@ -17,7 +18,8 @@ import { objectOf, readRest, workloads } from './restScene.ts';
 const START_MS = 10_000;
 
 /** Judges a move that begins now: the waiting task must fit once the moving and ending tasks are gone. */
-function judgePlan({ stage: { facts }, editedMs }: Run, { waiter, tasks }: MoveClaim): Verdict {
+function judgePlan(run: Run, { waiter, tasks }: MoveClaim): Verdict {
+  const { facts } = run.stage;
   const node = tasks[0]?.from ?? '';
   const moving = facts.moves.since(facts.nowMs).flatMap((claim) => claim.tasks);
   const staying = facts.live
@@ -34,10 +36,12 @@ function judgePlan({ stage: { facts }, editedMs }: Run, { waiter, tasks }: MoveC
         : owner === waiter.metadata.uid,
     )
     .flatMap((work) => work.sizes);
+  const pods = tasks.flatMap(({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? []);
+  const attempt = { owner: waiter, nodes: [node], pods };
   return {
     subject: `${waiter.metadata.name} on ${node}`,
     fault: sizes.every((size) => copiesIn(room, size) === 0) && 'a move would free too little',
-    excuse: facts.nowMs - editedMs <= facts.lagMs && 'an event came between',
+    excuse: hasEventFor(run, attempt, facts.nowMs - facts.lagMs) && 'an event came between',
   };
 }
 

@@ -21,10 +21,11 @@ import {
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
+import { awaitsHangingPod, hasEventFor } from './concerns.ts';
 import { type Judge, pronounce } from './judge.ts';
 import { hasBrokenNodes } from './judgeBrokenNodes.ts';
 import { isDeselected } from './perAgent.ts';
-import { neverStarts, workloads } from './restScene.ts';
+import { workloads } from './restScene.ts';
 
 /** Without a new event, an instance may be updated, moved and preempted. More stops are a loop. */
 const STOPS_PER_INSTANCE = 3;
@@ -193,16 +194,16 @@ function judgeOutcome(
   const sinceMs = unseenSinceMs(facts, firstMs);
   const clocks = [run.stage, ...run.stage.replicas].map(({ clock }) => clock.nowMs());
   const soonMs = facts.nowMs + REACTION_MS + Math.max(...clocks) - facts.api.clock.nowMs();
+  const nodes = [agent, ...moves.map(({ to }) => to), ...(gangNodes.get(owner.metadata.uid) ?? [])];
+  const attempt = { owner, nodes, pods: named, message };
   const excuses = {
     'a framework without REQUEST leaves room unused': isAffordableWaste(run, owner),
     'a framework withdraws its request for a task that has returned':
       message?.includes('no longer needed') && hasWithdrawn(run, owner, sinceMs),
     'a Deployment that was down serves again, and withdraws its waiting Pod':
       message?.includes('no longer needed') && hasRecovered(facts, owner, recoveries, sinceMs),
-    'an event came between': run.editedMs >= sinceMs,
-    'a Pod never starts or never ends': facts.live.some(
-      (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
-    ),
+    'an event came between': hasEventFor(run, attempt, sinceMs),
+    'a Pod never starts or never ends': awaitsHangingPod(run, attempt, soonMs),
     'its node has failed since':
       !isReady(facts.node(agent)) && facts.nodeVersions(agent, sinceMs).some(isReady),
     'its gang has timed out': facts.live.some(
