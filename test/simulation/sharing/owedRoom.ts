@@ -1,4 +1,4 @@
-import { isSilent, onlyReclaims } from '../frameworkJobs.ts';
+import { isSilent, onlyReclaims, WARNING_MS } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { meetsRefusedLimit, outranks, ranksAbove } from '../untidy/reference.ts';
 import { breaksBurst } from './bursts.ts';
@@ -11,6 +11,7 @@ import {
   isBackingOff,
   nextCount,
   openRecords,
+  ownerOf,
   policyBetween,
   type Scene,
   type SharedJob,
@@ -113,9 +114,13 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       hasRoom: fitsIn,
     });
     if (victims === undefined) continue;
+    // The warning of a framework begins only when the last victim has run long enough.
+    const warningSeconds = victims.some((pod) => ownerOf(scene, pod)?.framework)
+      ? WARNING_MS / 1000
+      : 0;
     const waits = victims.map((pod) => {
       const { afterSeconds, minRunSeconds } = policyBetween(scene, job.role, roleOf(pod));
-      const hasRun = ageSeconds(scene, pod) > minRunSeconds + SLACK_SECONDS;
+      const hasRun = ageSeconds(scene, pod) > minRunSeconds + warningSeconds + SLACK_SECONDS;
       return afterSeconds + (hasRun ? 0 : minRunSeconds);
     });
     return suspect(`does not get its ${right} back`, victims, Math.max(...waits));
