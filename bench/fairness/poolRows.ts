@@ -95,18 +95,23 @@ export const POOL_ROWS: readonly Row[] = [
   }),
   exactly({
     row: 26,
-    situation: 'work for any GPU ran on h100 before t4 existed; more of it comes, and b needs h100',
-    right: 'old work 16 t4; b 16 h100; new work beside an empty h100 16 t4',
+    situation:
+      "a's work for any GPU ran on h100 before t4 existed; b needs h100; then a gets a limit of 0 there",
+    right: 'a 8 h100 + 8 t4, b 8 h100, told of a limit; then a 16 t4, b 16 h100',
     async see(trial) {
       await trial.play([...ROLES, ...H100, gpuJob('a', 16)]);
       await trial.play(
         [...nodesOf('t4', 6), pool('t4', 10), gpuJob('b', 16, on('h100'))],
         REST_SECONDS,
       );
-      const reclaimed = `old work ${modelsOf(trial, 'a')}; b ${modelsOf(trial, 'b')}`;
-      await trial.play([{ kind: 'delete', of: 'service', name: 'b' }], 30);
-      await trial.play([gpuJob('new', 16, { role: 'a' })]);
-      return `${reclaimed}; new work beside an empty h100 ${modelsOf(trial, 'new')}`;
+      const models = () => `a ${modelsOf(trial, 'a')}, b ${modelsOf(trial, 'b')}`;
+      const told = trial.why('b').includes('a limit in pool h100') ? 'a limit' : trial.why('b');
+      const shared = `${models()}, told of ${told}`;
+      await trial.play(
+        [quota('a', { force: true, pools: [{ name: 'h100', limits: { gpus: 0 } }] })],
+        REST_SECONDS,
+      );
+      return `${shared}; then ${models()}`;
     },
   }),
   exactly({

@@ -9,7 +9,6 @@ import {
   type EntitlementInput,
   type Entitlements,
 } from '../../operator/src/sharing/decideEntitlements.ts';
-import type { PoolShare } from '../../operator/src/sharing/pools/decidePoolEntitlements.ts';
 import { ShareBooks } from '../../operator/src/sharing/shareBooks.ts';
 import { type CountedClass, classOf } from '../../operator/src/sharing/taskClasses.ts';
 import { roleWith, waitingGroup } from './preemptionState.ts';
@@ -58,6 +57,6 @@ export function booksOf(
       ),
   );
   const entitlements = entitlementsOf({ roles, production, demand: [...running, ...waiting] });
-  const pools = new Map([[DEFAULT_POOL.name, { entitlements } as PoolShare]]);
+  const pools = new Map([[DEFAULT_POOL.name, entitlements]]);
   return new ShareBooks({ roles, running, entitlements: pools, waitingIn: () => waiting });
 }

@@ -30,7 +30,7 @@ import {
 import { coversInForce, findVictims } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
-import { isWithin, type LivePod, onlyPool, sum } from '../untidy/cluster.ts';
+import { isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
 import { hasExempt, reportsKeptVictim } from '../untidy/essential.ts';
 import { outranks } from '../untidy/reference.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
@@ -69,17 +69,7 @@ function byGuarantee(scene: Scene, job: SharedJob): ReturnType<Right> {
 const sharesGuarantee = ({ quotas }: Scene, { role }: SharedJob): boolean =>
   quotas.some((quota) => hasGuarantee(quota) && isWithin(role, quota.role));
 
-/** The task of a framework counts where it runs, so it uses a guarantee for the cluster there. */
-const byPoolGuarantee: Right = ({ scene, job, pool, cases }) => {
-  const mayGo = byGuarantee(onlyPool(scene, pool), job);
-  if (mayGo === undefined) return undefined;
-  return (owner, earlier) => {
-    if (!mayGo(owner, earlier)) return false;
-    const stays = owner.framework && sharesGuarantee(scene, owner);
-    cases.note('guarantee in a pool', stays ? "a framework's task keeps its pool" : undefined);
-    return !stays;
-  };
-};
+const byPoolGuarantee: Right = ({ scene, job, pool }) => byGuarantee(onlyPool(scene, pool), job);
 
 /** Whether the owner's tasks are all that its role has in the pool, and the job may reclaim a fair share of them. */
 const isPlainGiver = ({ scene, job, pool }: Waiting, owner: SharedJob): boolean =>
@@ -102,15 +92,9 @@ const byWeight: Right = (waiting) => {
   const name = mainResource(scene, pool, job.role);
   cases.note('share of a pool is due', doubt);
   if (doubt || !name) return undefined;
-  const surplusIn = (where: string, path: string): number =>
-    usedIn(scene, where, path)[name] - shareOf(scene, where, path)[name];
-  // An eviction would only swap places if the role has the missing part in another of the job's pools.
   const isWithinShare = (path: string): boolean =>
     roomFor(job.amounts, shareOf(scene, pool, path), usedIn(scene, pool, path)) >=
-      nextCount(scene, job) &&
-    nextCount(scene, job) * (job.amounts[name] ?? 0) +
-      sum(usablePools(scene, job), (other) => Math.max(0, surplusIn(other, path))) <=
-      -surplusIn(pool, path);
+    nextCount(scene, job);
   // The share of the victim is largest if only the two roles want the pool.
   const bare = { ...scene, quotas: [], pods: [] };
   return (owner, earlier) =>
@@ -126,10 +110,9 @@ const byWeight: Right = (waiting) => {
     );
 };
 
-/** The job has one pool, and fits what its Role shows there. The victim's role keeps what its own shows. */
+/** The job fits what its Role shows in the pool. The victim's role keeps what its own shows. */
 const byStatus: Right = (waiting) => {
   const { scene, job, pool } = waiting;
-  if (usablePools(scene, job).length > 1) return undefined;
   return (owner, earlier) =>
     isPlainGiver(waiting, owner) &&
     branch(job.role, owner.role).every(

@@ -3,7 +3,7 @@ import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';
 import { judgePolicy, reclaim as reclaimInCluster } from '../sharing/judgeReclaim.ts';
 import type { Decision, SharingOracle } from '../sharing/oracle.ts';
-import { hasRoom, placing } from '../sharing/room.ts';
+import { placing } from '../sharing/room.ts';
 import {
   branch,
   dropping,
@@ -14,9 +14,9 @@ import {
   type SharedJob,
 } from '../sharing/scene.ts';
 import { roomFor, SHARED } from '../sharing/taskClasses.ts';
-import { isWithin, type LivePod, onlyPool, type Resource, sum } from '../untidy/cluster.ts';
-import { mayDisplace, outranks } from '../untidy/reference.ts';
-import { agentsIn, poolAt, usablePools } from './poolScene.ts';
+import { isWithin, type LivePod, onlyPool, type Resource } from '../untidy/cluster.ts';
+import { mayDisplace } from '../untidy/reference.ts';
+import { poolAt } from './poolScene.ts';
 import { doubtAbout, limitOf, shareOf, weightOf } from './weightedShares.ts';
 
 /** Whether the owner's role holds no more than its own guarantee, which the taker has no part in. */
@@ -29,12 +29,8 @@ function isGuaranteed(scene: Scene, owner: SharedJob, taker: SharedJob): boolean
   );
 }
 
-/** Whether, by weight, the taker's branch ends with more of these pools than the giver's had. */
-function overtakes(
-  { scene, job, records }: Decision,
-  giver: string,
-  pools: readonly string[],
-): boolean {
+/** Whether, by weight, the taker's branch ends with more of the pool than the giver's had. */
+function overtakes({ scene, job, records }: Decision, giver: string, pool: string): boolean {
   const after = records
     .filter(
       ({ rule, tasks }) =>
@@ -45,17 +41,16 @@ function overtakes(
       dropping(scene, (pod) => records.some(({ tasks }) => tasks.includes(pod))),
     );
   const partOf = (state: Scene, [path = '']: readonly string[], name: Resource): number =>
-    sum(pools, (pool) => used(onlyPool(state, pool), path)[name]) /
-      (sum(pools, (pool) => capacityOf(onlyPool(state, pool))[name]) * weightOf(state, path)) || 0;
+    used(onlyPool(state, pool), path)[name] /
+      (capacityOf(onlyPool(state, pool))[name] * weightOf(state, path)) || 0;
   const had = Math.max(...SHARED.map((name) => partOf(scene, branch(giver, job.role), name)));
   return partOf(after, branch(job.role, giver), job.amounts.gpus ? 'gpus' : 'cpus') > had;
 }
 
 /** A fair share is taken from a role above its own, and does not turn the inequality round. */
 function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, cases: Cases) {
-  const [{ scene, job }, { node }] = [decision, victim];
+  const [{ scene }, { node }] = [decision, victim];
   const pool = poolAt(scene, node).name;
-  const pools = [...new Set([pool, ...usablePools(scene, owner), ...usablePools(scene, job)])];
   const here = onlyPool(scene, pool);
   const [held, share] = [used(here, leafOf(owner.role)), shareOf(scene, pool, leafOf(owner.role))];
   const isAboveLimit = lineage(owner.role).some((path) =>
@@ -64,26 +59,9 @@ function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, c
   const faults = [];
   if (SHARED.every((name) => held[name] <= share[name]))
     faults.push('a task within its weighted share of a pool is reclaimed');
-  if (
-    !isAboveLimit &&
-    !hasClaim(decision, node) &&
-    [[pool], pools].every((some) => overtakes(decision, owner.role, some))
-  )
+  if (!isAboveLimit && !hasClaim(decision, node) && overtakes(decision, owner.role, pool))
     faults.push('the taker ends better off than the victim was');
-  const others = usablePools(scene, owner).filter((other) => other !== pool);
-  const hasPlace = others.some(
-    (other) =>
-      hasRoom(scene, owner, agentsIn(scene.agents, other)) ||
-      roomFor(
-        owner.amounts,
-        shareOf(scene, other, leafOf(owner.role)),
-        used(onlyPool(scene, other), leafOf(owner.role)),
-      ) > 0,
-  );
-  // A task with free room or an unused share in another pool loses nothing but its place.
-  if (faults.length === 0 || hasPlace) return cases.note('victim for a share of a pool');
-  const excuse =
-    others.length > 0 ? 'it may be entitled in another pool' : doubtAbout(scene, pool, owner.role);
+  const excuse = faults.length > 0 ? doubtAbout(scene, pool, owner.role) : undefined;
   cases.note('victim for a share of a pool', excuse);
   if (excuse === undefined) yield* faults;
 }
@@ -98,9 +76,8 @@ function* judgeVictim(
   const owner = ownerOf(scene, pod);
   if (owner === undefined || mayDisplace(scene, job, pod)) return;
   const pool = poolAt(scene, pod.node).name;
-  const canMove = usablePools(scene, owner).some((other) => other !== pool);
   if (owner.role === job.role) {
-    if (!canMove || outranks(owner, job)) yield 'a task of the same role is reclaimed';
+    yield 'a task of the same role is reclaimed';
     return;
   }
   // The successor of an update does not wait.
@@ -113,12 +90,7 @@ function* judgeVictim(
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
 function hasClaim({ scene, job, records }: Decision, node: string): boolean {
   const victims = records.flatMap(({ tasks }) => tasks);
-  // A victim of the same role is entitled in another pool, and so may be the other tasks of its job.
-  const moving = victims.flatMap(({ task }) => (task?.role === job.role ? task.job : []));
-  const after = dropping(
-    scene,
-    (pod) => victims.includes(pod) || moving.includes(pod.task?.job ?? ''),
-  );
+  const after = dropping(scene, (pod) => victims.includes(pod));
   const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
   const { name } = poolAt(scene, node);
   return [after, onlyPool(after, name)].some((part) =>

@@ -4,15 +4,16 @@ import { capacityOf } from '../sharing/entitlements.ts';
 import type { SharingOracle } from '../sharing/oracle.ts';
 import { isHopeless } from '../sharing/room.ts';
 import {
+  activeTasks,
   hasKnownSize,
   hasUnknownDemand,
   isBackingOff,
   leafOf,
-  quorum,
   ROOT,
   type Scene,
+  type SharedJob,
 } from '../sharing/scene.ts';
-import { copies, sized } from '../sharing/taskClasses.ts';
+import { copies } from '../sharing/taskClasses.ts';
 import {
   isWithin,
   type Job,
@@ -47,6 +48,29 @@ const mostFor = (scene: Scene, path: string, name: Resource): number =>
 
 const sizesOf = ({ amounts, sizes = [] }: Pick<Job, 'amounts' | 'sizes'>) => [amounts, ...sizes];
 
+/** Returns the most that the waiting tasks of a path can ask for. Tasks that run ask for nothing more. */
+const waitingOf = (
+  scene: Scene,
+  path: string,
+  name: Resource,
+  jobs: readonly SharedJob[],
+): number =>
+  sum(scene.jobs, (job) => {
+    if (isWithin(job.role, path) && hasUnknownDemand(scene, job)) return Infinity;
+    if (!isWithin(job.role, path) || !(jobs.includes(job) || job.update)) return 0;
+    const tasks = scene.pods.filter(({ task }) => task?.job === job.name);
+    // An update may want a successor for each task.
+    const started = job.update ? 0 : activeTasks(scene, job).length;
+    return (
+      Math.max(0, job.instances - started) *
+      Math.max(...[job, ...tasks].flatMap(sizesOf).map((amounts) => amounts[name] ?? 0))
+    );
+  });
+
+const heldBy = ({ pods }: Scene, path: string, name: Resource): number =>
+  sum(pods, ({ task, amounts }) => (task && isWithin(task.role, path) ? amounts[name] : 0));
+
+/** A running task is demand only in the pool where it runs. */
 function* upperBounds(whole: Scene, pool: string, name: Resource): Generator<Claim> {
   const scene = onlyPool(whole, pool);
   const able = whole.jobs.filter((job) =>
@@ -58,33 +82,24 @@ function* upperBounds(whole: Scene, pool: string, name: Resource): Generator<Cla
     const handedDown = sum(childrenOf(scene, path), (child) => shownIn(scene, pool, child)[name]);
     yield ['the entitlements exceed what is divided', subject, handedDown, entitled];
     if (path === ROOT) continue;
-    const own = whole.pods.filter(({ task }) => task && isWithin(task.role, path));
-    const held = sum(own, (pod) => (scene.pods.includes(pod) ? pod.amounts[name] : 0));
+    const held = heldBy(scene, path, name);
     const allocated = shownIn(scene, pool, path, 'allocated')[name];
     yield ['an allocation differs from the Pods', subject, Math.abs(allocated - held), 0];
     yield ['an entitlement is above a limit', subject, entitled, mostFor(scene, path, name)];
-    const further = sum(whole.jobs, (job) => {
-      if (isWithin(job.role, path) && hasUnknownDemand(whole, job)) return Infinity;
-      if (!isWithin(job.role, path) || !(able.includes(job) || job.update)) return 0;
-      const tasks = own.filter(({ task }) => task?.job === job.name);
-      // An update may want a successor for each task.
-      const here = job.update ? 0 : tasks.filter((pod) => scene.pods.includes(pod)).length;
-      return (
-        Math.max(0, job.instances - here) *
-        Math.max(...[job, ...tasks].flatMap(sizesOf).map((amounts) => amounts[name] ?? 0))
-      );
-    });
+    const further = waitingOf(whole, path, name, able);
     yield ['an entitlement is above the demand', subject, entitled, held + further];
   }
 }
 
-/** A role is entitled to its share of a pool, as far as it has work that can use no other. */
+/** A role is entitled to its share of a pool, as far as its tasks run there, or wait and may use it. */
 function* lowerBound(whole: Scene, pool: string, role: string, cases: Cases): Generator<Claim> {
   const { agents, pods, quotas } = onlyPool(whole, pool);
   const name = mainResource(whole, pool, role) ?? 'cpus';
   const limits = quotas.flatMap((quota) => (isWithin(role, quota.role) ? quota.limits : []));
   const wanted = whole.jobs.map((job) => {
-    if (job.role !== role || job.update || usablePools(whole, job).join() !== pool) return 0;
+    if (job.role !== role || job.update || !usablePools(whole, job).includes(pool)) return 0;
+    // The members of a gang follow the first.
+    if (job.gang && activeTasks(whole, job).some((pod) => !pods.includes(pod))) return 0;
     const waiting =
       isBackingOff(whole, job) || isHopeless(whole, job) || !hasKnownSize(whole, job)
         ? 0
@@ -105,42 +120,21 @@ function* lowerBound(whole: Scene, pool: string, role: string, cases: Cases): Ge
     yield ['an entitlement is below the share', `${name} of ${role} in pool ${pool}`, least, shown];
 }
 
-/** Each pool may add a fraction of a task, so this counts how often the role's largest task or gang fits. */
-function countedOnce(scene: Scene, role: string): Claim {
-  const jobs = scene.jobs.filter((job) => job.role === role);
-  const pods = scene.pods.filter(({ task }) => task?.role === role);
-  const together = Math.max(1, ...jobs.map(quorum));
-  const size = sized(
-    (name) =>
-      together * Math.max(0, ...[...jobs, ...pods].map(({ amounts }) => amounts[name] ?? 0)),
-  );
-  const covered = sum(
-    poolsIn(scene),
-    ({ name }) => together * copies(size, shownIn(scene, name, leafOf(role))),
-  );
-  const wanted = pods.length + sum(jobs, (job) => Math.max(0, waitingCount(scene, job)));
-  return ['a task is entitled in several pools', `tasks of ${role}`, covered, wanted];
-}
-
 function* claimsOf(scene: Scene, cases: Cases): Generator<Claim> {
   const pools = poolsIn(scene).map(({ name }) => name);
   if (pools.join() === 'default') return;
   for (const name of ['cpus', 'gpus'] as const) {
     for (const pool of pools) yield* upperBounds(scene, pool, name);
-    for (const { role } of scene.quotas) {
-      const total = readAmounts(scene.roles.get(role)?.status?.entitlement)[name] ?? 0;
-      yield [
-        'an entitlement is above a limit',
-        `${name} of ${role}`,
-        total,
-        mostFor(scene, role, name),
-      ];
+    for (const [role, { status }] of scene.roles) {
+      const [subject, total] = [`${name} of ${role}`, readAmounts(status?.entitlement)[name] ?? 0];
+      const demand = heldBy(scene, role, name) + waitingOf(scene, role, name, scene.jobs);
+      yield ['an entitlement is above a limit', subject, total, mostFor(scene, role, name)];
+      yield ['a task counts twice in the whole cluster', subject, total, demand];
     }
   }
   for (const role of new Set(scene.jobs.map((job) => job.role))) {
     const isUnknown = scene.jobs.some((job) => job.role === role && hasUnknownDemand(scene, job));
     cases.note('demand of a role', isUnknown ? 'a framework without REQUEST waits' : undefined);
-    yield countedOnce(scene, role);
     for (const pool of pools) yield* lowerBound(scene, pool, role, cases);
   }
 }

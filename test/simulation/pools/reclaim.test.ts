@@ -101,47 +101,51 @@ test.each([
   expect(world.outcome('b-old', 'b-new')).toEqual([{ cheap: 2 }, { dear: 2 }, 2]);
 });
 
-test("a flexible job leaves a pool's guarantee to a job of its role that has no other pool", async () => {
-  const world = await World.with([4]);
-  world.quota('b', { pools: [{ name: 'dear', guarantees: { cpus: '2' } }] });
-  await world.add('a', 8);
-  world.service('b-any', 'b', 2, { pools: ['dear', 'cheap'] });
-  await world.add('b-dear', 2, DEAR);
-  expect(world.outcome('b-any', 'b-dear')).toEqual([{ cheap: 2 }, { dear: 2 }, 4]);
-});
-
-describe('flexible tasks outside the pool in which they are entitled', () => {
-  test('stay until another role needs the room', async () => {
+describe('tasks that could run in another pool', () => {
+  async function inScarcePool(): Promise<World> {
     const world = await World.with([]);
     await world.add('a', 4);
     world.node('cheap', 12);
-    await world.pass(20);
-    expect(world.outcome('a')).toEqual([{ dear: 4 }, 0]);
     await world.add('b', 4, DEAR);
+    return world;
+  }
+
+  test("keep their role's share of the pool where they run, and the waiting job learns the remedy", async () => {
+    const world = await inScarcePool();
+    expect(world.outcome('a', 'b')).toEqual([{ cheap: 2, dear: 2 }, { dear: 2 }, 2]);
+    expect(world.why('b')).toContain(
+      'if Pods of role a can run elsewhere, give that role a limit in pool dear (spec.pools and spec.force of its Quota), or restart them with a list of other pools',
+    );
+  });
+
+  test('leave it once their role has a limit there', async () => {
+    const world = await inScarcePool();
+    world.quota('a', { force: true, pools: [{ name: 'dear', limits: { cpus: '0' } }] });
+    await world.pass(30);
     expect(world.outcome('a', 'b')).toEqual([{ cheap: 4 }, { dear: 4 }, 4]);
   });
 
-  test('move as guests too', async () => {
-    const world = await World.with([]);
-    const guests = await world.deploy('a/any', 4, { pools: ['cheap', 'dear'] });
-    world.node('cheap', 12);
-    await world.add('b', 4, DEAR);
-    expect([guests.running.length, world.kindsOf('b')]).toEqual([4, { dear: 4 }]);
-  });
-
-  test('make room for a task of their own role that has no other pool', async () => {
+  test('are not evicted for an equal task of their role that has no other pool', async () => {
     const world = await World.with([]);
     world.waive('apps');
     await world.add('a-any', 1);
     await world.add('b', 3, DEAR);
     world.node('cheap', 12);
-    await world.add('a-dear', 1, DEAR);
+    await world.add('a-dear', 2, DEAR);
     expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([
-      { cheap: 1 },
       { dear: 1 },
-      { dear: 3 },
+      { dear: 1 },
+      { dear: 2 },
       1,
     ]);
+  });
+
+  test('reclaim a share of each pool while they wait, and then need no other pool', async () => {
+    const world = await World.with([4]);
+    await world.add('a', 8);
+    await world.add('b', 8);
+    expect(world.outcome('a', 'b')).toEqual([{ cheap: 2, dear: 2 }, { cheap: 2, dear: 2 }, 4]);
+    expect(world.why('b')).toMatch(/share of each pool(?!.*elsewhere)/);
   });
 
   test.each(['FairShare', 'Guarantee'])(
@@ -170,7 +174,7 @@ test('a task reclaims in its next pool if production tasks leave it no agent in 
   expect(world.outcome('a')).toEqual([{ dear: 1 }, 2]);
 });
 
-test('a task takes a detour if it may not reclaim from the holders of its first pool', async () => {
+test('a task reclaims in its next pool if it may not reclaim from the holders of its first pool', async () => {
   const world = await World.with([4], 'Never');
   world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });
   for (const role of ['a/x', 'a/y']) world.role(role);
@@ -209,13 +213,13 @@ describe('a cluster guarantee whose pool a disruption budget protects', () => {
     expect(world.outcome('a', 'b')).toEqual([{ dear: taken }, { dear: 4 - taken }, taken]);
   });
 
-  test('takes no task that would reclaim the room again for its fair share', async () => {
+  test('takes tasks within a fair share too, which do not reclaim the room again', async () => {
     const world = await blocked('FairShare', 1, DEAR);
-    expect(world.outcome('a', 'b')).toEqual([{}, { dear: 4 }, 0]);
+    expect(world.outcome('a', 'b')).toEqual([{ dear: 2 }, { dear: 2 }, 2]);
   });
 });
 
-test('a service that can get no room in the pool that owes it keeps the room of a spare peer in another', async () => {
+test('a service takes the room of a spare peer in its second pool, and stays there', async () => {
   const world = await World.with([4]);
   world.waive('apps');
   world.role('c');
@@ -229,22 +233,7 @@ test('a service that can get no room in the pool that owes it keeps the room of 
   expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([{ dear: 1 }, { dear: 1 }, { dear: 2 }, 3]);
   world.node('cheap', 1);
   await world.pass(30);
-  expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([
-    { cheap: 1 },
-    { dear: 2 },
-    { dear: 2 },
-    4,
-  ]);
-});
-
-test('misplaced tasks that cannot move keep their weighted share', async () => {
-  const world = await World.with([12], 'Never');
-  world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });
-  for (const role of ['a/x', 'a/y']) world.role(role);
-  await world.add('b', 12, CHEAP);
-  await world.add('y', 4, { role: 'a/y' });
-  await world.add('x', 4, { ...DEAR, role: 'a/x' });
-  expect(world.outcome('x', 'y')).toEqual([{ dear: 2 }, { dear: 2 }, 2]);
+  expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([{ dear: 1 }, { dear: 1 }, { dear: 2 }, 3]);
 });
 
 test('a cluster guarantee follows a service that must spread over the pools', async () => {

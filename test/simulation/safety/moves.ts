@@ -15,7 +15,7 @@ import {
 import { jobRank, neededMembers, outranks, ranksOf, sizeOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
-import { hasReclaim } from './facts/misplaced.ts';
+import { hasReclaim } from './facts/hasReclaim.ts';
 import type { MoveClaim } from './facts/moveClaims.ts';
 import {
   instanceOf,

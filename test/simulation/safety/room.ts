@@ -22,7 +22,7 @@ import {
   sum,
 } from './facts/amounts.ts';
 import { largest } from './facts/demand.ts';
-import { hasReclaim } from './facts/misplaced.ts';
+import { hasReclaim } from './facts/hasReclaim.ts';
 import type { Need } from './facts/needs.ts';
 import type { NodePool } from './facts/nodePools.ts';
 import { isActive, type PodRecord } from './facts/podRecord.ts';

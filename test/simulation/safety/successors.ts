@@ -9,7 +9,7 @@ import { findDisturbance } from './disturbance.ts';
 import { copiesIn, isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
 import { ranksOf, sizeOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
-import { hasReclaim } from './facts/misplaced.ts';
+import { hasReclaim } from './facts/hasReclaim.ts';
 import { instanceOf, isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import type { Quota } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';

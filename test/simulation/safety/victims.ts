@@ -13,7 +13,6 @@ import { copiesIn, isWithin, RESOURCES, sum } from './facts/amounts.ts';
 import { outranks, type Rank, ranksOf, roleIn } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
-import { mayBeMisplaced } from './facts/misplaced.ts';
 import { type Need, needsSince } from './facts/needs.ts';
 import {
   deploymentOf,
@@ -161,9 +160,8 @@ function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boo
         outranks(taker, rank) ||
         mayReclaim(taker, rank) ||
         (arePeers(taker, rank) &&
-          (((mayBeEssential(facts, need, sinceMs) || mayGrow(facts, need, sinceMs)) &&
-            !isOnlyReplica(facts, record, sinceMs)) ||
-            mayBeMisplaced(facts, record, sinceMs))),
+          (mayBeEssential(facts, need, sinceMs) || mayGrow(facts, need, sinceMs)) &&
+          !isOnlyReplica(facts, record, sinceMs)),
     ),
   );
 }
@@ -301,7 +299,7 @@ function mayGrow(facts: Facts, { owner, shapes, isUpdating }: Need, sinceMs: num
   );
 }
 
-/** In its own role, a task needs no higher priority if it is essential or grows, or if the victim is misplaced. */
+/** In its own role, a task needs no higher priority if it is essential or grows. */
 const arePeers = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.priority === rank.priority;
 

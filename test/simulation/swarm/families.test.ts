@@ -95,7 +95,7 @@ const GPU_NODES = [['p', 4, 1], ['p', 4, 1], ['q', 4]] as const;
 const ON_GPUS = { nodes: GPU_NODES, worker: { pools: ['p'], gpus: 1 } } as const;
 const WITH_GPUS = { guarantees: { cpus: 8, [GPU]: 2 } };
 const ONE_NODE = { nodes: [['q', 12]], quotas: {}, job: { instances: 12 } } as const;
-const MISPLACED = {
+const FLEXIBLE_HEAD = {
   // biome-ignore format: a list
   nodes: [['q', 8], ['p', 4]],
   quotas: {},
@@ -130,9 +130,9 @@ describe('a parent that would reclaim its room again', () => {
       quotas: { b: { limits: { cpus: 8 } } },
     },
     {
-      name: 'a higher tier and fewer pools, so that it is misplaced',
-      ...MISPLACED,
-      worker: { ...MISPLACED.worker, tier: 'production' },
+      name: 'a higher tier and fewer pools',
+      ...FLEXIBLE_HEAD,
+      worker: { ...FLEXIBLE_HEAD.worker, tier: 'production' },
     },
     {
       name: 'a sibling role',
@@ -165,8 +165,8 @@ describe('a parent', () => {
     expect(await evictedIn({ ...ONE_NODE, head: { cpus: 8 }, worker })).toEqual(['family-0']);
   });
 
-  test('is reclaimed once if it is misplaced, and its share bounds its children', async () => {
-    expect(await evictedIn(MISPLACED)).toEqual(['family-0']);
+  test('is not reclaimed because it could run in another pool', async () => {
+    expect(await evictedIn(FLEXIBLE_HEAD)).not.toContain('family-0');
   });
 
   const budget = { selector: { matchLabels: { app: 'family-worker' } }, minAvailable: 2 };

@@ -68,7 +68,7 @@ export function groupOf(
 }
 
 /** Returns the placement rules that the job's Pods do not show. */
-export const rulesOf = (spec: JobSpec): Pick<TaskGroup, 'constraints' | 'needsLinux'> => ({
+const rulesOf = (spec: JobSpec): Pick<TaskGroup, 'constraints' | 'needsLinux'> => ({
   constraints: constraintsOf(spec),
   ...(spec.podTemplate === undefined ? { needsLinux: true } : {}),
 });

@@ -7,7 +7,10 @@ import type { PlacementRules } from '../podRules/placementRules.ts';
 import { termMatchesPod } from '../podRules/podCounter.ts';
 import type { SeenCluster, SeenPod } from '../podRules/seen.ts';
 import { seenPodOf } from '../seenPod.ts';
-import { followsPods } from './twins.ts';
+
+/** Whether the agents that a task may use depend on where other Pods run. */
+export const followsPods = ({ placement }: TaskGroup): boolean =>
+  placement !== undefined && placement.podAffinity.length + placement.spread.length > 0;
 
 /** A task that does not exist yet, and the agent on which it is planned. */
 interface PlannedTask {

@@ -56,7 +56,7 @@ export function askBook(
 ): boolean | undefined {
   const [{ books }, running] = [forecast, forecast.index.classOf(task)];
   const { grade } = forecast.essentials.judge(task);
-  return books?.in(running.pool)[question](inGrade(books.classOfRunning(running), grade));
+  return books?.in(running.pool)[question](inGrade(running, grade));
 }
 
 export function claimOfTask(forecast: Forecast, task: TaskView, isExempt: () => boolean): Claim {

@@ -45,13 +45,13 @@ export function* previewReclaim(
 ): Generator<void, ReclaimPreview> {
   const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
   const state = gatherPreemption(tools, undefined, roles);
-  // A misplaced task of the same role is reclaimed under the policy of any level above it.
+  // A revocable task of the same role is reclaimed under the policy of any level above it.
   const decidesFor = (role: string): boolean => isWithin(role, policy.role ?? role);
   const isByPolicy: PlanFilter = ({ rule, victims }, group) =>
     (rule === 'ReclaimGuarantee' || rule === 'ReclaimFairShare') &&
-    victims.some(({ role, priority }) =>
+    victims.some(({ role, tier }) =>
       role === group.role
-        ? priority === group.priority && decidesFor(role)
+        ? tier === 'revocable' && decidesFor(role)
         : commonAncestor(role, group.role) === policy.role,
     );
   return (yield* searchVictims(tools, state, isByPolicy)) ?? atOnce(previewReclaim(tools, policy));

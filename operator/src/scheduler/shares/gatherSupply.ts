@@ -1,5 +1,6 @@
 import { stableJson } from '../../../../common/model/hash.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { add, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
@@ -10,11 +11,11 @@ import { taskAllocation } from '../../capacity/snapshot.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { PoolSupply } from '../../sharing/pools/allotment.ts';
-import type { RunningTasks } from '../../sharing/shareBooks.ts';
 import { type CountedClass, classOf, sumOfTasks } from '../../sharing/taskClasses.ts';
 
-/** Running or waiting tasks. Waiting tasks have their own group as `twin`, and no `pool`. */
-export interface ClassDemand extends CountedClass, RunningTasks {
+/** Running tasks, which have a `pool` in a cluster with Pools, or the waiting tasks of a `group`. */
+export interface ClassDemand extends CountedClass {
+  readonly group?: TaskGroup;
   readonly tolerations: readonly Toleration[];
   /** The number of tasks that run and are not being stopped. */
   readonly staying?: number;

@@ -38,8 +38,8 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     if (workload?.uid !== jobUid) return undefined;
     // A new leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
     if (workload.isPendingKnown === false && isPodSetKey(jobKey)) return undefined;
-    const { role, tier, priority, rules } = workload;
-    return { role, tier, priority, rules, ...ownerTermsOf(workload) };
+    const { role, tier, priority } = workload;
+    return { role, tier, priority, ...ownerTermsOf(workload) };
   };
   return (task) => {
     const { pod, key, jobKey, jobUid, role, tier, priority } = task;

@@ -1,18 +1,16 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { fits, sumOf } from '../../../../common/model/resources.ts';
-import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { fits, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { RECLAIM_POLICIES } from '../../../../common/model/sharing.ts';
 import * as fc from '../../../../test/support/fastCheck.ts';
 import { roleWith } from '../../../../test/support/preemptionState.ts';
 import { reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
-import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { withAlternates } from '../alternates.ts';
-import { type Cover, ownPath } from '../decideEntitlements.ts';
+import { ownPath } from '../decideEntitlements.ts';
 import { ShareBooks } from '../shareBooks.ts';
 import { Taker } from '../taker.ts';
-import { byPrecedence, fill, flexible } from '../taskClasses.ts';
+import { type CountedClass } from '../taskClasses.ts';
 import type { PoolDemand } from './allotment.ts';
 import { decidePoolEntitlements } from './decidePoolEntitlements.ts';
 
@@ -20,10 +18,15 @@ const cpus = (count: number) => ({ cpus: 1000 * count });
 
 /** Each letter of `list` is a pool. */
 function wants(role: string, count: number, list: string, more?: Partial<TaskGroup>): PoolDemand {
-  const [tasks, pools] = [tasksOf(role, count, more), list.split('')];
-  const room = new Map(pools.map((pool) => [pool, count]));
-  return { ...(pools.length > 1 ? flexible(tasks, pools) : tasks), room, fixed: 0 };
+  const room = new Map(list.split('').map((pool) => [pool, count]));
+  return { ...tasksOf(role, count, more), room, running: 0 };
 }
+
+const runs: typeof wants = (role, count, pool, more) => ({
+  ...wants(role, count, pool, more),
+  pool,
+  running: count,
+});
 
 function booksOf(
   roles: readonly RoleSpec[],
@@ -37,8 +40,15 @@ function booksOf(
     ]),
   );
   const entitlements = decidePoolEntitlements({ roles, demand, pools, fairnessExclude: [] });
-  const routeOf = () => ({ pools: [], isFlexible: false });
-  return new ShareBooks({ roles, entitlements, routeOf, running: [], waitingIn: () => [] });
+  const running = demand.filter((tasks) => tasks.running > 0);
+  return new ShareBooks({
+    roles,
+    entitlements,
+    routeOf: () => [],
+    running,
+    demand,
+    waitingIn: () => [],
+  });
 }
 
 const guaranteed = (path: string, count: number) => roleWith(path, { guarantees: cpus(count) });
@@ -46,13 +56,13 @@ const guaranteed = (path: string, count: number) => roleWith(path, { guarantees:
 // The pool h has 16 CPUs, and the pool t has 48. Each result is `IN_H+IN_T` for one role.
 test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: string }>([
   {
-    name: 'refused tasks move on',
+    name: 'a waiting task is demand in each of its pools',
     demand: [wants('a', 20, 'ht'), wants('b', 16, 'h')],
-    result: '8+12 8+0',
+    result: '8+20 8+0',
   },
   {
-    name: 'a first pool with room takes all',
-    demand: [wants('a', 16, 'th'), wants('b', 16, 'h')],
+    name: 'a running task is demand only where it runs',
+    demand: [runs('a', 16, 't'), wants('b', 16, 'h')],
     result: '0+16 16+0',
   },
   {
@@ -61,26 +71,23 @@ test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: stri
     result: '8+24 8+24',
   },
   {
-    name: 'tasks with one pool go first in their role',
-    demand: [wants('a', 8, 'ht'), wants('a', 8, 'h'), wants('b', 16, 'h')],
-    result: '8+8 8+0',
-  },
-  {
-    name: 'a gang moves on whole',
-    demand: [wants('a', 12, 'ht', { gang: { minCount: 12 } }), wants('b', 16, 'h')],
-    result: '0+12 16+0',
-  },
-  {
-    name: 'waiting production moves on',
-    demand: [wants('a', 20, 'ht', { tier: 'production' })],
-    result: '16+4',
-  },
-  {
-    name: 'the limits of a pool and of the cluster both hold',
+    name: 'what a limit leaves is demand in each pool',
     roles: [
       roleWith('a', { limits: cpus(10), pools: [{ name: 'h', limits: cpus(4), guarantees: {} }] }),
     ],
-    demand: [wants('a', 20, 'ht')],
+    demand: [wants('a', 20, 'ht'), runs('a', 3, 't')],
+    result: '4+10',
+  },
+  {
+    name: 'a limit goes to running tasks before equal ones that wait',
+    roles: [roleWith('a', { limits: cpus(10) })],
+    demand: [wants('a', 10, 'h'), runs('a', 10, 't')],
+    result: '0+10',
+  },
+  {
+    name: 'a limit goes to a higher priority before running tasks',
+    roles: [roleWith('a', { limits: cpus(10) })],
+    demand: [wants('a', 4, 'h', { priority: 1 }), runs('a', 10, 't')],
     result: '4+6',
   },
   {
@@ -96,22 +103,45 @@ test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: stri
     result: '8+0 8+0 0+0',
   },
   {
-    name: 'a cluster guarantee claims no pool while another one meets it',
-    roles: [guaranteed('a', 16)],
-    demand: [wants('a', 16, 'ht'), wants('b', 16, 'h')],
-    result: '8+8 8+0',
+    name: 'a cluster guarantee covers a waiting task in each of its pools',
+    roles: [guaranteed('a', 12)],
+    demand: [wants('a', 12, 'ht'), runs('b', 16, 'h')],
+    result: '12+12 4+0',
   },
   {
-    name: 'a flexible guarantee yields to one that has no other pool',
+    name: 'a cluster guarantee covers running tasks before waiting ones',
+    roles: [guaranteed('a', 16)],
+    demand: [runs('a', 16, 'h'), wants('a', 16, 't'), wants('b', 16, 'h')],
+    result: '16+16 0+0',
+  },
+  {
+    name: 'a cluster guarantee claims no pool while running tasks in another one meet it',
+    roles: [guaranteed('a', 16)],
+    demand: [runs('a', 16, 'h'), runs('a', 16, 't'), wants('b', 16, 'h')],
+    result: '8+16 8+0',
+  },
+  {
+    name: 'a waiting task with another pool leaves a full pool to the guarantee of another role',
     roles: [guaranteed('a', 8), guaranteed('b', 16)],
-    demand: [wants('a', 8, 'ht'), wants('b', 16, 'h')],
+    demand: [wants('a', 8, 'ht'), runs('b', 16, 'h')],
     result: '0+8 16+0',
   },
   {
-    name: 'a cluster guarantee spans pools',
-    roles: [guaranteed('a', 60)],
-    demand: [wants('a', 99, 'ht'), wants('b', 99, 'ht')],
-    result: '16+44 0+4',
+    name: 'it takes turns with that guarantee if all its pools are full',
+    roles: [guaranteed('a', 64), guaranteed('b', 64)],
+    demand: [wants('a', 64, 'ht'), runs('b', 16, 'h'), runs('b', 48, 't')],
+    result: '8+24 8+24',
+  },
+  {
+    name: "a class whose pool is full leaves the guarantee to its role's other classes",
+    roles: [guaranteed('a', 48), guaranteed('b', 16)],
+    demand: [
+      wants('a', 16, 'h', { priority: 1 }),
+      wants('a', 48, 't'),
+      runs('b', 16, 'h'),
+      runs('c', 48, 't'),
+    ],
+    result: '8+40 8+0 0+8',
   },
 ])('$name', ({ roles = [], demand, result }) => {
   const books = [...booksOf(roles, demand, { h: 16, t: 48 }).pools.values()];
@@ -121,156 +151,143 @@ test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: stri
   expect(parts.join(' ')).toBe(result);
 });
 
-describe('the proof of ADR 21, with pools', () => {
-  const PATHS = ['a', 'a/b', 'a/c', 'd', 'e'];
-  const SIZES = { p: 6, q: 8, r: 12 };
-  const upTo = (max: number) => fc.integer({ min: 0, max });
-  const policy = fc.constantFrom('FairShare', ...RECLAIM_POLICIES);
-  const maybe = (...counts: number[]) => fc.constantFrom({}, {}, {}, ...counts.map(cpus));
-  const anyRoles = fc.tuple(
-    policy.map((reclaim) => reclaiming(reclaim)),
-    ...PATHS.map((path) =>
-      fc
-        .tuple(policy, maybe(2, 5), maybe(5, 9), maybe(2), maybe(3))
-        .map(([reclaim, guarantees, limits, least, most]) => ({
-          ...reclaiming(reclaim, path),
-          guarantees,
-          limits,
-          pools: [{ name: 'q', guarantees: least, limits: most }],
-        })),
-    ),
+test("a role's whole entitlement counts a waiting task once", () => {
+  expect(booksOf([], [wants('a', 10, 'ht')], { h: 16, t: 48 }).entitlementOf('a')).toEqual(
+    cpus(10),
   );
-  const lists = fc.constantFrom('p', 'q', 'pq', 'qp', 'pqr', 'rqp', 'qr');
-  const anyDemand = fc
-    .array(
-      fc
-        .tuple(fc.constantFrom(...PATHS), upTo(6), lists, upTo(1), upTo(2), upTo(1))
-        .map(([role, count, list, priority, size, mem]) =>
-          wants(role, count + 1, list, {
-            priority,
-            resources: { ...cpus(size + 1), mem: mem + 1 },
-          }),
+});
+
+const PATHS = ['a', 'a/b', 'a/c', 'd', 'e'];
+const SIZES = { p: 6, q: 8, r: 12 };
+const upTo = (max: number) => fc.integer({ min: 0, max });
+const policy = fc.constantFrom('FairShare', ...RECLAIM_POLICIES);
+const maybe = (...counts: number[]) => fc.constantFrom({}, {}, {}, ...counts.map(cpus));
+const anyRoles = fc.tuple(
+  policy.map((reclaim) => reclaiming(reclaim)),
+  ...PATHS.map((path) =>
+    fc
+      .tuple(policy, maybe(2, 5), maybe(5, 9), maybe(2), maybe(3))
+      .map(([reclaim, guarantees, limits, least, most]) => ({
+        ...reclaiming(reclaim, path),
+        guarantees,
+        limits,
+        pools: [{ name: 'q', guarantees: least, limits: most }],
+      })),
+  ),
+);
+
+/** One task. It runs in `pool`, or waits for any pool of its `list`. */
+interface Task extends CountedClass {
+  readonly list: string;
+}
+
+const lists = fc.constantFrom('p', 'q', 'pq', 'qp', 'pqr', 'rqp', 'qr');
+const anyTasks = fc
+  .array(
+    fc
+      .tuple(fc.constantFrom(...PATHS), upTo(7), lists, upTo(1), upTo(2))
+      .map(([role, count, list, priority, size]) =>
+        Array.from(
+          { length: count + 1 },
+          (): Task => ({ ...tasksOf(role, 1, { priority, resources: cpus(size + 1) }), list }),
         ),
-      { minLength: 4, maxLength: 9 },
-    )
-    .map((all) => [...new Map(all.map((demand) => [demand.key, demand])).values()]);
+      ),
+    { minLength: 4, maxLength: 8 },
+  )
+  .map((jobs) => jobs.flat());
 
-  test('entitlements ignore the order of the demand, and stay within capacities and limits', () => {
-    fc.assert(
-      fc.property(anyRoles, anyDemand, (roles, demand) => {
-        const [books, reversed] = [
-          booksOf(roles, demand, SIZES),
-          booksOf(roles, demand.toReversed(), SIZES),
-        ];
-        const entitled = [...books.pools].flatMap(([pool, book]) => {
-          const { input, ofTasks } = book.entitlements;
-          const parts = PATHS.map((path) => book.entitlementOf(ownPath(path)));
-          expect(parts).toEqual(
-            PATHS.map((path) => reversed.in(pool).entitlementOf(ownPath(path))),
-          );
-          expect(fits(sumOf(parts), input.capacity)).toBe(true);
-          return input.demand.map(({ role, key, resources }) => {
-            const own = input.demand.filter((other) => other.role === role);
-            const count = fill(ofTasks.entitled.get(ownPath(role)) ?? {}, own).get(key) ?? 0;
-            return { role, amounts: { cpus: count * (resources['cpus'] ?? 0) } };
-          });
-        });
-        for (const { path, limits } of roles.filter((role) => 'cpus' in role.limits)) {
-          const within = entitled.filter(({ role }) => isWithin(role, path));
-          expect(fits(sumOf(within.map(({ amounts }) => amounts)), limits)).toBe(true);
-        }
-      }),
-      { numRuns: 150 },
-    );
-  });
+const demandOf = (tasks: readonly Task[]): PoolDemand[] =>
+  Array.from(
+    Map.groupBy(tasks, ({ key, pool, list }) => `${key} ${pool ? `in ${pool}` : list}`).values(),
+    (alike) => {
+      const { role, pool, list, priority, resources } = alike[0] as Task;
+      return (pool ? runs : wants)(role, alike.length, pool ?? list, { priority, resources });
+    },
+  );
 
-  /** For each part of the state and each role, the covered counts by class and then by pool. */
-  function potentialOf({ pools, roles: specs }: ShareBooks, demand: readonly PoolDemand[]) {
-    const [books, classes] = [[...pools.values()], demand.toSorted(byPrecedence)];
-    const partOf = (cover: Cover, roles = PATHS) =>
-      roles.map((role) =>
-        classes
-          .flatMap(({ key }) => books.map((book) => book.covered(role, cover).get(key) ?? 0))
-          .join(''),
-      );
-    const fair = PATHS.filter((role) =>
-      [...pathAndAncestors(role), undefined].some(
-        (path) => sharingAt(specs, path).reclaim === 'FairShare',
+test('entitlements ignore the order of the demand, and stay within capacities and limits', () => {
+  fc.assert(
+    fc.property(anyRoles, anyTasks.map(demandOf), (roles, demand) => {
+      const [books, reversed] = [
+        booksOf(roles, demand, SIZES),
+        booksOf(roles, demand.toReversed(), SIZES),
+      ];
+      for (const [pool, book] of books.pools) {
+        const parts = PATHS.map((path) => book.entitlementOf(ownPath(path)));
+        expect(parts).toEqual(PATHS.map((path) => reversed.in(pool).entitlementOf(ownPath(path))));
+        expect(fits(sumOf(parts), book.entitlements.input.capacity)).toBe(true);
+        for (const { path, limits } of roles.filter((role) => 'cpus' in role.limits))
+          expect(fits(book.entitlementOf(path), limits)).toBe(true);
+      }
+    }),
+    { numRuns: 100 },
+  );
+});
+
+function isAllowed(roles: readonly RoleSpec[], tasks: readonly Task[]): boolean {
+  const heldBy = (path: string | undefined, where?: string) =>
+    sumOf(
+      tasks.flatMap(({ role, pool, resources }) =>
+        pool && pool === (where ?? pool) && isWithin(role, path ?? role) ? [resources] : [],
       ),
     );
-    const withCut = fair.filter((role) => books.some((book) => book.entitlements.hasCutBase(role)));
-    const totals = (cover: 'guaranteed' | 'entitled') =>
-      classes
-        .filter(({ key }) => books[0]?.scope?.mayDetour.has(key))
-        .map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks, cover) ?? 0)}`);
-    const alternates = PATHS.map((role) =>
-      classes
-        .filter((tasks) => tasks.role === role && tasks.pools)
-        .flatMap((tasks) => books.map((book) => withAlternates(book, tasks).get(tasks.key) ?? 0))
-        .join(''),
-    );
-    return [
-      partOf('guaranteed'),
-      alternates,
-      partOf('base', fair),
-      partOf('entitled', withCut),
-      partOf('entitled', fair),
-      totals('guaranteed'),
-      totals('entitled'),
-    ];
-  }
+  const isKept = (held: Resources, limits: Resources = {}) =>
+    !('cpus' in limits) || fits(held, limits);
+  return (
+    Object.entries(SIZES).every(([pool, size]) => isKept(heldBy(undefined, pool), cpus(size))) &&
+    roles.every(
+      ({ path, limits, pools }) =>
+        isKept(heldBy(path), limits) && isKept(heldBy(path, 'q'), pools?.[0]?.limits),
+    )
+  );
+}
 
-  /** Removes every task that the instance may stop, in any pool, and starts it. */
-  function takeAll(
-    books: ShareBooks,
-    demand: readonly PoolDemand[],
-    instance: PoolDemand,
-    [at, start]: readonly [owing: string, start: string],
-  ) {
-    const taker = new Taker(books.in(at), instance);
-    const reasons = new Set<string>();
-    for (const [pool, book] of books.pools)
-      for (const victim of demand.map((tasks) => ({ ...tasks, pool }))) {
-        const reason = () => {
-          if (start !== at) return taker.ruleForLastDetour(victim) && 'detour';
-          if (victim.role === instance.role) return taker.ruleInOwnRole(victim) && 'own';
-          return taker.ruleFor(victim) && (pool === at ? 'here' : 'remote');
-        };
-        for (; book.countOf(victim) > 0 && reason(); book.change(victim, -1))
-          reasons.add(reason() ?? '');
+/** Starts the first task that finds free room, or else the first that may evict enough. */
+function startOne(roles: readonly RoleSpec[], tasks: readonly Task[]): readonly Task[] | undefined {
+  const starts = tasks.flatMap((task, at) =>
+    task.pool ? [] : task.list.split('').map((pool) => ({ task, at, pool })),
+  );
+  const options = starts.map((start) => ({
+    ...start,
+    after: tasks.with(start.at, { ...start.task, pool: start.pool }),
+  }));
+  const free = options.find(({ after }) => isAllowed(roles, after));
+  if (free) return free.after;
+  const books = booksOf(roles, demandOf(tasks), SIZES);
+  for (const { task, pool, after } of options) {
+    const [book, gone] = [books.in(pool), [] as Task[]];
+    const taker = new Taker(book, task);
+    for (const [at, victim] of tasks.entries()) {
+      if (victim.pool !== pool) continue;
+      const isOwn = victim.role === task.role;
+      if (
+        !(isOwn ? victim.priority < task.priority && taker.outranks(victim) : taker.ruleFor(victim))
+      )
+        continue;
+      book.change(victim, -1);
+      gone.push(victim);
+      after[at] = { ...victim, pool: undefined };
+      if (isAllowed(roles, after)) return after;
+    }
+    for (const victim of gone) book.change(victim, 1);
+  }
+  return undefined;
+}
+
+test('evictions end, although each start and each eviction changes the demand in other pools', () => {
+  fc.assert(
+    fc.property(anyRoles, anyTasks, (roles, waiting) => {
+      const seen = new Set<string>();
+      for (
+        let tasks: readonly Task[] | undefined = waiting;
+        tasks;
+        tasks = startOne(roles, tasks)
+      ) {
+        const places = tasks.map(({ pool }) => pool ?? '-').join('');
+        expect(seen).not.toContain(places);
+        seen.add(places);
       }
-    if (reasons.size > 0) books.in(start).change(instance, 1);
-    return reasons;
-  }
-
-  test('wherever tasks run, a reclaim raises the state of one role, and lowers that of none', () => {
-    const seen = new Set<string>();
-    const anyPlaces = fc.array(upTo(3), { minLength: 63, maxLength: 63 });
-    fc.assert(
-      fc.property(anyRoles, anyDemand, anyPlaces, (roles, demand, places) => {
-        const books = booksOf(roles, demand, SIZES);
-        const tasks = demand.flatMap((all) => Array.from({ length: all.count }, () => all));
-        const waiting = tasks.filter((task, at) => {
-          const pool = [...task.room.keys()][places[at] ?? 0];
-          if (pool !== undefined) books.in(pool).change(task, 1);
-          return pool === undefined;
-        });
-        for (const [turn, instance] of waiting.entries())
-          for (const pool of instance.room.keys()) {
-            const before = potentialOf(books, demand);
-            const start = instance.pools?.[places.at(-1 - turn) ?? 0] ?? pool;
-            const reasons = takeAll(books, demand, instance, [pool, start]);
-            if (reasons.size === 0) continue;
-            for (const reason of reasons) seen.add(reason);
-            const changes = potentialOf(books, demand).map((ofRoles, part) =>
-              ofRoles.map((now, at) => now.localeCompare(before[part]?.[at] ?? '')).filter(Boolean),
-            );
-            expect(changes.find(({ length }) => length > 0)).toEqual([1]);
-            break;
-          }
-      }),
-      { numRuns: 150 },
-    );
-    expect([...seen].sort()).toEqual(['detour', 'here', 'own', 'remote']);
-  });
+    }),
+    { numRuns: 60 },
+  );
 });

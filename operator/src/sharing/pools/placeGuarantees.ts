@@ -1,5 +1,5 @@
-import { entryOf } from '../../../../common/model/memo.ts';
 import {
+  add,
   amountOf,
   capTo,
   isEmpty,
@@ -12,63 +12,100 @@ import {
 } from '../../../../common/model/resources.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import type { Entitlements } from '../decideEntitlements.ts';
 import { mapBound, sumOfTasks } from '../taskClasses.ts';
 import { sumsByRole, unlentRoom } from '../unlentRoom.ts';
 import { type Account, charge, countAllowed, limitAccounts } from './accounts.ts';
 import {
-  Allotment,
+  type Allotment,
   asOneCluster,
   type Counts,
   classesWith,
   type PoolDemand,
   type PoolsInput,
   sumOfSupplies,
+  totalOf,
   wholeTasks,
 } from './allotment.ts';
 
-/** A division of the pools that ignores the cluster's guarantees. */
+/** A division of all pools. */
 export interface Division {
+  readonly pools: ReadonlyMap<string, Entitlements>;
   /** The tasks that the cluster's limits allow. */
   readonly counts: Counts;
-  /** The production tasks, and the tasks within the pools' own guarantees. */
+  /** The production tasks, and the tasks within the guarantees in the pools. */
   readonly guaranteed: Allotment;
   readonly entitled: Allotment;
 }
 
 /**
- * Adds the tasks that the cluster's guarantees cover to `division.guaranteed`. Such a guarantee
- * promises no kind of node. So it first covers tasks where they are entitled anyway, and claims more
- * than a fair share of a pool only for the rest.
+ * Returns the tasks that any guarantee covers. A guarantee for the cluster promises no kind of node, so
+ * it covers a running task where that runs, and a waiting task in each of its pools. If the guarantees
+ * exceed a pool, the roles take turns, and a task that has room in another pool comes last.
  * Guarantees: the added tasks exceed no capacity or limit of a pool.
  */
-export function placeGuarantees(input: PoolsInput, division: Division): Allotment {
+export function placeGuarantees(input: PoolsInput, division: Division) {
   const { counts, guaranteed, entitled } = division;
   const bounds = asOneCluster(input, counts).ofTasks.guaranteed;
   const covered = (first: Counts, wanted: Counts) =>
     wholeTasks(bounds, input.demand, { first, wanted });
+  const before = totalOf(guaranteed, counts);
+  const chosen = [...preferences(input, division), counts].reduce(covered, before);
+  const wantedFor =
+    (total: Counts): Allotment =>
+    (demand, pool) =>
+      guaranteed(demand, pool) + Math.max(0, total(demand) - before(demand));
+  const wanted = wantedFor(chosen);
+
+  function place(comesFirst: (demand: PoolDemand) => boolean) {
+    const pools = new Map(
+      Array.from(input.pools.keys(), (pool) => [pool, new Places(input, pool, guaranteed)]),
+    );
+    for (const [pool, places] of pools)
+      for (const isFirst of [true, false]) {
+        const classes = places.classes.filter((demand) => comesFirst(demand) === isFirst);
+        for (const demand of classes)
+          places.raise(demand, Math.min(entitled(demand, pool), wanted(demand, pool)));
+        places.raiseInTurns(classes, (demand) => wanted(demand, pool));
+      }
+    const inPool: Allotment = (demand, pool) => pools.get(pool)?.of(demand) ?? 0;
+    return { pools, inPool, total: totalOf(inPool, chosen) };
+  }
+
+  const trial = place(({ room }) => room.size === 1);
+  const isShort = (demand: PoolDemand): boolean => trial.total(demand) < chosen(demand);
+  if (!input.demand.some(isShort)) return trial;
+  const { pools, inPool, total } = place((demand) => demand.room.size === 1 || isShort(demand));
+  // A class whose pools are full leaves its part of the guarantee to the role's other classes.
+  const hasPlace = (demand: PoolDemand) =>
+    [...demand.room.keys()].some((pool) => pools.get(pool)?.roomFor(demand));
+  const more = covered(total, (demand) => (hasPlace(demand) ? counts(demand) : 0));
+  for (const [pool, places] of pools)
+    places.raiseInTurns(places.classes, (demand) => wantedFor(more)(demand, pool));
+  return { inPool, total: totalOf(inPool, more) };
+}
+
+/**
+ * Returns the tasks that a role's guarantee covers first, in two rounds. Higher priorities lead in both.
+ * Running tasks go before waiting ones, and within each, those that a fair share covers anyway. So a
+ * guarantee claims more than a fair share of a pool only if no other pool meets it.
+ */
+function preferences(
+  { demand: all }: PoolsInput,
+  { counts, entitled }: Division,
+): readonly Counts[] {
   const lowest = new Map(
-    input.demand.flatMap(({ role, tier, priority }) =>
+    all.flatMap(({ role, tier, priority }) =>
       tier === 'preemptible' ? [[role, priority] as const] : [],
     ),
   );
-  const preferred: Counts = (demand) =>
-    demand.priority > (lowest.get(demand.role) ?? 0) ? counts(demand) : entitled.total(demand);
-  const chosen = covered(covered(guaranteed.total, preferred), counts);
-  const places = new Places(input, guaranteed);
-  const { total } = places.allotment;
-  for (const isFlexible of [false, true]) {
-    const classes = input.demand.filter(({ room }) => room.size > 1 === isFlexible);
-    for (const demand of classes)
-      for (const pool of demand.room.keys()) {
-        const unplaced = entitled.of(demand, pool) - guaranteed.of(demand, pool);
-        places.add(demand, pool, Math.min(unplaced, chosen(demand) - total(demand)));
-      }
-    places.addInTurns(classes, chosen);
-  }
-  // A class whose pools are full leaves its part of the guarantee to the role's other classes.
-  const placeable: Counts = (demand) => (places.nextPool(demand) ? counts(demand) : 0);
-  places.addInTurns(input.demand, covered(total, placeable));
-  return places.allotment;
+  const leads = ({ role, tier, priority }: PoolDemand): boolean =>
+    tier === 'production' || priority > (lowest.get(role) ?? 0);
+  const fair = totalOf(entitled, counts);
+  return [
+    (demand) => (leads(demand) ? counts(demand) : Math.min(demand.running, fair(demand))),
+    (demand) => (leads(demand) || demand.running > 0 ? counts : fair)(demand),
+  ];
 }
 
 /**
@@ -89,14 +126,11 @@ export function apportionGuarantees(
   for (const [at, { path, guarantees }] of input.roles.entries()) {
     if (isEmpty(guarantees)) continue;
     const used = pools.filter(({ all }) => !isEmpty(all(path)));
-    let left = subtract(guarantees, sumOf(used.map(({ before }) => before(path))));
+    const left = subtract(guarantees, sumOf(used.map(({ all }) => all(path))));
     for (const { name, roles, all, before, unclaimed } of used) {
-      const cap = mapBound(guarantees, (_all, resource) => amountOf(left, resource));
-      const added = capTo(subtract(all(path), before(path)), cap);
-      left = subtract(left, added);
       // The last pool gets the amounts that whole tasks leave over.
       const rest = name === used.at(-1)?.name ? min(left, unclaimed) : {};
-      const part = sumOf([before(path), added, rest]);
+      const part = max(before(path), capTo(add(all(path), rest), guarantees));
       const own = roles[at] as RoleSpec;
       const names = { ...own.guarantees, ...guarantees };
       const named = resources(mapBound(names, (_all, resource) => amountOf(part, resource)));
@@ -108,7 +142,7 @@ export function apportionGuarantees(
 
 /** Sums the allotted tasks of one pool: in total, and for each role with its sub-roles. */
 function sumsIn(input: PoolsInput, allotment: Allotment, pool: string) {
-  const classes = classesWith(input.demand, (demand) => allotment.of(demand, pool));
+  const classes = classesWith(input.demand, (demand) => allotment(demand, pool));
   const byPath = sumsByRole(classes);
   return { total: sumOfTasks(classes), of: (path: string): Resources => byPath.get(path) ?? {} };
 }
@@ -119,79 +153,77 @@ function sumsIn(input: PoolsInput, allotment: Allotment, pool: string) {
  */
 export function cutToUsable(
   input: PoolsInput,
-  { counts, guaranteed, entitled }: Division,
+  { counts, entitled: inPools }: Division,
+  guaranteed: Counts,
 ): Counts | undefined {
   const unlent = unlentRoom(input.roles, input.demand);
   if (isEmpty(unlent)) return undefined;
-  const all = sumOfTasks(input.demand, entitled.total);
+  const entitled = totalOf(inPools, counts);
+  const all = sumOfTasks(input.demand, entitled);
   const free = subtract(sumOfSupplies([...input.pools.values()]).capacity, all);
   const lacking = subtract(unlent, free);
   if (isEmpty(lacking)) return undefined;
-  const { ofTasks } = asOneCluster(input, entitled.total, unlent);
+  const { ofTasks } = asOneCluster(input, entitled, unlent);
   const fair = wholeTasks(ofTasks.entitled, input.demand, {
-    first: guaranteed.total,
-    wanted: entitled.total,
+    first: guaranteed,
+    wanted: entitled,
   });
   return (demand) => (isEmpty(min(demand.resources, lacking)) ? counts : fair)(demand);
 }
 
-/** An allotment that grows within the capacities and limits of the pools. */
+/** The guaranteed tasks of one pool. They grow within its capacity and its limits. */
 class Places {
-  readonly allotment: Allotment;
-  readonly #input: PoolsInput;
-  readonly #accounts = new Map<string, (demand: PoolDemand) => readonly Account[]>();
+  readonly classes: readonly PoolDemand[];
+  readonly #pool: string;
+  readonly #counts = new Map<PoolDemand, number>();
+  readonly #accountsOf: (demand: PoolDemand) => readonly Account[];
 
-  constructor(input: PoolsInput, first: Allotment) {
-    this.#input = input;
-    this.allotment = new Allotment(first);
-    for (const demand of input.demand.filter(first.total))
-      for (const pool of demand.room.keys())
-        charge(this.#accountsOf(demand, pool), demand, first.of(demand, pool));
+  constructor({ demand: all, pools, roles }: PoolsInput, pool: string, first: Allotment) {
+    const limitsOf = limitAccounts(rolesIn(roles, pool));
+    const capacity = { left: pools.get(pool)?.capacity ?? {} };
+    this.#accountsOf = (demand) => [capacity, ...limitsOf(demand)];
+    this.#pool = pool;
+    this.classes = all.filter(({ room }) => room.has(pool));
+    for (const demand of this.classes) this.#add(demand, first(demand, pool));
   }
 
-  /** Adds as many of `count` tasks as fit. */
-  add(demand: PoolDemand, pool: string, count: number): void {
-    const added = count > 0 ? Math.min(count, this.#roomFor(demand, pool)) : 0;
-    if (added === 0) return;
-    charge(this.#accountsOf(demand, pool), demand, added);
-    this.allotment.set(demand, pool, this.allotment.of(demand, pool) + added);
+  of(demand: PoolDemand): number {
+    return this.#counts.get(demand) ?? 0;
+  }
+
+  /** Raises the number of a class's tasks to `count`, as far as they fit. */
+  raise(demand: PoolDemand, count: number): void {
+    if (count > this.of(demand))
+      this.#add(demand, Math.min(count - this.of(demand), this.roomFor(demand)));
   }
 
   /** Adds tasks until each class has `wanted` or no room. The roles take turns, a task at a time. */
-  addInTurns(classes: readonly PoolDemand[], wanted: Counts): void {
-    const { total } = this.allotment;
-    const missing: Counts = (demand) => Math.max(0, wanted(demand) - total(demand));
-    const queues = Map.groupBy(classes.filter(missing), ({ role }) => role);
+  raiseInTurns(classes: readonly PoolDemand[], wanted: Counts): void {
+    const isOpen = (demand: PoolDemand): boolean =>
+      this.of(demand) < wanted(demand) && this.roomFor(demand) > 0;
+    const queues = Map.groupBy(classes.filter(isOpen), ({ role }) => role);
     while (queues.size > 0)
       for (const [role, queue] of queues) {
         const demand = queue[0] as PoolDemand;
-        const pool = this.nextPool(demand);
-        const step = Math.min(missing(demand), Math.max(1, demand.minCount - total(demand)));
-        if (pool !== undefined) this.add(demand, pool, queues.size > 1 ? step : missing(demand));
-        if (pool === undefined || missing(demand) === 0) queue.shift();
+        const next = queues.size > 1 ? Math.max(this.of(demand) + 1, demand.minCount) : Infinity;
+        this.raise(demand, Math.min(next, wanted(demand)));
+        if (!isOpen(demand)) queue.shift();
         if (queue.length === 0) queues.delete(role);
       }
   }
 
-  nextPool(demand: PoolDemand): string | undefined {
-    return [...demand.room.keys()].find((pool) => this.#roomFor(demand, pool) > 0);
-  }
-
-  #roomFor(demand: PoolDemand, pool: string): number {
-    const before = this.allotment.of(demand, pool);
+  roomFor(demand: PoolDemand): number {
+    const before = this.of(demand);
     const count = Math.min(
-      demand.room.get(pool) ?? 0,
-      this.allotment.leftFor(demand, pool),
-      before + countAllowed(this.#accountsOf(demand, pool), demand),
+      demand.room.get(this.#pool) ?? 0,
+      before + countAllowed(this.#accountsOf(demand), demand),
     );
     return count < demand.minCount ? 0 : Math.max(0, count - before);
   }
 
-  #accountsOf(demand: PoolDemand, pool: string): readonly Account[] {
-    return entryOf(this.#accounts, pool, () => {
-      const limitsOf = limitAccounts(rolesIn(this.#input.roles, pool));
-      const capacity = { left: this.#input.pools.get(pool)?.capacity ?? {} };
-      return (taskClass) => [capacity, ...limitsOf(taskClass)];
-    })(demand);
+  #add(demand: PoolDemand, count: number): void {
+    if (count === 0) return;
+    charge(this.#accountsOf(demand), demand, count);
+    this.#counts.set(demand, this.of(demand) + count);
   }
 }

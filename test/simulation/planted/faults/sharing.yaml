@@ -19,11 +19,19 @@
   replacement: 1000 / Math.max(...shares)
   scenario: sharing
 
-- name: demandCountsInEveryPool
-  bug: a task that is entitled in another pool counts as demand in every pool
-  file: sharing/pools/allotment.ts
-  text: Math.max(0, count - elsewhere)
-  replacement: count
+- name: waitsOnlyInFirstPool
+  bug: a waiting task is demand only in the first of its pools
+  file: scheduler/shares/gatherPoolDemand.ts
+  text: group ? routeOf(group)
+  replacement: group ? routeOf(group).slice(0, 1)
+  scenario: pools
+  caughtBy: shares
+
+- name: totalCountsTaskTwice
+  bug: a role's whole entitlement counts a waiting task once for each of its pools
+  file: sharing/shareBooks.ts
+  text: this.#demandByRole().get(path) ?? all
+  replacement: all
   scenario: pools
   caughtBy: shares
 
