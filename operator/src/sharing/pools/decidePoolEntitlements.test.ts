@@ -91,6 +91,16 @@ test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: stri
     result: '4+6',
   },
   {
+    name: "a borrowed task keeps the part of a parent's limit that it would win back while it waits",
+    roles: [roleWith('a', { limits: cpus(12) })],
+    demand: [
+      runs('a/b', 1, 'h', { resources: cpus(7) }),
+      runs('a/c', 1, 'h', { resources: cpus(5) }),
+      wants('a/d', 1, 'ht', { resources: cpus(5) }),
+    ],
+    result: '7+0 5+0 0+0',
+  },
+  {
     name: 'a backlog in a full pool wastes no limit',
     roles: [roleWith('a', { limits: cpus(20) })],
     demand: [wants('a', 20, 'h'), wants('a', 20, 't'), wants('b', 99, 'ht')],
@@ -274,9 +284,14 @@ function startOne(roles: readonly RoleSpec[], tasks: readonly Task[]): readonly 
   return undefined;
 }
 
+/** ADR 21 says why the quotas for the whole cluster are left out. */
+const poolRoles = anyRoles.map((roles) =>
+  roles.map((role) => ({ ...role, guarantees: {}, limits: {} })),
+);
+
 test('evictions end, although each start and each eviction changes the demand in other pools', () => {
   fc.assert(
-    fc.property(anyRoles, anyTasks, (roles, waiting) => {
+    fc.property(poolRoles, anyTasks, (roles, waiting) => {
       const seen = new Set<string>();
       for (
         let tasks: readonly Task[] | undefined = waiting;
