@@ -64,21 +64,13 @@ test.each([
   expect(cluster.found).toEqual([kind]);
 });
 
-test.each([
-  { name: 'can move to another pool', isAllowed: true },
-  { name: 'is under no policy of reclaim', reclaim: 'Never' },
-  { name: 'lists no other pool', victim: { pools: ['fast'] } },
-  { name: 'fits no node of another pool', otherCpus: '1' },
-])('judges a victim of the same role and priority that $name', async (row) => {
-  const { reclaim = 'FairShare', otherCpus = '4' } = row;
+test('finds a victim of the same role and priority, even if it can run in another pool', async () => {
   const cluster = await twoPools();
-  const status = { allocatable: { cpu: otherCpus } };
-  cluster.api.patch(NODES, { name: 'node-2' }, 'merge', { status }, { subresource: 'status' });
-  cluster.edit(ROLES, 'eng', { sharing: { reclaim } });
-  cluster.job('old', row.victim);
+  cluster.edit(ROLES, 'eng', { sharing: { reclaim: 'FairShare' } });
+  cluster.job('old');
   cluster.launch('old-0');
   cluster.job('new', { pools: ['fast'] });
   await cluster.lead(30);
   cluster.stop('old-0', 'preempt');
-  expect(cluster.found).toEqual(row.isAllowed ? [] : ['a victim has no beneficiary']);
+  expect(cluster.found).toEqual(['a victim has no beneficiary']);
 });
