@@ -42,9 +42,6 @@ const UNFIT_FILTER_MS = 5_000;
  */
 export class AdmittedFit {
   readonly #options: AdmittedFitOptions;
-  #additions = 0;
-  /** How many additions a cycle has compared with all outstanding offers. */
-  #checked = 0;
 
   constructor(options: AdmittedFitOptions) {
     this.#options = options;
@@ -68,19 +65,8 @@ export class AdmittedFit {
   }
 
   /**
-   * Call this before a cycle reads the agents. Call the result after that cycle has rescinded the
-   * offers that no longer fit.
-   */
-  beginCheck(): () => void {
-    const additions = this.#additions;
-    return () => {
-      this.#checked = additions;
-    };
-  }
-
-  /**
    * Returns the offers of one accept call that no longer fit their agent or their role's limits.
-   * An addition, a promise, a hold or a task may have come since a cycle has last checked them.
+   * An addition, a promise, a hold or any Pod may have come since a cycle has last checked them.
    */
   overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
     const [first] = offers;
@@ -88,8 +74,9 @@ export class AdmittedFit {
     if (this.#overrunOf(first, sumOf(offers.map(beyondHold))))
       return offers.map((offer) => ({ offer, reason: 'LimitExceeded' }));
     const displaces = (hold: Hold): boolean => hold.agent === first.agent && displacesOffers(hold);
-    const isInDoubt = this.#checked !== this.#additions || this.#options.holds().some(displaces);
-    const facts = isInDoubt ? this.#factsOf(first.agent) : undefined;
+    const { agentCache, holds } = this.#options;
+    if (holds().some(displaces)) agentCache.update();
+    const facts = agentCache.recordWithLaunches(first.agent)?.facts;
     return facts === undefined ? [] : decideOverdrawn(offers, facts);
   }
 
@@ -123,7 +110,6 @@ export class AdmittedFit {
     if (isEmpty(effect.added)) return ok(pod);
     const found = this.#findRoom(task, effect.added);
     if (!found.ok) return found;
-    this.#additions += 1;
     this.#options.onAddition();
     if (isEmpty(found.value)) return ok(pod);
     const reserved = JSON.stringify(formatResources(add(task.reserved, found.value)));

@@ -62,9 +62,8 @@ export class AllocationCycle {
 
   /** Brings the ledger up to date, and rescinds the offers that the changes have made harmful. */
   *#update(): Generator<void, void> {
-    const { options, agentCache, updater, admitted, promises } = this.#parts;
+    const { options, agentCache, updater, promises } = this.#parts;
     this.#withhold();
-    const endCheck = admitted.beginCheck();
     agentCache.detectChanges();
     const firstHolds = agentCache.holds;
     yield* agentCache.refresh();
@@ -81,7 +80,6 @@ export class AllocationCycle {
     const unavailable = options.unavailable();
     yield* this.#rescindHarmful(changes, unavailable);
     this.#enterHoldsSince(holds, changes);
-    endCheck();
     this.#turns.wake(changes.agents.keys());
   }
 

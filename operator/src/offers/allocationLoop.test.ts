@@ -566,6 +566,7 @@ describe('accept', () => {
   });
 
   test("refuses tasks beyond the kubelet's Pod limit, counting launches in progress", async () => {
+    all.pod(taskPod({ agent: 'node-1', cpus: '10m' }));
     const f = join('f');
     await clock.advance(10);
     const tasks = (from: number, count: number): LaunchRequest[] =>
@@ -576,7 +577,6 @@ describe('accept', () => {
         ? outcome.verdicts.map((verdict) => verdict.kind)
         : outcome;
     };
-    all.pod(taskPod({ agent: 'node-1', cpus: '10m' }));
     expect(verdicts(tasks(0, 7))).toEqual(Array(7).fill('launching'));
     await clock.advance(10);
     const joining = { ...request('joins', { cpus: 10 }), instead: async () => undefined };

@@ -171,7 +171,7 @@ export class FrameworkCalls implements Scheduling {
     this.#loop.trigger();
   }
 
-  /** Rescinds the named offers whose room or quota a sidecar or a hold has taken since the last cycle. */
+  /** Rescinds the named offers whose room or quota a Pod, a sidecar or a hold has taken since the last cycle. */
   #rescindOverdrawn(framework: FrameworkId, ids: readonly OfferId[]): void {
     const { outstanding, admitted, options } = this.#parts;
     if (outstanding.refusals(framework, ids).length > 0) return;
