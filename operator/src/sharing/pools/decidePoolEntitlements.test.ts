@@ -144,14 +144,14 @@ test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: stri
   },
   {
     name: "a class whose pool is full leaves the guarantee to its role's other classes",
-    roles: [guaranteed('a', 48), guaranteed('b', 16)],
+    roles: [guaranteed('a', 48), guaranteed('b', 48)],
     demand: [
-      wants('a', 16, 'h', { priority: 1 }),
-      wants('a', 48, 't'),
-      runs('b', 16, 'h'),
-      runs('c', 48, 't'),
+      wants('a', 48, 't', { priority: 1 }),
+      wants('a', 16, 'h'),
+      runs('b', 48, 't'),
+      runs('c', 16, 'h'),
     ],
-    result: '8+40 8+0 0+8',
+    result: '16+24 0+24 0+0',
   },
 ])('$name', ({ roles = [], demand, result }) => {
   const books = [...booksOf(roles, demand, { h: 16, t: 48 }).pools.values()];
