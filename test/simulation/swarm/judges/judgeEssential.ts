@@ -17,7 +17,6 @@ import {
   type Job,
   type LivePod,
   neededBy,
-  poolOf,
   readPod,
   waitingCount,
 } from '../../untidy/cluster.ts';
@@ -106,44 +105,20 @@ export function judgeSharesDue(rest: Rest): readonly Verdict[] {
     });
 }
 
-/** Whether the task could start again in free room of another pool, and so may count in that pool's share. */
-function canChangePool(rest: Rest, pod: LivePod): boolean {
-  const { scene } = rest;
-  const owner = ownerOf(scene, pod);
-  const home = scene.agents.find(({ name }) => name === pod.node);
-  if (!owner || owner.framework || !home) return false;
-  return canStart(
-    rest,
-    { name: owner.name, job: owner, tasks: [owner] },
-    dropping(scene, (other) => other === pod),
-    (agent) => poolOf(agent).name !== poolOf(home).name,
-  );
-}
-
-/**
- * Returns a spare task that would have freed the same room as the victim. In a reclaim, a task that
- * must stay in the pool is no substitute for one that can leave it: the pool's share may cover only the first.
- */
-function substituteFor(
-  rest: Rest,
-  { taker, isReclaim }: { readonly taker: Job; readonly isReclaim: boolean },
-  victim: LivePod,
-  named: readonly string[],
-) {
+/** Returns a spare task that would have freed the same room as the victim. */
+function substituteFor(rest: Rest, taker: Job, victim: LivePod, named: readonly string[]) {
   const { scene, facts } = rest;
   const owner = ownerOf(scene, victim);
   if (!owner || owner.gang || isPart(rest, owner) || [owner, taker].some(hasRules))
     return undefined;
   const { minRunSeconds } = policyBetween(scene, taker.role, owner.role);
   const gone = scene.pods.filter(({ uid = '' }) => named.includes(uid));
-  const mayCountElsewhere = isReclaim && canChangePool(rest, victim);
   return sparesFor(rest, owner, victim).find(
     (pod) =>
       pod.node === victim.node &&
       !gone.includes(pod) &&
       gradeOf(scene, pod, gone) === SPARE &&
       equalJson(pod.reserved, victim.reserved) &&
-      (!mayCountElsewhere || canChangePool(rest, pod)) &&
       facts.hasHad(1000 * minRunSeconds + 2 * DECISION_MS, recordOf(facts, pod).placed?.atMs ?? 0),
   );
 }
@@ -189,7 +164,7 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   return (
     substituteFor(
       rest,
-      { taker, isReclaim: rule.startsWith('Reclaim') },
+      taker,
       victim,
       open.flatMap(({ uids }) => uids),
     ) && 'an essential task is evicted before a spare one'
