@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { parseAllDocuments } from 'yaml';
+import { loadAll } from 'js-yaml';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import { DEFAULT_SHARING } from '../../common/model/sharing.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -197,9 +197,9 @@ test.each([
   },
 ])('$name, set up as in the guide, gets its share of a full cluster', async ({ name, habits }) => {
   const file = readFileSync(`examples/on-offers/${name}.yaml`, 'utf8');
-  const { spec } = parseAllDocuments(file)
-    .map((document) => document.toJS() as FrameworkObject)
-    .find(({ kind }) => kind === FRAMEWORKS.kind) as FrameworkObject;
+  const { spec } = (loadAll(file) as FrameworkObject[]).find(
+    ({ kind }) => kind === FRAMEWORKS.kind,
+  ) as FrameworkObject;
   await start({ ...habits, wanted: 12 }, { tier: spec.tier, taskSize: spec.taskSize });
   await pass(MINUTE);
   await changeLeader();

@@ -22,7 +22,11 @@ function failureOf(error: unknown): Omit<Violation, 'kind'> {
     return { oracle: 'recount', atMs: error.atMs, message: error.message };
   if (error instanceof RunFailure)
     return { oracle: error.source, atMs: error.atMs, message: error.message };
-  return { oracle: 'harness', atMs: 0, message: (error as Error | undefined)?.stack ?? `${error}` };
+  return {
+    oracle: 'harness',
+    atMs: 0,
+    message: (error as Error | undefined)?.stack ?? String(error),
+  };
 }
 
 /** Any error ends only its own run: a recount that differs, an error in the log, or one of the test code. */

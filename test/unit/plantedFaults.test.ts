@@ -14,6 +14,7 @@ const DECIDING_ROOMS = [
   'reservations',
   'offers',
   'scheduler',
+  'workloads',
   'notices',
   'jobs',
   'guests',

@@ -83,7 +83,7 @@ const STATES = {
     },
     free: addRoom,
   },
-} as Record<string, { reach(scene: Scene): Promise<void>; free?(world: GuestWorld): void }>;
+} as Record<string, { reach: (scene: Scene) => Promise<void>; free?: (world: GuestWorld) => void }>;
 
 function drain({ world, web, old }: Scene): void {
   world.cordon(old.spec.nodeName ?? '');

@@ -1,4 +1,3 @@
-import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { hasOtherScheduler, isGated } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { matches, poolOf, readAgent, readJob } from '../untidy/cluster.ts';
@@ -63,7 +62,7 @@ function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean
 function outgrowsEachPool(facts: Facts, { owner = '' }: PodRecord): boolean {
   const object = facts.jobs.get(owner)?.latest;
   if (object?.spec.gang === undefined) return false;
-  const [job, { minCount }] = [readJob(object as ServiceJobObject, []), object.spec.gang];
+  const [job, { minCount }] = [readJob(object, []), object.spec.gang];
   const agents = facts.nodes
     .map((node) => ({ ...readAgent(node, facts.pools.latest ?? []), isCordoned: false }))
     .filter((agent) => copiesIn(agent.allocatable, job.amounts) > 0)

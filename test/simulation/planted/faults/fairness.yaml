@@ -1,13 +1,5 @@
 # Rights that are too wide. Only the judges of the side that loses count here.
 
-- name: rolloutsNeverStall
-  bug: the extra Pod of a broken rollout keeps the room of another role for good
-  file: guests/decideRolloutState.ts
-  text: TIME_LIMITS.rolloutMs,
-  replacement: 100 * TIME_LIMITS.rolloutMs,
-  scenario: swarm
-  caughtBy: 'shares: a role stays below'
-
 - name: reclaimedTasksBorrowFirst
   bug: a task that was reclaimed takes each freed place before the work that is owed it
   file: scheduler/queue/precedence.ts

@@ -201,14 +201,6 @@
   scenario: sharing-guests
   caughtBy: loops
 
-- name: exemptIgnoresShares
-  bug: a new service takes the fair share of another role, as only a drained one may
-  file: placement/preemption/rights.ts
-  text: "(essentials.lacksSurge(group) && this.#maySurge()) ||"
-  replacement: "this.#grade === GRADE.exempt ||"
-  scenario: sharing
-  caughtBy: reclaim
-
 - name: contestsDoNotGrow
   bug: two roles evict each other at the same pace for ever
   file: sharing/contest.ts

@@ -120,8 +120,8 @@
 - name: namedTierIsNoConsent
   bug: a fair share takes no essential guest, even if its tier is named
   file: tasks/essential.ts
-  text: "if (isTierNamed) return { minimum, wanted, exempt: 0 };"
-  replacement: ""
+  text: "isTierNamed ? 0 : minimum"
+  replacement: minimum
   scenario: sharing-guests
 
 - name: shareTakesLastTask
@@ -143,7 +143,7 @@
 - name: rolloutKeepsBorrowedRoom
   bug: a rollout that may not shrink makes all its replicas exempt from fair shares
   file: tasks/essential.ts
-  text: "wanted > minimum + 1 ? minimum : wanted"
-  replacement: wanted
+  text: "isTierNamed ? 0 : minimum"
+  replacement: "isTierNamed ? 0 : wanted"
   scenario: swarm
   caughtBy: 'shares: a role stays below'
