@@ -29,6 +29,9 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // Past use goes on.
   /^Role sci-(large|small): status\.pastUse\.0\.(used|factor): /,
   /^ConfigMap mezzo-past-use: (data\.levels|binaryData\.journal): /,
+  // A pending task now counts in each pool that it may use, so these roles get a row for the pool `default`.
+  /^Role (lab|org|sci)(-small)?: status\.(entitlement\.mem: |pools: .* became .*"name":"default")/,
+  /^Role sci-(large|small): status\.pastUse: .* became .*"name":"reserved".*"name":"default"/,
   // tick-tock wants no offers here, and stream lets its offers expire.
   /^Role everyone: status\.(pools\.0\.)?entitlement\./,
   /^Framework \S+: status\.(subscribedAt|offers\.\w+): /,
