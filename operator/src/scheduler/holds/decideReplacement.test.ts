@@ -159,3 +159,12 @@ test.each<[string, Partial<Replacement>, number]>([
   expect(decideReplacement(vacant, at(endMs - 1))).toBeDefined();
   expect(decideReplacement(vacant, at(endMs))).toBeUndefined();
 });
+
+test('a drained task has time to start in room that returns late', () => {
+  const roomless = { isRoomless: true, isCrowded: false };
+  const waiting = replacementIn('vacant', { ...JOB, cause: 'drain', lastCheck: roomless });
+  const seen = decideReplacement(waiting, at(30_000)) as Replacement;
+  const withRoom = decideReplacement(seen, checked(false)) as Replacement;
+  expect(decideReplacement(withRoom, at(39_999))).toBeDefined();
+  expect(decideReplacement(withRoom, at(40_000))).toBeUndefined();
+});

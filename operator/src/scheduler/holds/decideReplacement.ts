@@ -73,7 +73,7 @@ const DEADLINES = {
   eviction:  ['monotonicMs', ({ old, stoppedMs }, live) => old.pod.guest && live?.deleting === false ? stoppedMs + TIME_LIMITS.stepMs : Infinity],
   extraRoom: ['monotonicMs', ({ stoppedMs }, live) => live ? stoppedMs + TIME_LIMITS.stoppingMs : Infinity],
   claim:     ['monotonicMs', ({ state }) => state.kind === 'claimed' ? state.claimedMs + TIME_LIMITS.stepMs : Infinity],
-  vacancy:   ['monotonicMs', (each) => (each.state.endedMs ?? Infinity) + maxVacantMs(each)],
+  vacancy:   ['monotonicMs', (each) => vacantSinceMs(each) + maxVacantMs(each)],
   backOff:   ['wallMs',      ({ cause, dueMs = 0 }) => cause === 'failure' ? dueMs + TIME_LIMITS.stepMs : -Infinity],
   stuck:     ['wallMs',      (_, live) => live ? stuckAfterMs(live.pod) + 1 : Infinity],
 } as const satisfies Record<string, Deadline>;
@@ -91,6 +91,11 @@ export function nextDeadlines(of: Replacement, seen: Observation) {
     if (atMs > seen[clock]) next[clock] = Math.min(next[clock], atMs);
   }
   return next;
+}
+
+function vacantSinceMs(replacement: Replacement): number {
+  const { state, awaitedMs = -Infinity } = replacement;
+  return Math.max(state.endedMs ?? Infinity, awaitsNode(replacement) ? -Infinity : awaitedMs);
 }
 
 function maxVacantMs(replacement: Replacement): number {
@@ -150,6 +155,7 @@ function afterObservation(replacement: Replacement, seen: Observation): Replacem
   return {
     ...replacement,
     state: nextState(replacement, seen),
+    awaitedMs: awaitsNode(replacement) ? seen.monotonicMs : replacement.awaitedMs,
     dueMs: seen.pending?.notBeforeMs ?? dueMs,
     hasLeftRoom: hasLeftRoom || isClosed || seen.isGangIdle,
     hasLapsed: hasLapsed || isLost || seen.isVictim,

@@ -62,6 +62,8 @@ export interface Replacement {
   readonly hasLapsed?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */
   readonly dueMs?: number | undefined;
+  /** When the successor was last seen to await a node. Room that returns is held from then on. */
+  readonly awaitedMs?: number | undefined;
   readonly lastCheck?: RoomCheck;
 }
 
