@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { DEPLOYMENTS, DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
 import { BatchJob, DaemonSet, Deployment } from './controllers.ts';
 import { guestTemplate } from './guestPlan.ts';
@@ -119,6 +120,26 @@ describe('the rollout of a Deployment that is cut down to its share', () => {
     await world.pass(700);
     expect(seen.fewest).toBe(3);
     expect(reasons()).toContain('no Pod serves in place of');
+  });
+
+  test('goes on at once if another new Pod takes the room of an evicted Pod', async () => {
+    const { world, web, seen } = await cutDown(2, 6);
+    // Another controller's gate decides when each new Pod begins to wait.
+    const other = { name: 'example.com/other' };
+    const open = (pod: Pod) => {
+      const schedulingGates = pod.spec.schedulingGates?.filter(({ name }) => name !== other.name);
+      world.patchPod(pod, { spec: { schedulingGates } });
+    };
+    web.rollOut(guestTemplate('web', { podSpec: { schedulingGates: [other] } }));
+    await world.pass(2);
+    const [older, younger] = web.gated.filter(({ metadata }) => metadata.name.includes('7d9c2'));
+    open(younger as Pod);
+    await world.until(() => web.running.length === 1, 20);
+    open(older as Pod);
+    await world.until(() => web.renewed.length === 1, 60);
+    expect(web.renewed[0]?.metadata.name).toBe(older?.metadata.name);
+    await world.until(() => web.renewed.length === 2, 60);
+    expect(seen.fewest).toBe(1);
   });
 
   type Stage = Awaited<ReturnType<typeof cutDown>>;
