@@ -21,7 +21,7 @@ import { Pauses } from './pauses.ts';
 import { QuotaLedger } from './quotas.ts';
 
 interface Update {
-  readonly held: Amounts;
+  held: Amounts;
   /** The uids of the Pods that the update replaces. */
   readonly old: ReadonlySet<string | undefined>;
   /** An update that has failed without a rollback replaces no more tasks, and so needs no margin. */
@@ -160,17 +160,20 @@ export class Observer {
       this.#endUpdates(name);
     const update = this.#updates.get(name);
     if (update && isFailed(job) !== isFailed(previous)) update.hasFailed = isFailed(job);
-    if (templateOf(job) === templateOf(previous)) return;
+    const isEdited = templateOf(job) !== templateOf(previous);
+    // An update that was refused at first begins later, with the Pods that the job has then.
+    const begins = job.status?.update?.targetHash !== previous.status?.update?.targetHash;
+    if (!isEdited && !(update && begins)) return;
     const pods = this.cluster.pods.filter(({ task }) => task?.job === name);
     if (pods.length === 0 && this.#awaitsParent(job)) return;
-    const former = update?.held;
     const held = perResource((resource) =>
       Math.max(
-        former?.[resource] ?? 0,
+        update?.held[resource] ?? 0,
         sum(pods, ({ amounts }) => amounts[resource]),
       ),
     );
-    this.#updates.set(name, { held, old: new Set(pods.map(({ uid }) => uid)) });
+    if (isEdited) this.#updates.set(name, { held, old: new Set(pods.map(({ uid }) => uid)) });
+    else if (update) update.held = held;
   }
 
   /** Such a service has nothing to update. It will simply start with its newest template. */
