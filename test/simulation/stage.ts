@@ -61,7 +61,8 @@ const CONFIG: ConfigChanges = {
 
 /**
  * The placeholders of a waiting gang ask the next pool every five minutes, by a clock that may run
- * fast. So after this much quiet, they end no rest. Source: docs/guide/node-autoscaling.md.
+ * fast. So after this much quiet, they end no rest. Each gang has its own rhythm, so the asks of
+ * other gangs do not break that quiet. Source: docs/guide/node-autoscaling.md.
  */
 const NEXT_ASK_MS = 280_000;
 
@@ -74,8 +75,6 @@ export class Stage {
   readonly history: History;
   readonly guests: StoryGuests | undefined;
   readonly kubelets: SeededKubelets;
-  /** Monotonic time of the last change by the user, of a Pod or of a hold. */
-  changedMs = 0;
   killedMs = -Infinity;
   failedWrites = 0;
   /** Decides how a write of the operator, such as `create pods web-0`, fails. By default none does. */
@@ -89,6 +88,9 @@ export class Stage {
   readonly #processes: Replica[] = [];
   readonly #startedMs = new Map<string, number>();
   #disturbedUntilMs = -1;
+  #changedMs = 0;
+  /** When the placeholders of each owner last ended a rest. */
+  readonly #askedMs = new Map<string, number>();
 
   constructor(options: StoryOptions, config: ConfigChanges = {}) {
     const { api, clock } = this;
@@ -103,11 +105,14 @@ export class Stage {
     this.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
     api.onCommit((commit) => {
       const lines = describeCommit(asJobCommit(commit));
-      const isNextAsk =
-        PLACEHOLDER_LABEL in (commit.change.object.metadata.labels ?? {}) &&
-        clock.monotonicMs() - this.changedMs >= NEXT_ASK_MS;
-      if ((lines.length > 0 || commit.ref.plural === PODS.plural) && !isNextAsk)
-        this.changedMs = clock.monotonicMs();
+      const [asker, nowMs] = [
+        commit.change.object.metadata.labels?.[PLACEHOLDER_LABEL],
+        clock.monotonicMs(),
+      ];
+      if (asker === undefined) {
+        if (lines.length > 0 || commit.ref.plural === PODS.plural) this.#changedMs = nowMs;
+      } else if (nowMs - Math.max(this.#changedMs, this.#askedMs.get(asker) ?? 0) < NEXT_ASK_MS)
+        this.#askedMs.set(asker, nowMs);
       for (const line of lines) this.history.record('   ', line);
     });
     this.kubelets = new SeededKubelets(api, createSeededRng(`${options.seed}/kubelets`));
@@ -115,6 +120,15 @@ export class Stage {
     startDisruptionController(api);
     this.guests = options.hasGuests ? new StoryGuests(this.#safety.books) : undefined;
     if (options.network?.canFail) this.#followLag(options.network.delayMs);
+  }
+
+  /** Monotonic time of the last change by the user, of a Pod or of a hold. */
+  get changedMs(): number {
+    return Math.max(this.#changedMs, ...this.#askedMs.values());
+  }
+
+  set changedMs(atMs: number) {
+    this.#changedMs = atMs;
   }
 
   /** The processes that exist. The leader comes first. */

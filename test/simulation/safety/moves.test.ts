@@ -116,3 +116,26 @@ test.each([
     expect(cluster.found).toEqual(expected);
   },
 );
+
+test.each([
+  { instances: 2, minAvailable: 1, expected: [] },
+  { instances: 2, minAvailable: 0, expected: NO_PLACE },
+  { instances: 1, minAvailable: 1, expected: NO_PLACE },
+])(
+  'judges a moved task of $instances whose place goes to a peer with minAvailable $minAvailable',
+  async ({ instances, minAvailable, expected }) => {
+    const cluster = new MadeUpCluster();
+    cluster.job('web', { instances, movable: true, strictNumbers: true });
+    cluster.job('large', { cpus: 3, instances: 2, sla: { minAvailable } });
+    for (let at = 0; at < instances; at += 1) cluster.launch(`web-${at}`, { cpus: at ? 1 : 2 });
+    await cluster.lead(5);
+    announce(cluster, 0);
+    cluster.stop('web-0', 'drain');
+    cluster.end('web-0');
+    cluster.launch('large-0');
+    await cluster.lead(1);
+    cluster.launch('large-1', { node: 'node-2' });
+    await cluster.lead(60);
+    expect(cluster.found).toEqual(expected);
+  },
+);

@@ -1,6 +1,7 @@
 import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { isIrreplaceable } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
+import { essentialCount } from '../untidy/cluster.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
 import {
@@ -12,7 +13,7 @@ import {
   readAmounts,
   sum,
 } from './facts/amounts.ts';
-import { jobRank, neededMembers, outranks, ranksOf, sizeOf } from './facts/demand.ts';
+import { jobRank, neededMembers, outranks, type Rank, ranksOf, sizeOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { hasReclaim } from './facts/hasReclaim.ts';
@@ -206,6 +207,24 @@ function wasFull({ facts, reservations }: Books, node: string, size: Amounts, at
   return copiesIn(free, size) === 0;
 }
 
+/** Whether a service needs its new task, and the moved task is spare. Source: docs/concepts/essential.md. */
+function isMoreNeeded(facts: Facts, record: PodRecord, old: PodRecord): boolean {
+  const [taker, loser] = [record, old].map(({ owner = '' }) => facts.jobs.get(owner)?.latest);
+  const earlier = facts
+    .podsOf(record.owner ?? '')
+    .filter((other) => other !== record && other.createdMs <= record.createdMs && isActive(other));
+  const isSpare =
+    loser?.kind === 'ServiceJob'
+      ? (loser.spec.instances ?? 1) > essentialCount(loser, false)
+      : old.pod.spec.restartPolicy !== 'Always';
+  return isSpare && taker?.kind === 'ServiceJob' && earlier.length < essentialCount(taker, false);
+}
+
+const arePeers = (rank: Rank, other: Rank): boolean =>
+  [rank, other].every(({ tier }) => tier === 'preemptible') &&
+  rank.role === other.role &&
+  rank.priority === other.priority;
+
 /**
  * Whether the new place of a stopped task went to a task that may preempt it, which can be another
  * instance of the waiting job. The moved tasks and the minimum of a gang are planned together with
@@ -225,7 +244,9 @@ function hasYielded(books: Books, claim: MoveClaim, old: PodRecord): boolean {
   };
   const isSenior = (record: PodRecord): boolean =>
     ranksOf(facts, record, stoppedMs).some((rank) =>
-      ranksOf(facts, old, stoppedMs).some((own) => outranks(rank, own)),
+      ranksOf(facts, old, stoppedMs).some(
+        (own) => outranks(rank, own) || (arePeers(rank, own) && isMoreNeeded(facts, record, old)),
+      ),
     );
   const arrivals = facts.pods.filter((one) => one.node === to && placedMs(one) >= stoppedMs);
   return (

@@ -156,14 +156,17 @@ export function judgeIdleRoom(run: Run, stepMs: number): Sampler {
     if (spells.size === 0 && !workloads(facts).some(({ status }) => status?.gathering)) return;
     const rest = read();
     const demands = demandsOf(rest);
-    for (const [subject, { sinceMs, idleMs, heldMs }] of spells) {
+    for (const [subject, spell] of spells) {
+      const { sinceMs, idleMs, heldMs } = spell;
       const holder = demands.find(({ name }) => name === subject);
       const hasStarted = startsSince(rest, sinceMs).some(({ pod }) =>
         jobNameOf(pod)?.startsWith(subject),
       );
       if (hasStarted) pronounce(run, 'idle room', 'holds', { subject });
-      // A brief hold that ended long ago does not date the next one, which awaits other tasks.
-      const isForgotten = idleMs <= DECIDED_MS && facts.nowMs - heldMs > LONG_MS;
+      // A brief hold that has ended does not date the next one, if that awaits other tasks.
+      const overMs = facts.nowMs - heldMs;
+      const isOutlived = holder && overMs > OVERTIME_MS && !awaitsBatch(rest, holder, spell);
+      const isForgotten = idleMs <= DECIDED_MS && (overMs > LONG_MS || isOutlived);
       if (hasStarted || isForgotten || !holder || calmSinceMs >= sinceMs) spells.delete(subject);
     }
     for (const holder of demands) {

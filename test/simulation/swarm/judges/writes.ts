@@ -72,7 +72,22 @@ const judgeFinished: JudgeOf = (run) => {
   return {};
 };
 
-/** Whether a task is outdated, surplus, on a node that it no longer selects, or what is left of a gang. */
+/** Whether a job has had a task on a node for `maxRunSeconds`, by a leader's clock. Source: docs/guide/batch.md. */
+function hasRunOut(facts: Facts, owner: string): boolean {
+  const job = facts.jobs.get(owner)?.latest as AdhocJobObject | undefined;
+  const pods = facts.podsOf(owner);
+  const firstMs = pods[0]?.createdMs ?? facts.nowMs;
+  let [waitedMs, busyUntilMs] = [0, firstMs];
+  for (const { createdMs, endedMs = Infinity } of pods) {
+    waitedMs += Math.max(0, createdMs - busyUntilMs);
+    busyUntilMs = Math.max(busyUntilMs, endedMs);
+  }
+  // A status rounds its times down to a second.
+  const ranMs = facts.measuredSince(firstMs) - waitedMs + 1000;
+  return ranMs >= 1000 * (job?.spec.maxRunSeconds ?? Infinity);
+}
+
+/** Whether a task is outdated, surplus, out of time, on a node that it no longer selects, or what is left of a gang. */
 function hasCause(facts: Facts, record: PodRecord): boolean {
   const { owner = '', createdMs } = record;
   const versions = facts.jobs.get(owner)?.since(createdMs - facts.lagMs - REACTION_MS) ?? [];
@@ -83,6 +98,7 @@ function hasCause(facts: Facts, record: PodRecord): boolean {
   return (
     new Set(versions.map(revisionOf)).size > 1 ||
     facts.podsOf(owner).filter(isActive).length >= wanted ||
+    hasRunOut(facts, owner) ||
     isDeselected(facts, record) ||
     (gang !== undefined && gang.members.filter(isSpared).length < gang.quorum)
   );
