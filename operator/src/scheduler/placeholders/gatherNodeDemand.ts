@@ -27,7 +27,7 @@ export interface DemandSources extends Pick<SchedulerTools, 'world' | 'clock'> {
   readonly allocation: Pick<AllocationState, 'cluster' | 'podSlots'>;
   readonly holds: Pick<Holds, 'requests'>;
   readonly preemption: Pick<PreemptionAnswers, 'obstacles' | 'poolWaits'>;
-  readonly demands: FrameworkWorkloads['demands'];
+  readonly frameworks: Pick<FrameworkWorkloads, 'demands' | 'awaitsDemand'>;
   readonly admitted: AdmittedWorkloads;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
   readonly askingOrder: Pick<AskingOrder, 'rankOf'>;
@@ -154,12 +154,15 @@ const updateApplicants = ({ scheduler, world }: DemandSources): readonly Applica
     minimum: 1,
   }));
 
-/** Returns the requested tasks that have no held room, and that a new node could serve. */
+/**
+ * Returns the requested tasks that have no held room, and that a new node could serve. To a new
+ * leader, an idle framework seems to want a task at first, which must not bring a node.
+ */
 const frameworkApplicants = (
-  sources: DemandSources,
+  { frameworks }: DemandSources,
   held: ReadonlyMap<string, unknown>,
 ): readonly Applicant[] =>
-  Array.from(sources.demands.values(), ({ lines }) =>
+  Array.from(frameworks.awaitsDemand() ? [] : frameworks.demands.values(), ({ lines }) =>
     lines
       .filter(({ need, group }) => !group.offer?.isGuess && !need.agent && isEmpty(need.revocable))
       .map(({ group, tasks }) => ({

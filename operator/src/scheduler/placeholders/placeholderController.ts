@@ -62,7 +62,7 @@ import {
 } from './rules/placeholderPod.ts';
 
 interface Options
-  extends Pick<DemandSources, 'world' | 'allocation' | 'holds' | 'preemption' | 'demands'>,
+  extends Pick<DemandSources, 'world' | 'allocation' | 'holds' | 'preemption' | 'frameworks'>,
     Pick<SchedulerTools, 'log' | 'recorder'>,
     AdmissionOptions {
   readonly kube: KubeApi;
