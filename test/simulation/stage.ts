@@ -64,7 +64,7 @@ const CONFIG: ConfigChanges = {
  * fast. So after this much quiet, they end no rest. Each gang has its own rhythm, so the asks of
  * other gangs do not break that quiet. Source: docs/guide/node-autoscaling.md.
  */
-const NEXT_ASK_MS = 280_000;
+export const NEXT_ASK_MS = 280_000;
 
 /** A cluster with the real operator. By default it has one replica, whose watches never lag. */
 export class Stage {

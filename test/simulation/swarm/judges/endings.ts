@@ -1,6 +1,10 @@
+import { PLACEHOLDER_LABEL } from '../../../../common/model/labels.ts';
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import { MAINTENANCE_WINDOWS, QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
+import { type Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { NEXT_ASK_MS } from '../../stage.ts';
 import { TOPOLOGY } from '../../untidy/changes.ts';
 import { type Job, type Labels, matches } from '../../untidy/cluster.ts';
 import { act } from '../events.ts';
@@ -18,6 +22,21 @@ const RESTRICTIONS = [
   ['budget', DISRUPTION_BUDGETS],
 ] as const;
 
+const askerOf = ({ pod }: PodRecord) => pod.metadata.labels?.[PLACEHOLDER_LABEL];
+
+/** Whether a placeholder has asked its pool for five minutes, and one for the next pool replaces it. */
+function yieldsToNextAsk(facts: Facts, old: PodRecord): boolean {
+  const stoppedMs = old.stopped?.atMs ?? 0;
+  return (
+    askerOf(old) !== undefined &&
+    stoppedMs - old.createdMs >= NEXT_ASK_MS &&
+    facts.pods.some(
+      (next) =>
+        askerOf(next) === askerOf(old) && Math.abs(next.createdMs - stoppedMs) <= REACTION_MS,
+    )
+  );
+}
+
 /** A new leader starts and stops nothing in a cluster at rest. */
 export async function playFreshLeader(run: Run): Promise<void> {
   const { facts } = run.stage;
@@ -27,7 +46,8 @@ export async function playFreshLeader(run: Run): Promise<void> {
   act(run, { kind: 'killOperator' });
   await run.rest(SETTLED_MS);
   const changed = facts.pods.filter(
-    ({ placed, stopped }) => ((stopped ?? placed)?.atMs ?? 0) > killedMs,
+    (record) =>
+      ((record.stopped ?? record.placed)?.atMs ?? 0) > killedMs && !yieldsToNextAsk(facts, record),
   );
   pronounce(run, 'new leaders', 'convergence', {
     subject: changed.map(({ pod }) => pod.metadata.name).join(', '),
