@@ -73,6 +73,9 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: status\.subscribedAt: /,
   /^Role batch: status\.(entitlement\.\w+|pools): /,
+  // A task now counts in the pool where it runs, and a limit covers it before a waiting gang.
+  /^Role (lab|org|org-ml|research): status\.pools\.\d\.(entitlement\.\w+: |borrowed\.\w+: .* became nothing$)/,
+  /^Role lab: status\.entitlement\.\w+: ("490m" became "320m"|"512Mi" became "464Mi")$/,
 ];
 
 describe('six minutes after the upgrade', () => {
