@@ -8,7 +8,7 @@ import { chargedNow } from './chargedNow.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { describeLimit, usablePools } from './describeLimit.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
-import { keepsRoomForGuarantee, quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
+import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
 import { poolAt } from './quotaUse.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
@@ -186,7 +186,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup, hasEvicted: b
       if (failedCheck(host, context) !== undefined) return false;
       const veto = quotaVeto(simulation.quota, requestOn(host, successor));
       isRefusedByPool ||= veto?.pool !== undefined;
-      return veto === undefined || (hasEvicted && keepsRoomForGuarantee(veto));
+      return veto === undefined || (hasEvicted && veto.code === 'HeldForGuarantee');
     };
     const own = old && simulation.hostOn(old.agent);
     // Some placement rules depend on where other tasks or Pods run. With such a rule, removing an

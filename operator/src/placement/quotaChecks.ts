@@ -255,10 +255,6 @@ function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
   };
 }
 
-/** True if only free room is kept for a guarantee. This stops no task whose victims were evicted. */
-export const keepsRoomForGuarantee = (veto: Pick<QuotaVeto, 'code' | 'limitOf'>): boolean =>
-  veto.code === 'HeldForGuarantee' && veto.limitOf === undefined;
-
 /** Returns the words that follow a limit or a guarantee of a pool in a message. */
 export const inPool = (pool: string | undefined): string =>
   pool === undefined ? '' : ` in pool ${pool}`;

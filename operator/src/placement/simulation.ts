@@ -35,6 +35,8 @@ export interface SimulationInput<H extends Host> {
   readonly podSlots?: { left(agent: AgentId): number } | undefined;
   /** The cluster's nodes and Pods. The checks of a Pod template's placement rules need them. */
   readonly cluster?: SeenCluster | undefined;
+  /** Tasks that `hosts` and `quota` leave out, although `cluster` still has their Pods. */
+  readonly gone?: readonly { readonly pod: Pod }[] | undefined;
   readonly quota?: QuotaUse | undefined;
   /** Tells what occupies each agent. Only the report that explains a pending task needs it. */
   readonly occupancy?: Occupancy | undefined;
@@ -125,8 +127,9 @@ export class Simulation<H extends Host = AgentHost> {
   contextOf(group: TaskGroup): FitContext {
     const known = this.#contexts.get(group);
     if (known !== undefined) return known;
-    const { cluster, podSlots, refusedBy } = this.#input;
+    const { cluster, podSlots, refusedBy, gone = [] } = this.#input;
     const rules = cluster && new PlacementRules(groupPlacement(group), cluster);
+    for (const { pod } of gone) rules?.change(seenPodOf(pod), -1);
     for (const { pod, by } of this.#steps) if (pod !== undefined) rules?.change(pod, by);
     const spread = this.spreadOf(group.jobUid);
     const context: FitContext = {

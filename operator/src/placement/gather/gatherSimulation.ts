@@ -14,7 +14,7 @@ import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
 
 export interface SimulationSources
   extends OccupancySources,
-    Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots'> {
+    Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'gone'> {
   readonly world: Pick<World, 'pods' | 'pools'>;
   readonly kept: QuotaLedger;
   /** All tasks of the simulated job, including ended tasks. */
@@ -51,6 +51,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     refusedBy: (uid) => refusalsOf(tasksOf(uid), nowMs),
     cluster,
     podSlots,
+    gone: sources.gone,
     knownPools: () => ({
       objects: sources.world.pools.list(),
       withAgents: poolsAmong(snapshot.agents),

@@ -203,12 +203,8 @@ function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: Lef
   const gone = new Set(leftOut.victims.map(({ key }) => key));
   const tasks = ledger.tasks.filter(({ key }) => !gone.has(key));
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-  return simulate(
-    sources,
-    group,
-    { ...snapshot, allocations: [...staying, ...holds] },
-    { podSlots },
-  );
+  const without = { ...snapshot, allocations: [...staying, ...holds] };
+  return simulate(sources, group, without, { podSlots, gone: leftOut.victims });
 }
 
 /** Counts each agent's free Pod slots as if the victims had ended. A held slot is not free. */

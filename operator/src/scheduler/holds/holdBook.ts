@@ -1,4 +1,4 @@
-import type { Replaced, TaskGroup } from '../../../../common/model/job.ts';
+import type { Replaced } from '../../../../common/model/job.ts';
 import {
   fits,
   isEmpty,
@@ -27,8 +27,6 @@ export interface HoldRequest extends HoldTarget {
   readonly revocable?: Resources;
   /** The full size of the instance. A growing hold grows up to this size. Default: `resources`. */
   readonly needs?: Resources;
-  /** The needs by which a pass checks the hold. Default: those of the pending instance. */
-  readonly group?: TaskGroup | undefined;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
   /** The quota that this instance takes over from its old task in an update. */
@@ -153,7 +151,7 @@ function holdOf(
   { state: verdict, deferred = {} }: Decided,
   { reservedForOthers }: HoldRules,
 ): Hold {
-  const { victims, id: _id, needs = request.resources, group: _group, ...target } = request;
+  const { victims, id: _id, needs = request.resources, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
   const used = subtract(
     sumOf(here.map(({ resources }) => resources)),

@@ -27,7 +27,7 @@ export function simulate(
   { world, snapshot: current, coming, nowMs }: ClusterSources,
   { role, jobUid }: TaskGroup,
   snapshot: AllocatorSnapshot,
-  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'holder'> = {},
+  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'holder' | 'gone'> = {},
 ): Simulation {
   const gathered = current();
   return gatherSimulation({

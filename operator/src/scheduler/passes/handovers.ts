@@ -14,7 +14,6 @@ import type { HoldPurpose } from '../../capacity/hold.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import {
   type ChargedTask,
-  keepsRoomForGuarantee,
   type QuotaUse,
   quotaVeto,
   withTask,
@@ -126,7 +125,7 @@ export class Handovers {
   allows(group: TaskGroup, agent: AllocatorAgent, { yieldsTo }: HoldPurpose): boolean {
     const request = { ...group, agent };
     const veto = quotaVeto(this.#forecast.quotaNow, request);
-    if (veto === undefined || !keepsRoomForGuarantee(veto)) return false;
+    if (veto?.code !== 'HeldForGuarantee' || veto.limitOf !== undefined) return false;
     if (yieldsTo === 'nothing') return true;
     for (const entry of this.#uncharged.splice(0)) this.#charge(...entry);
     return this.#uses?.every((use) => quotaVeto(use, request) === undefined) === true;

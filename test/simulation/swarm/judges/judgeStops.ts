@@ -176,6 +176,10 @@ const hasLostToNewcomer = (facts: Facts, nodes: readonly string[], stopMs: numbe
       nodes.includes(node),
   );
 
+/** A broken node that stays Ready shows its defect only when a Pod meets it. Returns -1 if none has. */
+const firstDefectMs = (facts: Facts, agent: string): number =>
+  facts.pods.find(({ node, pod }) => node === agent && hasMetDefect(pod))?.placed?.atMs ?? -1;
+
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
@@ -205,7 +209,8 @@ function judgeOutcome(
     'an event came between': hasEventFor(run, attempt, sinceMs),
     'a Pod never starts or never ends': awaitsHangingPod(run, attempt, soonMs),
     'its node has failed since':
-      !isReady(facts.node(agent)) && facts.nodeVersions(agent, sinceMs).some(isReady),
+      (!isReady(facts.node(agent)) && facts.nodeVersions(agent, sinceMs).some(isReady)) ||
+      (message?.includes('UnexpectedAdmissionError') && firstDefectMs(facts, agent) >= firstMs),
     'its gang has timed out': facts.live.some(
       (member) =>
         preemptor.endsWith(`/${jobNameOf(member.pod)}`) &&
