@@ -1,7 +1,9 @@
 import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import { minimumSizeOf } from '../../../../../common/model/gang.ts';
+import { agentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../../../common/model/memo.ts';
+import { poolOf } from '../../../../../common/model/pools.ts';
 import { fits, resourcesOf, subtract, sumOf } from '../../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
@@ -9,6 +11,7 @@ import { type Burst, MAX_ROLES_AHEAD } from '../../../../../common/schema/crd/ga
 import { formatResources, parseResources } from '../../../../../common/schema/quantity.ts';
 import { hasFairShare } from '../../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../../allocator/types.ts';
+import { agentsById } from '../../../placement/clusterFigures.ts';
 import { BurstCover, sharesPool, workloadUidOf } from '../../../placement/preemption/burstCover.ts';
 import type { RunningClass } from '../../../placement/preemption/taskIndex.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
@@ -208,7 +211,9 @@ export class Bursts {
   #stepOf(workload: Workload, record: Burst, cover: BurstCover): BurstStep | undefined {
     const { clock, holds, workloads } = this.#tools;
     const [nowMs, shares] = [clock.nowMs(), this.#factsOf(record)];
-    const tasks = cover.tasksOf(workload.uid);
+    const all = cover.tasksOf(workload.uid);
+    const { gathering } = workload.records;
+    const tasks = this.#isInPool(record, all) ? all : [];
     const [runs, isRunning] = [tasks.length > 0, record.phase === 'Running'];
     const hasHold = (key?: string) => holds.requests().some(({ jobKey }) => jobKey === key);
     const memory = entryOf(this.#memories, workload.uid, (): Memory => ({}));
@@ -219,7 +224,7 @@ export class Bursts {
     const facts: StepFacts = {
       nowMs,
       runs,
-      gathering: workload.records.gathering,
+      gathering: this.#isInPool(record, gathering?.places ?? []) ? gathering : undefined,
       declaredEndMs: this.#declaredEndMs(tasks, isRunning ? parseTime(record.since) : nowMs),
       takenBy,
       isFollowing: workloads.get(record.follows ?? '')?.records.burst !== undefined,
@@ -235,6 +240,12 @@ export class Bursts {
     if (takenBy !== undefined) memory.takers = [...new Set(memory.takers).add(takenBy)];
     else if (isRunning && step && !step.records.burst) this.#memories.delete(workload.uid);
     return step;
+  }
+
+  /** A burst is for one pool, so it ends if its work gathers or starts in another. */
+  #isInPool(burst: Burst, places: readonly { readonly agent: string }[]): boolean {
+    const agents = agentsById(this.#tools.allocation.snapshot().snapshot.agents);
+    return places.some(({ agent }) => sharesPool(burst, poolOf(agents.get(agentId(agent))).name));
   }
 
   /** Returns when the last of these tasks reaches its limit, up to a whole minute to save writes. */
