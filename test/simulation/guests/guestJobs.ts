@@ -91,7 +91,8 @@ export function guestJobs(api: FakeApiServer) {
 
       ...(minCount > 0 && { gang: { minCount, timeoutSeconds } }),
     };
-    const status = { ...sets[0]?.status, finished: [...finished.keys()].join() };
+    const successors = sets.flatMap((set) => set.status?.successors ?? []);
+    const status = { ...sets[0]?.status, successors, finished: [...finished.keys()].join() };
     const { kind } = pod.spec.restartPolicy === 'Always' ? SERVICE_JOBS : ADHOC_JOBS;
     const job = { kind, metadata: { name }, spec, status } as KubeObject as ServiceJobObject;
     return { ...job, pods: pods.filter(isActive) };

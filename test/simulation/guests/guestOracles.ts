@@ -1,5 +1,6 @@
 import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { withoutNarrowing } from '../../../sandbox/fakeApi/gatedSpec.ts';
 import { equalJson } from '../../../sandbox/fakeApi/json.ts';
@@ -198,6 +199,10 @@ export function judgeGuests(api: FakeApiServer): readonly Finding[] {
   const about =
     (oracle: Oracle, kind: string) =>
     (pod: Pod): Finding => ({ oracle, kind, message: `${kind}: ${podKey(pod)}` });
+  // A rollout keeps the room of an old Pod for ten minutes.
+  const kept = ([...api.all(POD_SETS)] as PodSetObject[]).flatMap(
+    ({ status }) => status?.successors?.map(({ agent }) => agent) ?? [],
+  );
   const waiting = pods.filter((pod) => isGated(pod) && !isTerminal(pod));
   return [
     ...waiting
@@ -206,7 +211,9 @@ export function judgeGuests(api: FakeApiServer): readonly Finding[] {
     ...waiting
       .filter(({ status }) => status?.nominatedNodeName)
       .map(about('release', 'a gated Pod stays nominated')),
-    ...pods.filter(isStandIn).map(about('release', 'a stand-in outlasts its hold')),
+    ...pods
+      .filter((pod) => isStandIn(pod) && !kept.includes(pod.status?.nominatedNodeName ?? ''))
+      .map(about('release', 'a stand-in outlasts its hold')),
     ...pods
       .filter(({ metadata }) => !metadata.deletionTimestamp && metadata.annotations?.[UNTRACKED])
       .map(about('untouched', 'a Job no longer counts a Pod that was not evicted')),

@@ -32,7 +32,7 @@ import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
 import { isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
 import { hasExempt, reportsKeptVictim } from '../untidy/essential.ts';
-import { outranks } from '../untidy/reference.ts';
+import { meetsRefusedLimit, outranks } from '../untidy/reference.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from './weightedShares.ts';
 
@@ -166,6 +166,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
     };
     return;
   }
+  if (agents.every((agent) => meetsRefusedLimit(onlyPool(scene, pool), job, agent))) return;
   for (const [kind, right] of Object.entries(RIGHTS)) {
     const mayGo = right(waiting);
     const isShare = [byWeight, byStatus].includes(right);

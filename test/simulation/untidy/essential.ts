@@ -95,7 +95,11 @@ export function isKeptWithinShare(
  * one of the victims is of that kind. `isKeptFromTier` checks the share itself.
  */
 export const reportsKeptVictim = (cluster: Cluster, job: Job, victims: readonly LivePod[]) =>
-  job.status.pending?.summary.includes('is within the fair share of role') === true &&
+  // An update that waits says why in its condition.
+  [
+    job.status.pending?.summary,
+    ...(job.status.conditions ?? []).map(({ message }) => message),
+  ].some((text) => text?.includes('is within the fair share of role')) &&
   victims.some((pod) => isKeptWithinShare(cluster, job, pod, victims));
 
 /** Whether only their grades decide between the tasks of two jobs. */
