@@ -52,8 +52,10 @@ export interface Entitlements {
 }
 
 /** What is divided, and among which tasks. */
-interface Demand {
+export interface Demand {
   readonly capacity: Size;
+  /** The Reservations of a role and its sub-roles, whether they are used or not. */
+  readonly reservedFor?: (path: string) => Size;
   readonly classesOf: (role: string) => readonly TaskClass[];
   /** If set, production does not come first in the division. */
   readonly ignoresTiers?: boolean;
@@ -127,19 +129,26 @@ const demandIn = (scene: Scene): Demand => ({
 function ownClaim(scene: Scene, role: string, wanted: Demand): Claim {
   const { capacity, classesOf, ignoresTiers } = wanted;
   const pods = scene.pods.filter(({ task }) => task?.role === role);
-  const limits = accepted(scene).flatMap((quota) =>
-    isWithin(role, quota.role) ? quota.limits : [],
-  );
+  const quotas = accepted(scene).filter((quota) => isWithin(role, quota.role));
+  const limits = quotas.map((quota) => quota.limits);
+  const limitsOf = (tier: string) => quotas.map(({ tierLimits }) => tierLimits[tier] ?? {});
   const classes = merged(classesOf(role)).map((taskClass) => ({
     ...taskClass,
     count: Math.min(
       taskClass.count,
-      ...[capacity, ...limits].map((bound) => copies(taskClass.size, bound)),
+      ...[capacity, ...limits, ...limitsOf(taskClass.tier)].map((bound) =>
+        copies(taskClass.size, bound),
+      ),
     ),
   }));
   const first = ignoresTiers ? [] : pods.filter(({ task }) => task?.tier === 'production');
   const production = sizeOf(first.filter(isActive));
-  const demand = sized((name) => Math.max(production[name], totalOf(classes)[name]));
+  const tiers = [...Map.groupBy(classes, ({ tier }) => tier)];
+  const allowed = (name: keyof Size): number =>
+    sum(tiers, ([tier, inTier]) =>
+      Math.min(totalOf(inTier)[name], ...limitsOf(tier).map((limit) => limit[name] ?? Infinity)),
+    );
+  const demand = sized((name) => Math.max(production[name], allowed(name)));
   const own = { path: leafOf(role), weight: 1, guarantee: {}, children: [] };
   return { ...own, production, floor: production, demand, classes };
 }
@@ -153,12 +162,13 @@ function claimOf(scene: Scene, path: string, wanted: Demand): Claim {
   const total = (field: 'production' | 'floor' | 'demand'): Size =>
     sized((name) => sum(children, (child) => child[field][name]));
   const { limits = {}, guarantees = {} } = accepted(scene).find(({ role }) => role === path) ?? {};
-  const production = total('production');
+  const reserved = wanted.reservedFor?.(path);
+  const production = sized((name) => Math.max(total('production')[name], reserved?.[name] ?? 0));
   const demand = sized((name) =>
     Math.max(production[name], Math.min(total('demand')[name], limits[name] ?? Infinity)),
   );
   const floor = sized((name) =>
-    Math.min(demand[name], Math.max(guarantees[name] ?? 0, total('floor')[name])),
+    Math.min(demand[name], Math.max(production[name], guarantees[name] ?? 0, total('floor')[name])),
   );
   const weight = scene.roles.get(path)?.weight ?? 1;
   return { path, weight, guarantee: guarantees, production, floor, demand, children, classes: [] };
@@ -318,8 +328,8 @@ function unmetIn(scene: Scene, claim: Claim, name: keyof Size) {
 }
 
 /** Returns the capacity that is divided. Under `FairShare`, unlent guarantees keep the rest. */
-export function usableIn(scene: Scene, root = claimOf(scene, ROOT, demandIn(scene))): Size {
-  const capacity = capacityOf(scene);
+export function usableIn(scene: Scene, wanted = demandIn(scene)): Size {
+  const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
   const isFair = [...scene.roles.values()].some(({ policy }) => policy.reclaim === 'FairShare');
   return sized((name) => {
     const unlent = isFair ? unmetIn(scene, root, name).unlent : 0;
@@ -327,10 +337,9 @@ export function usableIn(scene: Scene, root = claimOf(scene, ROOT, demandIn(scen
   });
 }
 
-function compute(scene: Scene, ignoresTiers = false): Omit<Entitlements, 'despiteTiers'> {
-  const wanted = { ...demandIn(scene), ignoresTiers };
+function compute(scene: Scene, wanted: Demand): Omit<Entitlements, 'despiteTiers'> {
   const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
-  const usable = usableIn(scene, root);
+  const usable = usableIn(scene, wanted);
   const entitled = new Map(
     handDown(root, usable, (budget, claims) => divide(budget, claims, capacity)),
   );
@@ -367,14 +376,16 @@ function compute(scene: Scene, ignoresTiers = false): Omit<Entitlements, 'despit
   };
 }
 
-/** Returns the entitlements at the scene's demand. They are computed when they are first read. */
-export function entitlements(scene: Scene): Entitlements {
+/** Returns the entitlements at a demand, by default that of a plain scene. They are computed when they are first read. */
+export function entitlements(scene: Scene, demand?: Demand): Entitlements {
+  const wanted = (): Demand => demand ?? demandIn(scene);
   let known: ReturnType<typeof compute> | undefined;
   let tierless: typeof known;
   return {
-    despiteTiers: (role) => (tierless ??= compute(scene, true)).ofTasks('entitled', role),
-    ofBranch: (cover, path) => (known ??= compute(scene)).ofBranch(cover, path),
-    ofTasks: (cover, role) => (known ??= compute(scene)).ofTasks(cover, role),
-    isCut: (role) => (known ??= compute(scene)).isCut(role),
+    despiteTiers: (role) =>
+      (tierless ??= compute(scene, { ...wanted(), ignoresTiers: true })).ofTasks('entitled', role),
+    ofBranch: (cover, path) => (known ??= compute(scene, wanted())).ofBranch(cover, path),
+    ofTasks: (cover, role) => (known ??= compute(scene, wanted())).ofTasks(cover, role),
+    isCut: (role) => (known ??= compute(scene, wanted())).isCut(role),
   };
 }

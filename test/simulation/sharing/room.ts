@@ -77,7 +77,7 @@ export const domainsOf = (scene: Scene, job: SharedJob, agents: readonly string[
     scene.agents.filter(({ name }) => agents.includes(name)).map((agent) => domainOf(job, agent)),
   );
 
-const domainOf = ({ gang }: SharedJob, agent: Agent): string =>
+export const domainOf = ({ gang }: SharedJob, agent: Agent): string =>
   gang === undefined ? '' : `${poolOf(agent).name} ${agent.labels[gang.topologyKey ?? '']}`;
 
 /** Whether the job's next task, or all tasks that its gang lacks, fit on these agents. */

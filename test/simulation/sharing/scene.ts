@@ -34,6 +34,8 @@ export interface SharedJob extends Job {
   /** When a drain last evicted one of its Pods. Unset once the job has all its Pods again. */
   readonly drainedMs?: number | undefined;
   readonly gang: AdhocJobObject['spec']['gang'];
+  /** Set for a part of a gang: the name of that gang. `gang` then has the minimum of the part. */
+  readonly partOf?: string | undefined;
   /** The agent of each instance for which room is gathered, as the operator records it. */
   readonly places: readonly string[];
 }

@@ -29,7 +29,7 @@ import {
 } from './scene.ts';
 import {
   type Bound,
-  classOf,
+  classOfPod,
   countOf,
   fill,
   merged,
@@ -60,7 +60,7 @@ type Mode = 'may' | 'must';
 const gradedTasks = memoize((scene: Scene) => {
   const tasks = scene.jobs
     .flatMap((job) =>
-      activeTasks(scene, job).map((pod) => ({ ...classOf(job, 1), role: job.role, pod })),
+      activeTasks(scene, job).map((pod) => ({ ...classOfPod(job, pod), role: job.role, pod })),
     )
     .toSorted(
       (a, b) =>
@@ -79,7 +79,7 @@ const gradedTasks = memoize((scene: Scene) => {
 export function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, mode: Mode) {
   const job = ownerOf(scene, pod);
   if (job === undefined) return true;
-  const { key } = classOf(job, 0);
+  const { key } = classOfPod(job, pod);
   const isOwn = (taskClass: TaskClass): number => Number(taskClass.key === key);
   const from = (grade: number) =>
     merged(gradedTasks(scene).filter((task) => task.role === job.role && task.grade >= grade)).map(
@@ -194,7 +194,7 @@ function standingOf(view: View, pod: LivePod, taker: SharedJob, mode: Mode): Sta
   const paths = branch(owner.role, taker.role);
   // The members of a gang go together, so those that are gone still count.
   const gone = Math.max(0, quorum(owner) - activeTasks(scene, owner).length);
-  const needed = SHARED.filter((name) => owner.amounts[name]);
+  const needed = SHARED.filter((name) => pod.amounts[name]);
   const isAbove = (path: string, bound: Bound): boolean =>
     needed.every((name) => bound[name] === undefined) ||
     (needed.includes('gpus') && bound.gpus === undefined) ||

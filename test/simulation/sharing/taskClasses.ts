@@ -1,4 +1,4 @@
-import { type Amounts, sum } from '../untidy/cluster.ts';
+import { type Amounts, type LivePod, sum } from '../untidy/cluster.ts';
 import { EXEMPT } from '../untidy/essential.ts';
 import { quorum, type SharedJob } from './scene.ts';
 
@@ -13,11 +13,14 @@ export type Bound = Partial<Size>;
 /** Interchangeable tasks. A gang is a class of its own. */
 export interface TaskClass {
   readonly key: string;
+  readonly tier: string;
   readonly isProduction: boolean;
   readonly priority: number;
   readonly size: Size;
   /** The number of tasks that are covered together or not at all. */
   readonly minCount: number;
+  /** Set for a part of a gang. The minimums of all its parts are covered together or not at all. */
+  readonly partOf?: string | undefined;
   readonly count: number;
   /** If set, the class has an entry for each grade, whose count includes the higher grades. */
   readonly grade?: number;
@@ -58,13 +61,19 @@ export function classOf(owner: Owner, count: number): TaskClass {
   const minCount = job ? quorum(job) : 1;
   return {
     key,
+    tier: owner.tier,
     isProduction: owner.tier === 'production',
     priority,
     size,
     minCount,
+    partOf: job?.partOf,
     count,
   };
 }
+
+/** Returns the class of one task. In a rollout, its size can differ from that of its job. */
+export const classOfPod = (job: SharedJob, { amounts }: LivePod): TaskClass =>
+  classOf({ ...job, amounts }, 1);
 
 export const merged = (classes: readonly TaskClass[]): readonly TaskClass[] =>
   [...Map.groupBy(classes, ({ key }) => key).values()]
@@ -90,6 +99,7 @@ export function fill(
 ): readonly TaskClass[] {
   const ordered = classes.toSorted(
     (left, right) =>
+      Number(left.tier === 'revocable') - Number(right.tier === 'revocable') ||
       right.priority - left.priority ||
       (right.grade ?? 0) - (left.grade ?? 0) ||
       Math.sign(right.size.gpus) - Math.sign(left.size.gpus) ||
@@ -105,8 +115,18 @@ export function fill(
   const excess: TaskClass[] = [];
   for (const taskClass of ordered.filter(({ isProduction }) => !isProduction)) {
     const { key, size, count, minCount, grade } = taskClass;
+    const held = (): Size => totalOf([...covered.values(), ...excess]);
+    const parts = [...covered.values()].filter(
+      ({ partOf }) => partOf && partOf === taskClass.partOf,
+    );
+    const lacking = parts.filter((part) => part.count < part.minCount);
+    if (lacking.length > 0) {
+      const rest = totalOf(lacking.map((part) => ({ ...part, count: part.minCount - part.count })));
+      if (roomFor(rest, bound, held()) === 0) continue;
+      for (const part of lacking) covered.set(part.key, { ...part, count: part.minCount });
+    }
     const before = covered.get(key)?.count ?? 0;
-    const fitting = before + roomFor(size, bound, totalOf([...covered.values(), ...excess]));
+    const fitting = before + roomFor(size, bound, held());
     // A gang that waits for a replacement keeps the room of `minCount` members.
     const after =
       fitting < minCount ? before : Math.min(fitting, Math.max(before, count, minCount));

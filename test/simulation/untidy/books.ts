@@ -75,6 +75,14 @@ function withheldOf(cluster: Cluster, pool: Pool, name: Resource): number {
   return Math.min(idle, beyondLimits({ ...origin, agents }, name).get(pool) ?? 0);
 }
 
+/** Returns the reservations of a node: how much of each is in effect, is idle, and has not returned. */
+export const reservationsOn = (cluster: Cluster, node: string, name: Resource) =>
+  Array.from(charge(cluster, node, name).unused, ([pool, unused]) => {
+    const withheld = withheldOf(cluster, pool, name);
+    const inEffect = (pool.amounts[name] ?? 0) - withheld;
+    return { role: pool.role, inEffect, idle: unused - withheld, withheld };
+  });
+
 /**
  * The free amount of a resource on an agent: reserved for `role` or an ancestor, and unreserved.
  * `paid` is the part of `reserved` that needs no quota.

@@ -28,7 +28,8 @@ export interface Verdict {
   readonly excuse?: string | false | undefined;
 }
 
-export const isGuilty = ({ fault, excuse }: Verdict): boolean => Boolean(fault) && !excuse;
+export const isGuilty = ({ fault, excuse }: Omit<Verdict, 'subject'>): boolean =>
+  Boolean(fault) && !excuse;
 
 /** Counts the case, and reports its fault unless that is excused. */
 export function pronounce(

@@ -1,6 +1,7 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { asJobCommit } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { DEFAULT_POOL } from '../../safety/facts/nodePools.ts';
 import { isActive, type PodRecord } from '../../safety/facts/podRecord.ts';
 import {
   type Burst,
@@ -10,6 +11,7 @@ import {
   passesBursts,
 } from '../../sharing/bursts.ts';
 import { entitlements, used } from '../../sharing/entitlements.ts';
+import { hasPools, type Reading, readingsOf } from '../../sharing/readings.ts';
 import { leafOf, lineage } from '../../sharing/scene.ts';
 import { coversInForce } from '../../sharing/standings.ts';
 import {
@@ -22,9 +24,9 @@ import {
   waitingCount,
 } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
+import { chargedScene } from './chargedScene.ts';
 import { type Demand, demandsOf, isFor } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
-import { hasPlainShares } from './plainShares.ts';
 import { type Rest, workloads } from './restScene.ts';
 import { levelsOf, useSince } from './siblings.ts';
 
@@ -39,12 +41,18 @@ const PAUSE_FACTOR = 3;
 
 const AHEAD = 'a role that has had more than its siblings gets a burst';
 
-/** Assumes: the reference can compute the entitlements. */
-function faultByShares(rest: Rest, { job, tasks }: Demand, burst: Burst): Verdict['fault'] {
-  const { scene, facts } = rest;
-  const { ofBranch } = entitlements(scene);
+/** Judges a grant by one reading of its pool. */
+function faultByShares(
+  whole: Rest,
+  reading: Reading,
+  { job, tasks }: Demand,
+  burst: Burst,
+): Verdict['fault'] {
+  const [{ facts }, { scene }] = [whole, reading];
+  const rest = { ...whole, scene };
+  const { ofBranch } = entitlements(scene, reading.demand);
   const shareOf = (path: string, name: Resource): number => ofBranch('entitled', path)[name] ?? 0;
-  const names = RESOURCES.filter((name) => job.amounts[name]);
+  const names = RESOURCES.filter((name) => tasks.some(({ amounts }) => amounts[name]));
   const exceeds = (path: string): boolean =>
     names.some(
       (name) =>
@@ -64,6 +72,8 @@ function faultByShares(rest: Rest, { job, tasks }: Demand, burst: Burst): Verdic
     ),
   );
   if (isLeftOut) return 'a burst does not hold against a role that has more than its part';
+  // The lives of Pods tell the past use of neither a pool nor a Reservation.
+  if (hasPools(whole.scene) || scene.reservations.length > 0) return undefined;
   const relativeUse = (paths: readonly string[], name: Resource, sinceMs?: number): number =>
     sum(paths, (path) => useSince(rest, path, name, sinceMs)) /
     sum(paths, (path) => shareOf(path, name));
@@ -92,11 +102,15 @@ function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'
   const held = used(burst.pool ? onlyPool(scene, burst.pool) : scene, leafOf(job.role));
   if (RESOURCES.every((name) => held[name] >= sum(tasks, ({ amounts }) => amounts[name])))
     return 'a role that holds as much as its work needs gets a burst';
+  const charged = chargedScene(rest);
+  const faults = readingsOf(charged, burst.pool ?? DEFAULT_POOL.name).map((reading) =>
+    faultByShares({ ...rest, scene: charged }, reading, demand, burst),
+  );
   const isKnown =
-    hasPlainShares(rest) &&
+    (faults.every(Boolean) || !faults.some(Boolean)) &&
     [...scene.roles.values()].every(({ policy }) => !policy.halfLifeSeconds);
   rest.facts.cases.note('shares of bursts', isKnown ? undefined : 'no reference for the shares');
-  return isKnown && faultByShares(rest, demand, burst);
+  return isKnown && faults[0];
 }
 
 function judgeGrant(rest: Rest, workload: ServiceJobObject, burst: Burst, hasRest: boolean): void {

@@ -1,113 +1,183 @@
+import { isSilent } from '../../frameworkJobs.ts';
 import { entitlements } from '../../sharing/entitlements.ts';
-import { hasRoom, isHopeless } from '../../sharing/room.ts';
-import { dropping, isActive, policyBetween, type Scene } from '../../sharing/scene.ts';
+import { readingsOf } from '../../sharing/readings.ts';
+import { hasRoom, isHopeless, withoutGuarantees } from '../../sharing/room.ts';
+import {
+  dropping,
+  isActive,
+  ownerOf,
+  policyBetween,
+  type Scene,
+  type SharedJob,
+} from '../../sharing/scene.ts';
 import { findVictims, standingsOf, staysWithin, type View } from '../../sharing/standings.ts';
-import type { LivePod } from '../../untidy/cluster.ts';
-import { type Demand, demandsOf } from './demands.ts';
-import type { Verdict } from './judge.ts';
+import { type Agent, type LivePod, perResource, poolOf, sum } from '../../untidy/cluster.ts';
+import { chargedScene } from './chargedScene.ts';
+import { canStart, type Demand, demandsOf, isPart } from './demands.ts';
+import { isGuilty, type Verdict } from './judge.ts';
 import { withExtremeFactors } from './pastUse.ts';
-import { plainSceneOf } from './plainScene.ts';
 import type { Rest } from './restScene.ts';
 import { type Protection, protectionsAgainst, reasonNotToReclaim } from './shareProtections.ts';
 
-// Under FairShare and at rest, a role with waiting work that fits holds its share.
+// Under FairShare and at rest, a role with waiting work that fits holds its share of each pool.
 //
 // The other judges ask whether the rules owe a task some victims, so a right that is too wide hides
 // its own harm from them. This one starts from the role that is short. It must find the protection
 // that keeps the room from that role, and the run counts these by name.
+//
+// A pool can have several readings (`sharing/readings.ts`). A fault counts if all of them show it. If
+// only some do, the case is counted as one without a reference.
 
 const SHORT = 'a role stays below its fair share';
+const NO_REFERENCE = 'no reference for the shares';
+
+/** Returns what must fit in the share. The parts of a gang count as one task of their whole size. */
+function claimOf({ scene }: View, { job, tasks }: Demand): { job: SharedJob; count: number } {
+  if (tasks.every((task) => task === job)) return { job, count: tasks.length };
+  const amounts = perResource((name) => sum(tasks, (task) => task.amounts[name]));
+  const lacking = scene.jobs.find(
+    ({ name, partOf }) =>
+      partOf && partOf === job.partOf && scene.pods.every(({ task }) => task?.job !== name),
+  );
+  return { job: { ...(lacking ?? job), amounts }, count: 1 };
+}
 
 /** Returns the other roles with tasks against which the demand is within its entitlement. */
-function giversFor(view: View, { job, tasks }: Demand): readonly string[] {
+function giversFor(view: View, demand: Demand): readonly string[] {
+  const { role } = demand.job;
   const roles = new Set(view.scene.pods.flatMap(({ task }) => task?.role ?? []));
   return [...roles].filter(
     (giver) =>
-      giver !== job.role &&
-      policyBetween(view.scene, job.role, giver).reclaim === 'FairShare' &&
-      staysWithin(view, 'entitled', { job, count: tasks.length }, giver),
+      giver !== role &&
+      policyBetween(view.scene, role, giver).reclaim === 'FairShare' &&
+      staysWithin(view, 'entitled', claimOf(view, demand), giver),
   );
 }
 
+/** Whether the demand could start on the agents of one pool. */
+function fitsOn(rest: Rest, demand: Demand, agents: readonly Agent[], scene: Scene): boolean {
+  return demand.tasks.every((task) => task === demand.job)
+    ? hasRoom(scene, demand.job, agents)
+    : canStart(rest, demand, scene, (agent) => agents.includes(agent));
+}
+
 /** Whether tasks beyond the shares of their roles make room, if only these protections hold. */
-function canReclaim(view: View, demand: Demand, protections: readonly Protection[]): boolean {
-  const [{ scene }, { job, tasks }] = [view, demand];
+function canReclaim(rest: Rest, view: View, demand: Demand, protections: readonly Protection[]) {
+  const { scene } = rest;
   const givers = giversFor(view, demand);
   const mayTake = (standing: string, { task }: LivePod): boolean =>
     standing === 'borrowed' ||
-    (standing === 'entitled' &&
-      staysWithin(view, 'base', { job, count: tasks.length }, task?.role ?? ''));
+    (standing === 'entitled' && staysWithin(view, 'base', claimOf(view, demand), task?.role ?? ''));
   const isAllowed = (victims: readonly LivePod[]): boolean =>
     protections.every(({ forbids }) => !forbids?.(victims));
   const fitsIn = (after: Scene): boolean =>
-    hasRoom(after, job) && protections.every(({ withholds }) => !withholds?.(after));
+    fitsOn(rest, demand, view.scene.agents, after) &&
+    protections.every(({ withholds }) => !withholds?.(after));
   // Budgets are among the protections, so the search itself must not know them.
   const victims = findVictims(
     { ...scene, budgets: [] },
     {
       isCandidate: (pod) =>
-        isActive(pod) && pod.task?.tier === 'preemptible' && givers.includes(pod.task.role),
+        isActive(pod) &&
+        view.scene.pods.includes(pod) &&
+        pod.task?.tier === 'preemptible' &&
+        givers.includes(pod.task.role),
       mayGoTogether: (set) =>
         isAllowed(set) &&
-        [...standingsOf(view, set, job, 'must')].every(([pod, standing]) => mayTake(standing, pod)),
+        [...standingsOf(view, set, demand.job, 'must')].every(([pod, standing]) =>
+          mayTake(standing, pod),
+        ),
       hasRoom: ({ pods }) => fitsIn(dropping(scene, (pod) => !pods.includes(pod))),
     },
   );
   return victims !== undefined || fitsIn(scene);
 }
 
+/** The reference does not know which Pods end with a part of a gang, or with a Pod of a tenant. */
+const unknownVictims = (rest: Rest): Protection => ({
+  name: NO_REFERENCE,
+  forbids: (victims) =>
+    victims.some((pod) => {
+      const owner = ownerOf(rest.scene, pod);
+      return owner && (isPart(rest, owner) || rest.run.tenants.has(owner.name));
+    }),
+});
+
 /** Names the first protection without which, and without those before it, the demand would get room. */
-function protectionIn(view: View, demand: Demand, protections: readonly Protection[]) {
-  if (canReclaim(view, demand, protections)) return undefined;
-  if (!canReclaim(view, demand, [])) return 'the tasks beyond other shares make no room';
-  return protections.find((_each, at) => canReclaim(view, demand, protections.slice(at + 1)))?.name;
+function protectionIn(rest: Rest, view: View, demand: Demand, known: readonly Protection[]) {
+  const protections = [unknownVictims(rest), ...known];
+  const isEnough = (from: number) => canReclaim(rest, view, demand, protections.slice(from));
+  if (isEnough(0)) return undefined;
+  if (!isEnough(protections.length)) return 'the tasks beyond other shares make no room';
+  return protections.find((_each, at) => isEnough(at + 1))?.name;
 }
 
-function judgeDemand(rest: Rest, views: readonly View[], demand: Demand): Verdict {
-  const { job } = demand;
-  const subject = `${job.name} of role ${job.role} ("${job.status.pending?.summary}")`;
+type Outcome = Omit<Verdict, 'subject'>;
+
+/** Judges one reading of a pool. It has a view for each extreme of past use. */
+function judgeReading(rest: Rest, views: readonly View[], demand: Demand): Outcome {
   const short = views.filter((view) => giversFor(view, demand).length > 0);
-  if (short.length === 0) return { subject };
-  const excuse =
-    reasonNotToReclaim(rest, demand) ??
-    short
-      .flatMap((view) =>
-        protectionsAgainst(rest, view, demand).map((each) => protectionIn(view, demand, each)),
-      )
-      .find(Boolean) ??
-    (short.length < views.length && 'past use may have changed the shares');
-  return { subject, fault: SHORT, excuse };
+  if (short.length === 0) return {};
+  let excuse = reasonNotToReclaim(rest, demand);
+  for (const view of short)
+    for (const protections of protectionsAgainst(rest, view, demand))
+      excuse ??= protectionIn(rest, view, demand, protections);
+  return {
+    fault: SHORT,
+    excuse: excuse ?? (short.length < views.length && 'past use may have changed the shares'),
+  };
 }
 
-export function judgeHeldShares(rest: Rest): readonly Verdict[] {
-  const { scene } = rest;
-  const demands = demandsOf(rest).filter(
-    ({ job }) =>
-      job.tier === 'preemptible' &&
-      scene.pods.some(
-        ({ task }) =>
-          task &&
-          task.role !== job.role &&
-          policyBetween(scene, job.role, task.role).reclaim === 'FairShare',
-      ) &&
-      !isHopeless(scene, job),
-  );
+/** Returns the outcome that says the most against the operator. */
+const worstOf = (outcomes: readonly Outcome[]): Outcome =>
+  outcomes.find(isGuilty) ??
+  outcomes.find(({ excuse }) => excuse === NO_REFERENCE) ??
+  outcomes.find(({ fault }) => fault) ??
+  {};
+
+function judgePool(rest: Rest, readings: readonly (readonly View[])[], demand: Demand): Outcome {
+  const outcomes = readings.map((views) => judgeReading(rest, views, demand));
+  const isOpen = outcomes.some(isGuilty) && !outcomes.every(isGuilty);
+  return isOpen ? { fault: SHORT, excuse: NO_REFERENCE } : worstOf(outcomes);
+}
+
+/** Mezzo evicts nothing for the share of a silent framework. Source: docs/reference/framework-demand.md. */
+const mayClaimShare = (scene: Scene, { job }: Demand): boolean =>
+  job.tier === 'preemptible' &&
+  !isSilent(job.framework) &&
+  scene.pods.some(
+    ({ task }) =>
+      task &&
+      task.role !== job.role &&
+      policyBetween(scene, job.role, task.role).reclaim === 'FairShare',
+  ) &&
+  !isHopeless(scene, job);
+
+export function judgeHeldShares(given: Rest): readonly Verdict[] {
+  const scene = chargedScene(given);
+  const rest = { ...given, scene };
+  const demands = demandsOf(rest).filter((demand) => mayClaimShare(scene, demand));
   if (demands.length === 0) return [];
-  const plain = plainSceneOf(rest);
-  if (plain === undefined)
-    return demands.map(({ name }) => ({
-      subject: name,
-      fault: SHORT,
-      excuse: 'no reference for the shares',
-    }));
-  // The plain entitlements leave out the memory of revocable tasks, so a role's use must do so too.
-  const pods = scene.pods.map((pod): LivePod => {
-    const { task, ...foreign } = pod;
-    return task?.tier === 'revocable' ? foreign : pod;
+  const pools = Array.from(
+    Map.groupBy(scene.agents, (agent) => poolOf(agent).name),
+    ([pool, agents]) => ({
+      agents,
+      readings: readingsOf(scene, pool).map((reading) =>
+        withExtremeFactors({ ...rest, scene: reading.scene }).map((each) => ({
+          scene: reading.scene,
+          entitled: entitlements(each, reading.demand),
+        })),
+      ),
+    }),
+  );
+  const empty = { ...withoutGuarantees(scene), pods: [] };
+  return demands.map((demand) => {
+    const { job } = demand;
+    const alone = { ...job, gang: undefined };
+    const outcomes = pools
+      .filter(({ agents }) => pools.length === 1 || hasRoom(empty, alone, agents))
+      .map(({ readings }) => judgePool(rest, readings, demand));
+    const subject = `${job.name} of role ${job.role} ("${job.status.pending?.summary}")`;
+    return { subject, ...worstOf(outcomes) };
   });
-  const views = withExtremeFactors({ ...rest, scene: plain }).map((each) => ({
-    scene: { ...scene, pods },
-    entitled: entitlements(each),
-  }));
-  return demands.map((demand) => judgeDemand(rest, views, demand));
 }

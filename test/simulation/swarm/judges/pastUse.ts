@@ -11,6 +11,7 @@ import { type Rest, readRest } from './restScene.ts';
 
 /** A whole task is rounded, and the factors have moved on since it was reclaimed. */
 const SLACK_CPUS = 1400;
+const LOWEST_FACTOR = 1 / 16;
 
 const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 const weightOf = ({ roles }: Scene, path: string): number => roles.get(path)?.weight ?? 1;
@@ -47,7 +48,7 @@ function formulaFor({ facts, scene }: Rest, path: string, rivals: readonly strin
     (other) => other !== ROOT && parentOf(other) === parent,
   );
   const due = weightOf(scene, path) / sum(siblings, (other) => weightOf(scene, other));
-  return Math.max(2 ** (-part / due), 1 / 16);
+  return Math.max(2 ** (-part / due), LOWEST_FACTOR);
 }
 
 /** The reference gives a role's own jobs the weight 1, so their factor divides their siblings' weights. */
@@ -59,13 +60,17 @@ function withFactors(scene: Scene, factors: ReadonlyMap<string, number>): Scene 
   return { ...scene, roles: new Map(roles) };
 }
 
-/** Returns the scene with each combination of extreme factors. A factor lies between the formula and 1. */
+/**
+ * Returns the scene with each combination of extreme factors. A factor lies between the formula and 1.
+ * The formula knows neither Pools nor Reservations, so with these a factor may have any value.
+ */
 export function withExtremeFactors(rest: Rest): readonly Scene[] {
   const { scene } = rest;
+  const isKnown = scene.reservations.length + (rest.facts.pools.latest?.length ?? 0) === 0;
   const rivals = [...scene.roles.keys(), '*'].filter(Boolean).flatMap(lineage);
   let all: (readonly [string, number])[][] = [[]];
   for (const path of remembered(scene)) {
-    const lowest = [path, formulaFor(rest, path, rivals)] as const;
+    const lowest = [path, isKnown ? formulaFor(rest, path, rivals) : LOWEST_FACTOR] as const;
     all = all.flatMap((factors) => [factors, [...factors, lowest]]);
   }
   return all.map((factors) => withFactors(scene, new Map(factors)));

@@ -16,7 +16,7 @@ import {
   type SharedJob,
 } from '../../sharing/scene.ts';
 import { exceeds, staysWithin, type View } from '../../sharing/standings.ts';
-import { isWithin, type LivePod, matches } from '../../untidy/cluster.ts';
+import { type Agent, isWithin, type LivePod, matches } from '../../untidy/cluster.ts';
 import { ESSENTIAL, gradeOf, hasExempt } from '../../untidy/essential.ts';
 import { meetsRefusedLimit, refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, type Demand } from './demands.ts';
@@ -111,9 +111,15 @@ function burstProtection(rest: Rest, job: SharedJob): Protection {
   };
 }
 
+const isAmong =
+  (agents: readonly Agent[]) =>
+  (agent: Agent): boolean =>
+    agents.some(({ name }) => name === agent.name);
+
 /** Gathered room is kept from entitled work only for work that has as good a right. */
 function gatheredRoom(rest: Rest, view: View, demand: Demand): Protection {
   const { role } = demand.job;
+  const isInPool = isAmong(view.scene.agents);
   const isKept = view.scene.jobs.some(
     (job) =>
       job.status.gathering &&
@@ -125,7 +131,7 @@ function gatheredRoom(rest: Rest, view: View, demand: Demand): Protection {
   );
   return {
     name: 'room is gathered for work with as good a right',
-    withholds: (after) => isKept && !canStart(rest, demand, after),
+    withholds: (after) => isKept && !canStart(rest, demand, after, isInPool),
   };
 }
 
@@ -166,7 +172,7 @@ export function protectionsAgainst(
   view: View,
   demand: Demand,
 ): readonly (readonly Protection[])[] {
-  const { scene } = view;
+  const { scene } = rest;
   const minimums = { ...withMinimums(scene), budgets: [] };
   const onlyBudgets = { ...scene, jobs: [] };
   const missed = missedNodes(rest, demand);
@@ -183,7 +189,8 @@ export function protectionsAgainst(
     {
       name: 'kube-scheduler passes over its only room',
       withholds: (after) =>
-        agents.some((agent) => agent.isCordoned) && !hasRoom({ ...after, agents }, demand.job),
+        agents.some((agent) => agent.isCordoned) &&
+        !hasRoom({ ...after, agents }, demand.job, agents.filter(isAmong(view.scene.agents))),
     },
     {
       name: 'a disruption budget',
