@@ -201,13 +201,13 @@ test('an entitled victim is allowed only if the borrowed tasks do not suffice', 
 });
 
 test.each([
-  ['below its guarantee, for a higher priority', '1', 5, false],
-  ['below its guarantee, for an equal priority', '1', 0, true],
-  ['at its guarantee, for a higher priority', '11', 5, true],
-])('a role reclaims beyond its guarantee while it is %s', (_name, on, priority, isFault) => {
+  ['below its guarantee, for a higher priority', '1', 5],
+  ['below its guarantee, for an equal priority', '1', 0],
+  ['at its guarantee, for a higher priority', '11', 5],
+])('a role may not reclaim beyond its guarantee while it is %s', (_name, on, priority) => {
   const jobs = [job('a', 2, '221'), job('c', 1, on), job('c', 2, '', { priority })];
   const faults = faultsOfReclaim(moment(jobs, guaranteeing('c', 2)), 'a-2', 'ReclaimGuarantee');
-  expect(faults.includes('the taker ends above its guarantee')).toBe(isFault);
+  expect(faults).toContain('the taker ends above its guarantee');
 });
 
 test("a task within its part of a parent's guarantee is no victim", () => {
