@@ -1,5 +1,6 @@
 import { quotaIn } from '../safety/facts/quotaRules.ts';
 import { isWithin, matches, onlyPool, poolOf } from '../untidy/cluster.ts';
+import { combinations } from './combinations.ts';
 import { accepted, type Demand } from './entitlements.ts';
 import { demandFor, idleTasks, type Tasks } from './poolSupply.ts';
 import { DEFAULT_POLICY, isActive, lineage, type Role, type Scene } from './scene.ts';
@@ -16,13 +17,6 @@ export interface Reading {
   readonly scene: Scene;
   readonly demand: Demand;
 }
-
-/** Returns each way to choose one item of every list. */
-const combinations = <Item>(lists: readonly (readonly Item[])[]): readonly (readonly Item[])[] =>
-  lists.reduce<readonly (readonly Item[])[]>(
-    (all, list) => all.flatMap((chosen) => list.map((item) => [...chosen, item])),
-    [[]],
-  );
 
 const distinct = <Item>(items: readonly Item[]): readonly Item[] => [
   ...new Map(items.map((item) => [JSON.stringify(item), item])).values(),

@@ -75,9 +75,14 @@ export function classOf(owner: Owner, count: number): TaskClass {
 export const classOfPod = (job: SharedJob, { amounts }: LivePod): TaskClass =>
   classOf({ ...job, amounts }, 1);
 
+/** In an update, a gang has the size of its larger Pods. */
 export const merged = (classes: readonly TaskClass[]): readonly TaskClass[] =>
   [...Map.groupBy(classes, ({ key }) => key).values()]
-    .map((alike) => ({ ...(alike[0] as TaskClass), count: sum(alike, ({ count }) => count) }))
+    .map((alike) => ({
+      ...(alike[0] as TaskClass),
+      size: sized((name) => Math.max(...alike.map(({ size }) => size[name]))),
+      count: sum(alike, ({ count }) => count),
+    }))
     .filter(({ count }) => count > 0);
 
 export const totalOf = (classes: readonly TaskClass[]): Size =>

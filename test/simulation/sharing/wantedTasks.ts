@@ -12,6 +12,7 @@ import {
   waitingCount,
 } from '../untidy/cluster.ts';
 import { fits, nodeFaults, withTask } from '../untidy/reference.ts';
+import { combinations } from './combinations.ts';
 import { accepted } from './entitlements.ts';
 import { hasShare, type Tasks, usableOn } from './poolSupply.ts';
 import { domainOf, withoutGuarantees } from './room.ts';
@@ -111,7 +112,7 @@ const mayHoldBack = ({ status }: SharedJob): boolean =>
   /backing off|next try|avoided/.test(status.pending?.summary ?? '') ||
   status.conditions?.some(({ reason }) => reason === 'GangBackOff') === true;
 
-/** The ways in which some waiting tasks may count. */
+/** The ways in which some waiting tasks may count, from the most to the least. Specs and Pods do not always tell. */
 type Ways = readonly (readonly Tasks[])[];
 
 /** Mezzo assumes that a framework without REQUEST wants one more task, unless it has given up on it. */
@@ -131,10 +132,9 @@ function waysOfJob(scene: Scene, job: SharedJob): Ways {
   const isResizing = job.update && activeTasks(scene, job).some((pod) => !hasSizeOf(job, pod));
   const followsOthers = job.affinity.some(({ labels }) => !matches(labels, job.labels));
   const counts = [
-    waiting,
     // The update may ask for an extra Pod before it stops an old one.
-    ...(isResizing ? [waiting + 1] : []),
-    ...(followsOthers || mayHoldBack(job) ? [0] : []),
+    isResizing ? waiting + 1 : waiting,
+    followsOthers || mayHoldBack(job) ? 0 : waiting,
   ];
   return [...new Set(counts)].map((count) => (count > 0 ? [whileWaiting(scene, job, count)] : []));
 }
@@ -169,8 +169,17 @@ function waysOfParts(scene: Scene, parts: readonly SharedJob[]): Ways {
   return shared.length === pools.size ? [all] : [all, joint];
 }
 
-/** Returns the ways in which the waiting tasks of each job or gang may count. Specs and Pods do not always tell. */
+/** If a role has more uncertain jobs than this, only its most and its least demand are tried. */
+const MAX_UNCERTAIN_JOBS = 3;
+
+/** Returns for each role the ways in which its waiting tasks may count. */
 export const waitingTasks = (scene: Scene): readonly Ways[] =>
-  Array.from(Map.groupBy(scene.jobs, ({ partOf, name }) => partOf ?? name).values(), (jobs) =>
-    jobs.length === 1 ? waysOfJob(scene, jobs[0] as SharedJob) : waysOfParts(scene, jobs),
-  );
+  Array.from(Map.groupBy(scene.jobs, ({ role }) => role).values(), (ofRole) => {
+    const units = Map.groupBy(ofRole, ({ partOf, name }) => partOf ?? name);
+    const all = Array.from(units.values(), (jobs) =>
+      jobs.length === 1 ? waysOfJob(scene, jobs[0] as SharedJob) : waysOfParts(scene, jobs),
+    );
+    return all.filter((ways) => ways.length > 1).length > MAX_UNCERTAIN_JOBS
+      ? [0, -1].map((end) => all.flatMap((ways) => ways.at(end) ?? []))
+      : combinations(all).map((chosen) => chosen.flat());
+  });
