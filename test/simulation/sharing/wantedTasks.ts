@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { equalJson } from '../../../common/model/hash.ts';
 import { isSilent } from '../frameworkJobs.ts';
 import { quotasIn } from '../safety/facts/quotaRules.ts';
@@ -19,6 +20,7 @@ import { domainOf, withoutGuarantees } from './room.ts';
 import {
   activeTasks,
   cpus,
+  dropping,
   hasUnknownDemand,
   ownerOf,
   quorum,
@@ -93,15 +95,18 @@ function runnableOn(scene: Scene, agents: readonly Agent[], job: SharedJob, wait
   return places < quorum(job) ? 0 : Math.max(0, Math.min(waiting, places - own.length));
 }
 
-/** A waiting task counts in each pool in which it could run if its job were alone. */
+/** A waiting task counts in each pool in which it could run if its job were alone. A gang stays in its pool. */
 function whileWaiting(scene: Scene, job: SharedJob, waiting: number): Tasks {
   const count = runnableOn(scene, scene.agents, job, waiting);
   const pools = Map.groupBy(scene.agents, (agent) => poolOf(agent).name);
+  const members = job.gang ? activeTasks(scene, job) : [];
   const inPools = Array.from(pools, ([pool, agents]) => {
     const isAllowed = quotasIn(accepted(scene), pool).every(
       ({ role, limits }) => !isWithin(job.role, role) || copies(job.amounts, limits) >= quorum(job),
     );
-    return [pool, isAllowed ? runnableOn(scene, agents, job, count) : 0] as const;
+    const isHome =
+      members.length === 0 || members.some(({ node }) => agents.some(({ name }) => name === node));
+    return [pool, isAllowed && isHome ? runnableOn(scene, agents, job, count) : 0] as const;
   });
   const { role, tolerates } = job;
   return { ...classOf(job, count), role, tolerates, inPools: new Map(inPools) };
@@ -125,10 +130,18 @@ function waysOfAssumedTask(scene: Scene, job: SharedJob): Ways {
   return isSure ? [assumed] : [assumed, []];
 }
 
+/** A REQUEST names no job, so its entries may count even if the framework's own tasks have all their places. */
+function waysOfRequest(scene: Scene, job: SharedJob, waiting: number): Ways {
+  const without = dropping(scene, ({ task }) => task?.job === job.name);
+  const [most, least] = [whileWaiting(without, job, waiting), whileWaiting(scene, job, waiting)];
+  return isDeepStrictEqual(most, least) ? [[most]] : [[most], [least]];
+}
+
 function waysOfJob(scene: Scene, job: SharedJob): Ways {
   if (job.tier === 'revocable') return [[]];
   if (job.framework?.sendsNoRequest) return waysOfAssumedTask(scene, job);
   const waiting = Math.max(0, waitingCount(scene, job));
+  if (job.framework) return waysOfRequest(scene, job, waiting);
   const isResizing = job.update && activeTasks(scene, job).some((pod) => !hasSizeOf(job, pod));
   const followsOthers = job.affinity.some(({ labels }) => !matches(labels, job.labels));
   const counts = [
