@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import { roleWith } from '../../../test/support/preemptionState.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type {
   AgentReservation,
@@ -8,7 +10,7 @@ import type {
   AllocatorSnapshot,
   RoleSpec,
 } from '../allocator/types.ts';
-import { decideRescinds } from './decideRescinds.ts';
+import { decideOverdrawn, decideRescinds, mayShiftShares, newestFirst } from './decideRescinds.ts';
 
 const offer = (
   id: string,
@@ -398,4 +400,67 @@ describe('weights', () => {
       [],
     );
   });
+});
+
+const inPool = (name: string, cpus: number) => ({
+  pools: [{ name, guarantees: { cpus }, limits: {} }],
+});
+
+// biome-ignore format: a table
+test.each<[string, Partial<RoleSpec>, Partial<RoleSpec>, boolean]>([
+  ['no change', { guarantees: { cpus: 1 }, ...inPool('gpu', 1) }, { guarantees: { cpus: 1 }, ...inPool('gpu', 1) }, false],
+  ['a higher guarantee', { guarantees: { cpus: 1 } }, { guarantees: { cpus: 2 } }, true],
+  ['a lower guarantee', { guarantees: { cpus: 2 } }, { guarantees: { cpus: 1 } }, false],
+  ['a higher guarantee in a pool', inPool('gpu', 1), inPool('gpu', 2), true],
+  ['a lower guarantee in a pool', inPool('gpu', 2), inPool('gpu', 1), false],
+  ['another weight', {}, { weightMilli: 500 }, true],
+  ['a new limit', {}, { limits: { cpus: 1 } }, false],
+])('%s may shift the shares or not', (_change, before, now, expected) => {
+  expect(mayShiftShares([roleWith('web'), roleWith('ops', before)], [roleWith('web'), roleWith('ops', now)])).toBe(expected);
+});
+
+test('of offers made at the same time, the one with the higher id is rescinded first', () => {
+  const offers = [
+    offer('2', 'a', {}),
+    offer('0', 'a', {}, { at: 1 }),
+    offer('1', 'a', {}),
+    offer('3', 'a', {}),
+  ];
+  expect(newestFirst(offers).map(({ id }) => id)).toEqual(['0', '3', '2', '1']);
+});
+
+// biome-ignore format: a table
+test.each<[string, Cluster, Partial<OutstandingOffer>, readonly string[]]>([
+  ['both fit', {}, {}, []],
+  ['the agent has shrunk', { agents: { a: 3000 } }, {}, ['new AgentOverdrawn']],
+  ['a task has started', { tasks: [task('a', { cpus: 3000 })] }, {}, ['new AgentOverdrawn', 'old AgentOverdrawn']],
+  ['a reservation is gone', {}, { reserved: { cpus: 2000 }, reservedBy: [reservation('r', 'eng/web', { cpus: 2000 })] }, ['new ReservationsChanged']],
+])('of two accepted offers, those that no longer fit are refused: %s', (_case, cluster, more, expected) => {
+  const offers = [offer('old', 'a', { cpus: 2000 }), offer('new', 'a', { cpus: 2000 }, { at: 1, ...more })];
+  const { agents: [agent], allocations } = snapshotOf(cluster, offers);
+  const refused = decideOverdrawn(offers, { agent, allocations });
+  expect(refused.map(({ offer: { id }, reason }) => `${id} ${reason}`)).toEqual(expected);
+});
+
+// biome-ignore format: a table
+test.each<[string, string, Partial<RoleSpec>, Cluster, readonly string[]]>([
+  ['an agent stays in its pool', 'a', {}, {}, []],
+  ['an agent changes its pool', 'old', {}, {}, ['a PoolChanged']],
+  ['a new guarantee needs the offer in its pool', 'a', inPool('a', 2000), {}, ['a GuaranteeRaised']],
+  ['a new guarantee fits beside the offer', 'a', inPool('a', 1000), {}, []],
+  ['a new guarantee is met in its pool', 'a', inPool('a', 2000), { tasks: [task('a', { cpus: 1000 }, 'ops')], agents: { a: 5000, b: 4000 } }, []],
+  ['a new guarantee is met only in another pool', 'a', inPool('a', 2000), { tasks: [task('b', { cpus: 2000 }, 'ops')], agents: { a: 4000, b: 9000 } }, ['a GuaranteeRaised']],
+  ['a new guarantee is for a tainted pool', 'a', inPool('a', 2000), { tainted: ['a'], tolerant: true }, ['a GuaranteeRaised']],
+])('with pools: %s', (_case, formerPool, quota, cluster, expected) => {
+  const offers = ['a', 'b'].map((agent) => offer(agent, agent, { cpus: 3000 }));
+  const plain = snapshotOf({ agents: { a: 4000, b: 4000 }, ...cluster }, offers);
+  const withPool = (ofA: string) => plain.agents.map((agent) => ({ ...agent, pool: { ...DEFAULT_POOL, name: agent.id === 'a' ? ofA : 'b' } }));
+  const rescinds = decideRescinds({
+    snapshot: { ...plain, agents: withPool('a'), roles: [roleWith('ops', quota)] },
+    before: { ...plain, agents: withPool(formerPool) },
+    offers,
+    unavailable: new Map(),
+    mode: 'mezzo',
+  });
+  expect(rescinds.map(({ offer: { id }, reason }) => `${id} ${reason}`)).toEqual(expected);
 });
