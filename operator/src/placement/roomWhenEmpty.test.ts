@@ -1,8 +1,16 @@
 import { expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  awayFrom,
+  cpuAgent,
+  nearTo,
+  spreadOver,
+  withRules,
+} from '../../../test/support/placement/smallCluster.ts';
 import { agentWith, waitingGroup } from '../../../test/support/preemptionState.ts';
 import type { SeenCluster } from './podRules/seen.ts';
-import { roomWhenEmpty } from './roomWhenEmpty.ts';
+import { copiesIn, roomWhenEmpty } from './roomWhenEmpty.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -40,4 +48,61 @@ test('crossing limits never give too low a count, whatever the order of the agen
 
 test('only the largest domain counts for a gang with a topology key', () => {
   expect(countOn(ZONES, { gang: { minCount: 2, topologyKey: 'zone' } })).toBe(12);
+});
+
+type Spread = NonNullable<Pod['spec']['topologySpreadConstraints']>[number];
+
+const spreadWith = (more: Partial<Spread>) =>
+  withRules({
+    topologySpreadConstraints: [
+      {
+        topologyKey: 'zone',
+        labelSelector: { matchLabels: { app: 'vip' } },
+        maxSkew: 1,
+        whenUnsatisfiable: 'DoNotSchedule',
+        ...more,
+      },
+    ],
+  });
+
+interface Case {
+  readonly rule: string;
+  readonly group: Partial<TaskGroup>;
+  readonly hasMatch?: boolean;
+  readonly readsPods?: boolean;
+  readonly zones?: number;
+  readonly enough?: number;
+  readonly tasks: number;
+}
+
+// Each agent takes four tasks. One is in zone a, three are in zone b, and one has no zone.
+// biome-ignore format: a table
+test.each<Case>([
+  { rule: 'no rule', group: {}, tasks: 20 },
+  { rule: 'no rule, up to what is enough', group: {}, enough: 7, tasks: 7 },
+  { rule: 'a host port', group: withRules({ containers: [{ name: 'app', image: 'app', ports: [{ containerPort: 80, hostPort: 80 }] }] }), tasks: 5 },
+  { rule: 'anti-affinity to each other, which does not limit the agent without a zone', group: awayFrom('vip', 'zone'), tasks: 6 },
+  { rule: 'anti-affinity to other Pods', group: awayFrom('db', 'zone'), tasks: 20 },
+  { rule: 'affinity to each other', group: nearTo('vip', 'zone'), tasks: 12 },
+  { rule: 'affinity to each other and an existing Pod', group: nearTo('vip', 'zone'), hasMatch: true, tasks: 16 },
+  { rule: 'affinity to each other, if Pods are not read', group: nearTo('vip', 'zone'), readsPods: false, tasks: 16 },
+  { rule: 'affinity to other Pods', group: nearTo('db', 'zone'), tasks: 16 },
+  { rule: 'a spread', group: spreadOver('zone'), tasks: 9 },
+  { rule: 'a spread, although the first agents have enough room', group: spreadOver('zone'), enough: 10, tasks: 9 },
+  { rule: 'a spread and a limit per agent', group: { ...spreadOver('zone'), ...atMost({ hostname: 1 }) }, tasks: 3 },
+  { rule: 'a spread and an existing Pod', group: spreadOver('zone'), hasMatch: true, tasks: 16 },
+  { rule: 'a spread over a zone that they cannot use', group: spreadOver('zone'), zones: 3, tasks: 2 },
+  { rule: 'a spread over too few zones', group: spreadWith({ minDomains: 3 }), hasMatch: true, tasks: 2 },
+  { rule: 'a spread over just enough zones', group: spreadWith({ minDomains: 2 }), tasks: 9 },
+  { rule: 'a spread that honours taints', group: spreadWith({ nodeTaintsPolicy: 'Honor' }), tasks: 16 },
+  { rule: 'a spread of other Pods', group: spreadWith({ labelSelector: { matchLabels: { app: 'db' } } }), tasks: 16 },
+  { rule: 'a spread with an empty selector', group: spreadWith({ labelSelector: {} }), tasks: 16 },
+])('empty agents run $tasks tasks with $rule', ({ group, hasMatch = false, readsPods = true, zones = 2, enough = 100, tasks }) => {
+  const agents = [...ZONES, {}].map((labels, at) => cpuAgent(`n${at}`, 4, labels));
+  const cluster = { node: () => undefined, countDomains: () => zones, hasPodMatching: () => hasMatch, labelsOfNamespace: () => ({}) } as unknown as SeenCluster;
+  expect(roomWhenEmpty(agents, waitingGroup({ cpus: 1000 }, group), { cluster, enough, readsPods })).toBe(tasks);
+});
+
+test('the scarcest resource that a task needs decides how often it fits', () => {
+  expect(copiesIn({ cpus: 7, mem: 5 }, { cpus: 1, mem: 2, gpus: 0 })).toBe(2);
 });
