@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { guestPod } from '../../../../test/support/guestPod.ts';
 import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { decideRemovalEntry, decideTaskEntry } from './decideTaskEntry.ts';
@@ -74,4 +75,25 @@ describe('the journal entry for a task', () => {
     expect(before?.status).toBe('RUNNING');
     expect(entryOf(running, undefined, NOW_MS + 60_000)).toEqual(before);
   });
+});
+
+// biome-ignore format: a table
+test.each([
+  ['a job that exists', false, {}, 'its Pod was deleted by somebody else'],
+  ['a job that was deleted', true, {}, 'its job was deleted'],
+  ['a framework', false, { jobKey: undefined }, 'Killed'],
+])('a deletion without a recorded reason is explained for a task of %s', (_owner, isJobGone, more, reason) => {
+  const pod = taskPod({ status: RUNNING });
+  const metadata = { ...pod.metadata, deletionTimestamp: '2026-01-01T00:20:00Z' };
+  const task = { ...taskViewOf({ ...pod, metadata }), ...more };
+  const change = { task, nowMs: NOW_MS, scheduler: 'operator-1', ...(isJobGone && { isJobGone }) };
+  expect(decideTaskEntry(change)).toMatchObject({ status: 'KILLING', details: { reason } });
+  expect(decideRemovalEntry(change)).toMatchObject({ status: 'KILLED', details: { reason } });
+});
+
+test('the entry for a guest names its Pod, and blames nobody for a deletion', () => {
+  const pod = guestPod('web-1', 'leaving');
+  const entry = entryOf(pod);
+  expect(entry).toMatchObject({ subject: 'web-1', details: { reason: 'its Pod was deleted' } });
+  expect(entry?.details).not.toHaveProperty('instance');
 });
