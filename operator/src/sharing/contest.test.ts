@@ -51,3 +51,9 @@ test.each(ROWS)(
     expect(contest ? safeForMs(contest, startsAt * MINUTE_MS) : 0).toBe(minutes * MINUTE_MS);
   },
 );
+
+test('a Pod is safe if it starts within the second in which the reclaim ended', () => {
+  const contest = contestIn({ preempted: [lost(60)], preemptions: [reclaimed(70)] });
+  const isSafe = (ms: number) => contest && safeForMs(contest, 70 * MINUTE_MS + ms) > 0;
+  expect([999, 1001].map(isSafe)).toEqual([true, false]);
+});
