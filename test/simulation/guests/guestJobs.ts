@@ -92,7 +92,8 @@ export function guestJobs(api: FakeApiServer) {
       ...(minCount > 0 && { gang: { minCount, timeoutSeconds } }),
     };
     const successors = sets.flatMap((set) => set.status?.successors ?? []);
-    const status = { ...sets[0]?.status, successors, finished: [...finished.keys()].join() };
+    const waiting = sets.find((set) => set.status?.pending) ?? sets[0];
+    const status = { ...waiting?.status, successors, finished: [...finished.keys()].join() };
     const { kind } = pod.spec.restartPolicy === 'Always' ? SERVICE_JOBS : ADHOC_JOBS;
     const job = { kind, metadata: { name }, spec, status } as KubeObject as ServiceJobObject;
     return { ...job, pods: pods.filter(isActive) };
