@@ -5,7 +5,7 @@ import { roleWith, waitingGroup } from '../../../test/support/preemptionState.ts
 import type { RoleSpec } from '../allocator/types.ts';
 import { taskAllocation } from '../capacity/snapshot.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import { keepsRoomForGuarantee, quotaUseOf, quotaVeto, replacedBy } from './quotaChecks.ts';
+import { quotaUseOf, quotaVeto, replacedBy } from './quotaChecks.ts';
 
 const [A, B] = [poolAgent('A', 4, 'a'), poolAgent('B', 4, 'b')];
 const IN_A = cpuTask('web-a', 2, 'A', { role: 'web' });
@@ -67,7 +67,7 @@ test('only the tasks of the role in that pool ease the limit of a pool', () => {
 test('any task in the pool eases its guarantee, but the room of a guaranteed one would be kept', () => {
   const veto = vetoOf({ role: GUARANTEED, agent: A });
   expect(veto?.detail).toBe('ops in pool a');
-  expect(veto && keepsRoomForGuarantee(veto)).toBe(true);
+  expect([veto?.code, veto?.limitOf]).toEqual(['HeldForGuarantee', undefined]);
   expect(TASKS.filter((task) => veto?.isEasedBy(task))).toEqual([IN_A, OPS_A]);
   expect(TASKS.filter((task) => veto?.isFutile?.(task))).toEqual([OPS_A]);
 });

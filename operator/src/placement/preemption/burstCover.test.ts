@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Burst } from '../../../../common/schema/crd/gathering.ts';
+import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
 import { cpuAgent, cpuTask } from '../../../../test/support/placement/smallCluster.ts';
 import {
   preemptionState,
@@ -59,7 +60,7 @@ test.each<{ when: string; tasks: TaskView[]; count?: number; minCount?: number; 
 test.each([
   ['a role that was ahead', groupOf('ahead'), false],
   ['another role', groupOf('behind'), true],
-  ['a service that is down', groupOf('ahead', 1, { jobKey: 'ServiceJob/apps/s', jobUid: 's' }), true],
+  ['a service that is down', groupOf('ahead', 1, { jobKey: serviceKey('s'), jobUid: 's' }), true],
   ['a task that a framework may not want', groupOf('behind', 1, { offer: { isGuess: true } as never }), false],
 ])('whether a burst yields to %s', (_who, rival, yields) => {
   const running = task('a');

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { GRADE } from '../../../../common/model/grade.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
+import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
 import { cpuTask } from '../../../../test/support/placement/smallCluster.ts';
 import { type TaskSetting, waitingGroup } from '../../../../test/support/preemptionState.ts';
 import type { OwnerTerms } from '../../tasks/essential.ts';
@@ -17,7 +18,7 @@ const underBudget = (task: TaskView, desiredHealthy: number): TaskView => ({
   ...task,
   pod: { ...task.pod, budget: { name: 'pdb', desiredHealthy } },
 });
-const SERVICE = waitingGroup({}, { jobKey: 'ServiceJob/apps/s', jobUid: 's' });
+const SERVICE = waitingGroup({}, { jobKey: serviceKey('s'), jobUid: 's' });
 
 // biome-ignore format: a table
 test.each<{ when: string; tasks: TaskView[]; terms?: OwnerTerms; removed?: TaskView[]; beside?: TaskView[]; grade: keyof typeof GRADE; isMargin: boolean; isForBudget?: boolean }>([

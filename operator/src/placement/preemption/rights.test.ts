@@ -3,6 +3,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Burst } from '../../../../common/schema/crd/gathering.ts';
 import { guestPod } from '../../../../test/support/guestPod.ts';
+import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
 import { cpuAgent, cpuTask } from '../../../../test/support/placement/smallCluster.ts';
 import {
   type ClusterSetting,
@@ -101,7 +102,7 @@ function situation({
 const at = (sinceSeconds: number, nowSeconds: number) => ({
   times: { sinceMs: sinceSeconds * 1000, nowMs: nowSeconds * 1000 },
 });
-const SERVICE = { jobKey: 'ServiceJob/apps/web' };
+const SERVICE = { jobKey: serviceKey('web') };
 const rollout = (size: number) =>
   Array.from({ length: size }, (_, age) => ({
     ...task(`r${age}`, 3, { job: 'r', isService: true, createdAtMs: 1000 + age }),
@@ -167,7 +168,7 @@ test.each<Case & { terms?: Terms; held?: Partial<TaskGroup>; hasBurst?: true; ma
   { when: 'the hold is its own', held: { jobKey: 'Job/apps/web' }, may: false },
   { when: 'the taker has waited less than the minimum run time', terms: at(0, 299), may: false },
   { when: 'it has waited that long', terms: at(0, 300), may: true },
-  { when: 'the held task is the last replica', held: { jobKey: 'ServiceJob/apps/s' }, may: false },
+  { when: 'the held task is the last replica', held: { jobKey: serviceKey('s') }, may: false },
   { when: 'the held task gets a burst', hasBurst: true, may: false },
   { when: 'the taker is production', group: { tier: 'production' }, terms: at(0, 0), hasBurst: true, may: true },
   { when: 'both are production', group: { tier: 'production' }, held: { tier: 'production' }, may: false },

@@ -22,8 +22,8 @@
 - name: waitsOnlyInFirstPool
   bug: a waiting task is demand only in the first of its pools
   file: scheduler/shares/gatherPoolDemand.ts
-  text: group ? routeOf(group)
-  replacement: group ? routeOf(group).slice(0, 1)
+  text: undefined ? routeOf(group)
+  replacement: undefined ? routeOf(group).slice(0, 1)
   scenario: pools
   caughtBy: shares
 

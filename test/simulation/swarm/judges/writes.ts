@@ -74,7 +74,8 @@ const judgeFinished: JudgeOf = (run) => {
 
 /** Whether a job has had a task on a node for `maxRunSeconds`, by a leader's clock. Source: docs/guide/batch.md. */
 function hasRunOut(facts: Facts, owner: string): boolean {
-  const job = facts.jobs.get(owner)?.latest as AdhocJobObject | undefined;
+  const spec = facts.jobs.get(owner)?.latest?.spec;
+  const maxRunSeconds = spec && 'maxRunSeconds' in spec ? spec.maxRunSeconds : undefined;
   const pods = facts.podsOf(owner);
   const firstMs = pods[0]?.createdMs ?? facts.nowMs;
   let [waitedMs, busyUntilMs] = [0, firstMs];
@@ -84,7 +85,7 @@ function hasRunOut(facts: Facts, owner: string): boolean {
   }
   // A status rounds its times down to a second.
   const ranMs = facts.measuredSince(firstMs) - waitedMs + 1000;
-  return ranMs >= 1000 * (job?.spec.maxRunSeconds ?? Infinity);
+  return ranMs >= 1000 * (maxRunSeconds ?? Infinity);
 }
 
 /** Whether a task is outdated, surplus, out of time, on a node that it no longer selects, or what is left of a gang. */
