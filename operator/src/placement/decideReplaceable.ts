@@ -84,7 +84,8 @@ export function decideReplaceable<Task extends ExistingTask>(
       held: decidePendingReport(simulation, group).summary,
       unplaced: unplaced(),
     };
-  const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, served !== undefined);
+  const hasEvicted = served !== undefined || simulation.lacksVictims;
+  const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, hasEvicted);
   const placeAny = placer(group);
   const charged = memoize((task: Task) => {
     const host = simulation.hostOn(task.agent);

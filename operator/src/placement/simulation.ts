@@ -96,6 +96,11 @@ export class Simulation<H extends Host = AgentHost> {
     return this.#quota;
   }
 
+  /** True if a search for victims has chosen tasks to leave out. It has checked the guarantees. */
+  get lacksVictims(): boolean {
+    return this.#input.gone?.[0] !== undefined;
+  }
+
   get scarceDevices(): ScarceDevices | undefined {
     return this.#input.cluster?.scarceDevices?.();
   }
