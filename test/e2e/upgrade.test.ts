@@ -78,7 +78,8 @@ async function fill(): Promise<void> {
     // Mezzo keeps the room of its own stopped Pods for a while.
     const free = await mostFreeMillis();
     if (free >= BACKLOG_MILLIS) return `a node has ${free}m free`;
-    const idle = Object.entries(await jobs.runs()).filter(([, run]) => !run.includes(' Running '));
+    // A kubelet rejects a new task if kube-scheduler binds a Pod to its room at the same moment.
+    const idle = Object.entries(await jobs.runs()).filter(([, run]) => run.includes(' Pending '));
     return idle.length === 0 || `these tasks do not run: ${idle.join('; ')}`;
   });
 }
