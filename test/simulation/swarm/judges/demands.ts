@@ -5,7 +5,6 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
-import { entitlements } from '../../sharing/entitlements.ts';
 import { seenBy } from '../../sharing/room.ts';
 import {
   activeTasks,
@@ -31,13 +30,18 @@ import {
   RESOURCES,
   waitingCount,
 } from '../../untidy/cluster.ts';
-import { isExemptFromDefault, reportsKeptVictim } from '../../untidy/essential.ts';
+import {
+  isExemptFromDefault,
+  isKeptWithinShare,
+  reportsKeptVictim,
+} from '../../untidy/essential.ts';
 import { withHoldsOfOthers } from '../../untidy/gathered.ts';
 import { fits, meetsRefusedLimit, outranks, withTask } from '../../untidy/reference.ts';
-import { withExtremeFactors } from './pastUse.ts';
+import { chargedScene } from './chargedScene.ts';
 import { hasPlainShares } from './plainShares.ts';
 import { forBorrowers, type Rest, workloads } from './restScene.ts';
 import { retryWaitOf } from './retries.ts';
+import { viewsOf } from './viewsOf.ts';
 
 /** The tasks that a job or gang must start together. */
 export interface Demand {
@@ -195,16 +199,26 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
   return isAlone && !hasBudget && isPreemptible && pod.state === 'running';
 }
 
+/** Whether, in some reading of the shares, the share of a victim's role keeps it from the demand's tier. */
+function isWithinShare(rest: Rest, { job }: Demand, victims: readonly LivePod[]): boolean {
+  if (!victims.some((pod) => isKeptWithinShare(rest.scene, job, pod, victims))) return false;
+  const scene = chargedScene(rest);
+  const isVictim = ({ uid }: LivePod): boolean => victims.some((pod) => pod.uid === uid);
+  return [...new Set(scene.agents.map((agent) => poolOf(agent).name))]
+    .flatMap((pool) => viewsOf({ ...rest, scene }, pool).flat())
+    .some((view) => isKeptFromTier(view, job, view.scene.pods.filter(isVictim), 'must'));
+}
+
 /** Says how the demand gets room in `scene`, if it certainly does. */
 export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   if (canStart(rest, demand, scene)) return 'free room';
   const { tier, mayPreempt, framework, isUnnamed } = demand.job;
+  // The status of a framework does not say why its tasks wait, so only the reference can tell.
   const isKept = (set: readonly LivePod[]): boolean =>
-    reportsKeptVictim(scene, demand.job, set) &&
-    (!hasPlainShares(rest) ||
-      withExtremeFactors(rest).some((each) =>
-        isKeptFromTier({ scene: each, entitled: entitlements(each) }, demand.job, set, 'must'),
-      ));
+    framework
+      ? isWithinShare(rest, demand, set)
+      : reportsKeptVictim(scene, demand.job, set) &&
+        (!hasPlainShares(rest) || isWithinShare(rest, demand, set));
   const victims: LivePod[] = [];
   for (const pod of scene.pods)
     if (

@@ -1,6 +1,4 @@
 import { isSilent } from '../../frameworkJobs.ts';
-import { entitlements } from '../../sharing/entitlements.ts';
-import { readingsOf } from '../../sharing/readings.ts';
 import { hasRoom, isHopeless, withoutGuarantees } from '../../sharing/room.ts';
 import {
   dropping,
@@ -15,9 +13,9 @@ import { type Agent, type LivePod, perResource, poolOf, sum } from '../../untidy
 import { chargedScene } from './chargedScene.ts';
 import { canStart, type Demand, demandsOf, isPart } from './demands.ts';
 import { isGuilty, type Verdict } from './judge.ts';
-import { withExtremeFactors } from './pastUse.ts';
 import type { Rest } from './restScene.ts';
 import { type Protection, protectionsAgainst, reasonNotToReclaim } from './shareProtections.ts';
+import { viewsOf } from './viewsOf.ts';
 
 // Under FairShare and at rest, a role with waiting work that fits holds its share of each pool.
 //
@@ -160,15 +158,7 @@ export function judgeHeldShares(given: Rest): readonly Verdict[] {
   if (demands.length === 0) return [];
   const pools = Array.from(
     Map.groupBy(scene.agents, (agent) => poolOf(agent).name),
-    ([pool, agents]) => ({
-      agents,
-      readings: readingsOf(scene, pool).map((reading) =>
-        withExtremeFactors({ ...rest, scene: reading.scene }).map((each) => ({
-          scene: reading.scene,
-          entitled: entitlements(each, reading.demand),
-        })),
-      ),
-    }),
+    ([pool, agents]) => ({ agents, readings: viewsOf(rest, pool) }),
   );
   const empty = { ...withoutGuarantees(scene), pods: [] };
   return demands.map((demand) => {
