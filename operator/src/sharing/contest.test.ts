@@ -40,6 +40,7 @@ const ROWS: readonly Row[] = [
   { pod: 'has no record of its reclaim', preempted: [lost(80, { contestSince: at(60) })], startsAt: 90, minutes: 0 },
   { pod: 'reclaimed before the loss', preempted: [lost(60)], preemptions: [reclaimed(50, { finishedAt: at(70) })], startsAt: 70, minutes: 0 },
   { pod: 'follows an abandoned reclaim', preempted: [lost(60)], preemptions: [reclaimed(70, { phase: 'Abandoned' })], startsAt: 70, minutes: 0 },
+  { pod: 'has come back by its guarantee', preempted: [lost(60)], preemptions: [reclaimed(70, { rule: 'ReclaimGuarantee' })], startsAt: 70, minutes: 10 },
   { pod: 'replaces the victim of a guarantee', preempted: [lost(60, { rule: 'ReclaimGuarantee' })], preemptions: [reclaimed(70)], startsAt: 70, minutes: 0 },
   { pod: 'got its room by priority', preempted: [lost(60)], preemptions: [reclaimed(70, { rule: 'PriorityWithinRole' })], startsAt: 70, minutes: 0 },
 ];

@@ -3,8 +3,9 @@
  * the same (ADR 21), and each short job that arrives or ends changes the shares. So a large Pod and a
  * queue of short jobs could take one node from each other for ever.
  *
- * A workload is in a *contest* once it has lost a Pod to a fair share, and has reclaimed for a fair
- * share since. The Pods that it has by then are safe from fair shares for as long as the contest had
+ * A workload is in a *contest* once it has lost a Pod to a fair share, and has reclaimed since. Its
+ * reclaim may be for a guarantee, because an eviction can shift a guarantee from one pool to
+ * another. The Pods that it has by then are safe from fair shares for as long as the contest had
  * lasted when they started. Each round so takes as long as all earlier rounds together.
  *
  * Example: a Pod is evicted at 9:00, and reclaims its node at 9:10. It is safe until 9:20. If it
@@ -43,13 +44,16 @@ export interface Contest {
   readonly endsMs: number;
 }
 
-export const isForFairShare = ({ rule }: Loss | Reclaim): boolean => rule === 'ReclaimFairShare';
+export const isForFairShare = ({ rule }: Loss): boolean => rule === 'ReclaimFairShare';
+
+const hasReclaimed = ({ rule, phase }: Reclaim): boolean =>
+  rule.startsWith('Reclaim') && phase !== 'Abandoned';
 
 /** Returns a workload's latest contest, which may be over. */
 export function contestIn({ preempted, preemptions }: ContestRecords): Contest | undefined {
   const loss = preempted?.findLast(isForFairShare);
   if (loss === undefined) return undefined;
-  const last = preemptions?.findLast((each) => isForFairShare(each) && each.phase !== 'Abandoned');
+  const last = preemptions?.findLast(hasReclaimed);
   const since = loss.contestSince ?? (last && last.startedAt >= loss.at ? loss.at : undefined);
   if (since === undefined) return undefined;
   return {

@@ -25,7 +25,7 @@ interface Eviction {
   readonly demand: string;
   /** Set if a fair share has evicted the instance. */
   readonly isForShare: boolean;
-  /** Set if a fair share had made room for this life of the instance. */
+  /** Set if reclaim had made room for this life of the instance. */
   readonly hadReclaimed: boolean;
   /** Set if an update evicts for the successor of this instance. */
   readonly stepOf: string | undefined;
@@ -100,7 +100,7 @@ const fallsForShare = (facts: Facts, victim: PodRecord): boolean =>
 const hasReclaimed = (facts: Facts, { pod }: PodRecord): boolean =>
   workloads(facts)
     .flatMap(({ status }) => status?.preemptions ?? [])
-    .filter(isForShare)
+    .filter(({ rule }) => rule.startsWith('Reclaim'))
     .some(({ id, phase }) => phase === 'Completed' && id.startsWith(`${pod.metadata.name}.`));
 
 /**
