@@ -205,7 +205,7 @@ const uuidFault = (field: string, base64: string): string | undefined =>
  * Source: Mesos `src/master/constants.hpp`, and the proto default of `refuse_seconds`.
  */
 export const DEFAULT_REFUSE_SECONDS = 5;
-const MAX_REFUSE_SECONDS = 31_536_000;
+export const MAX_REFUSE_SECONDS = 31_536_000;
 
 /**
  * Returns how long declined resources are filtered, in ms. 0 sets no filter. Negative values and

@@ -7,6 +7,7 @@ import { forbidsRetries } from '../tasks/gangKinds/gangKind.ts';
 import { readJobOf } from '../tasks/jobTracking.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestTools } from './guestTools.ts';
+import { REST } from './podSetController.ts';
 import { PodSetWorkloads } from './podSetWorkloads.ts';
 import { isLive } from './rules/members.ts';
 
@@ -15,7 +16,6 @@ interface Options extends GuestTools {
 }
 
 const MAX_JOBS = 50_000;
-const LONGEST_REST_MS = 750;
 
 const byGangOwner = ({ guest }: Pod) => guest?.reading?.member?.hasNoRetries;
 /** No other owner can forbid retries. */
@@ -65,7 +65,7 @@ export function createRetryReader({ world, kube, workloads }: Options): Controll
         hasNoRetries ||= byGangOwner(pod) ?? (await byJob(pod));
       workloads.setNoRetries(key, hasNoRetries);
       // A reconcile reads every Pod of the set, so the set rests 1 ms per Pod.
-      return { kind: 'awaitChange', restMs: Math.min(pods.length, LONGEST_REST_MS) };
+      return { kind: 'awaitChange', restMs: Math.min(pods.length, REST.longestMs) };
     },
   };
 }

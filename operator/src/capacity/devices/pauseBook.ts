@@ -1,3 +1,4 @@
+import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { DeviceFaults, DevicePause } from '../../../../common/model/devicePause.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
@@ -15,8 +16,7 @@ import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
 
 const REJECTIONS_IN_A_ROW = 3;
-export const FIRST_PAUSE_MS = 300_000;
-export const MAX_PAUSE_MS = 3_600_000;
+export const PAUSE: BackOff = { firstMs: 300_000, longestMs: 3_600_000 };
 const MAX_REJECTIONS = 32;
 const MAX_VALID_REQUESTS = 10_000;
 const ONE_GPU = sizeKey({ gpus: 1000 });
@@ -147,7 +147,7 @@ export class PauseBook {
     const ends: number[] = [];
     for (const [resource, streak] of this.#streaks.get(name) ?? []) {
       this.#maybePause(streak, resource, nowMs);
-      ends.push(endOf(streak.pause), ...streak.rejections.map(({ atMs }) => atMs + FIRST_PAUSE_MS));
+      ends.push(endOf(streak.pause), ...streak.rejections.map(({ atMs }) => atMs + PAUSE.firstMs));
     }
     if (ends.length === 0) this.#streaks.delete(name);
     this.#timers.get(name)?.();
@@ -155,7 +155,7 @@ export class PauseBook {
     const delayMs = Math.min(...ends.filter((endMs) => endMs > nowMs)) - nowMs;
     const review = () => this.#review(name);
     if (Number.isFinite(delayMs))
-      this.#timers.set(name, clock.setTimer(Math.min(delayMs, MAX_PAUSE_MS), review));
+      this.#timers.set(name, clock.setTimer(Math.min(delayMs, PAUSE.longestMs), review));
     nodes.revise({ name }, this.withFaults);
   }
 
@@ -168,7 +168,7 @@ export class PauseBook {
     );
     if (counted.length < (pause ? 1 : REJECTIONS_IN_A_ROW)) return;
     const { count = 0 } = pause ?? {};
-    const until = isoTime(nowMs + Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** count));
+    const until = isoTime(nowMs + backOffMs(PAUSE, count + 1));
     streak.pause = { resource, count: count + 1, until };
     streak.rejections = [];
   }
@@ -182,7 +182,7 @@ function faultsOf(streaks: readonly Streak[], nowMs: number): DeviceFaults | und
     streaks
       .flatMap(({ rejections }) => [...Map.groupBy(rejections, (rejection) => rejection[field])])
       .filter(([, equal]) => equal.length >= REJECTIONS_IN_A_ROW)
-      .filter(([, equal]) => equal.some(({ atMs }) => nowMs < atMs + FIRST_PAUSE_MS))
+      .filter(([, equal]) => equal.some(({ atMs }) => nowMs < atMs + PAUSE.firstMs))
       .map(([value]) => value);
   const rejectedSizes = repeated('size');
   if (pauses.length + rejectedSizes.length === 0) return undefined;

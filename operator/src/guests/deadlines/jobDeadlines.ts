@@ -5,11 +5,11 @@ import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
 import type { OwnerObject } from '../../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
-import { FIRST_REPORT_MS } from '../explainGated.ts';
 import type { GuestTools } from '../guestTools.ts';
 import type { PodEvents } from '../podEvents.ts';
 import type { PodSetQueue } from '../podSetQueues.ts';
@@ -52,7 +52,7 @@ export class JobDeadlines {
   }
 
   readonly extend = async ({ tickets, members }: PodSetQueue): Promise<void> => {
-    const seenBy = this.#options.clock.nowMs() - FIRST_REPORT_MS;
+    const seenBy = this.#options.clock.nowMs() - FIRST_PENDING_REPORT_MS;
     const waiting = [...tickets.values()].flatMap(({ pod, seenMs }) =>
       seenMs <= seenBy && controllerOf(pod)?.kind === BATCH_JOBS.kind ? pod : [],
     );
@@ -104,9 +104,9 @@ export class JobDeadlines {
     });
     if (sinceMs === undefined) {
       // A credit may be given late, as long as the deadline has not passed.
-      const forMs = Math.max(FIRST_REPORT_MS, Math.min(RUNNING_MS, (endMsOf(job) - nowMs) / 2));
+      const lateMs = Math.min(RUNNING_MS, (endMsOf(job) - nowMs) / 2);
       this.#seenRunningMs.set(uid, nowMs, RECHECK_MS);
-      return this.#settled.set(uid, { isRunning: true }, forMs);
+      return this.#settled.set(uid, { isRunning: true }, Math.max(FIRST_PENDING_REPORT_MS, lateMs));
     }
     try {
       const credited = await deadlines.credit(job, sinceMs);

@@ -37,6 +37,7 @@ import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { explainRefusal } from '../../runtime/explainRefusal.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
@@ -75,10 +76,6 @@ interface Options
 }
 
 const PASS_MS = 1_000;
-/**
- * A task gets a placeholder only after waiting this long, because most tasks start sooner.
- */
-const GRACE_MS = 1_000;
 /** After a write of a placeholder fails, its workload gets no new placeholders for this long. */
 const RETRY_MS = 10_000;
 /** The time grows with the number of such workloads, because a policy may refuse every placeholder. */
@@ -134,7 +131,10 @@ export class PlaceholderController implements Controller {
    * and its placeholder would add a needless node. The returned promise never rejects.
    */
   async handOver(task: Pod): Promise<void> {
-    const key = this.#noteLaunch(task);
+    const key = taskViewOf(task).jobKey ?? frameworkKeyOf(task);
+    this.#admitted.noteLaunch(key);
+    this.#askingOrder.noteLaunch(key);
+    this.#outdated.add(key);
     const own = this.#writer
       .list()
       .filter((pod) => ownerKeyOf(pod) === key)
@@ -144,15 +144,6 @@ export class PlaceholderController implements Controller {
     const { clock, log } = this.#options;
     // A failed deletion is ignored here, because the next pass repeats it.
     await within(clock, HAND_OVER_MS, this.#writer.withdraw(last).catch(logIfBug(log)));
-  }
-
-  /** Records that a task was launched, and returns the key of its workload or framework. */
-  #noteLaunch(task: Pod): string {
-    const key = taskViewOf(task).jobKey ?? frameworkKeyOf(task);
-    this.#admitted.noteLaunch(key);
-    this.#askingOrder.noteLaunch(key);
-    this.#outdated.add(key);
-    return key;
   }
 
   async #pass(): Promise<void> {
@@ -166,8 +157,10 @@ export class PlaceholderController implements Controller {
         ({ metadata }) => metadata.uid,
       ),
     );
+    // Most tasks start before their first report, and need no placeholder.
+    const dueMs = clock.nowMs() - FIRST_PENDING_REPORT_MS;
     const waiting = all.filter(
-      ({ sinceMs, gatedUid }) => clock.nowMs() - sinceMs >= GRACE_MS && !asking.has(gatedUid),
+      ({ sinceMs, gatedUid }) => sinceMs <= dueMs && !asking.has(gatedUid),
     );
     const demands = gatherNodeDemand(
       {
