@@ -1,10 +1,9 @@
 import { z } from 'zod';
 import { NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
-import { ignoring, isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
-import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseJson } from '../../../common/schema/parseJson.ts';
-import { CHECKED_MAP } from '../runtime/leaderNote.ts';
+import { CHECKED_MAP, type NoteTools, readNote, writeNote } from '../runtime/leaderNote.ts';
 import type { GuestTools } from './guestTools.ts';
 import { createdMsOf } from './rules/members.ts';
 import { boundMsOf, isUnadmitted } from './rules/unchecked.ts';
@@ -23,9 +22,7 @@ interface Times {
   latest: number;
 }
 
-interface Options extends Pick<GuestTools, 'world' | 'kube' | 'clock' | 'log'> {
-  readonly ownNamespace: string;
-}
+type Options = NoteTools & Pick<GuestTools, 'world' | 'clock'>;
 
 const secondsOf = (ms: number): number => Math.floor(ms / 1000);
 
@@ -82,7 +79,6 @@ export class CheckedTimes {
   /** Stores that all noted Pods are checked, except that the next leader must check `open` again. */
   async save(open: readonly Pod[]): Promise<void> {
     if (this.#times === undefined) return;
-    const { kube, ownNamespace: namespace } = this.#options;
     const openIn = Map.groupBy(open.filter(isUnadmitted), (pod) => this.#timesOf(pod));
     const entries = Array.from(this.#times, ([uid, times]) => {
       const until = (openIn.get(times) ?? []).reduce(
@@ -94,11 +90,8 @@ export class CheckedTimes {
     const text = JSON.stringify(Object.fromEntries(entries));
     this.isSaved = text === this.#written;
     if (this.isSaved) return;
-    const metadata = { name: CHECKED_MAP, namespace };
-    const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata, data: { namespaces: text } };
     try {
-      // Unlike a create, an apply can be permitted by name.
-      await kube.patch(CONFIG_MAPS, metadata, 'apply', map, { fieldManager: 'mezzo', force: true });
+      await writeNote(this.#options, 'mezzo', { namespaces: text });
       [this.#written, this.isSaved] = [text, true];
     } catch (error) {
       this.#warn(error);
@@ -110,12 +103,7 @@ export class CheckedTimes {
   }
 
   async #load(): Promise<Map<string, Times>> {
-    const { kube, ownNamespace: namespace } = this.#options;
-    type CheckedMap = KubeObject & { readonly data?: { readonly namespaces?: string } };
-    const map = await kube
-      .get<CheckedMap>(CONFIG_MAPS, { name: CHECKED_MAP, namespace })
-      .catch(ignoring('notFound'));
-    this.#written = map?.data?.namespaces ?? '{}';
+    this.#written = (await readNote(this.#options, 'namespaces')) ?? '{}';
     return new Map(
       Object.entries(parseJson(Stored, this.#written) ?? {}).map(([uid, [since, checked]]) => [
         uid,

@@ -1,10 +1,11 @@
-import type { CancelTimer } from '../../../common/ports/clock.ts';
+import { sleep } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { inSlices } from '../runtime/inSlices.ts';
+import { listPages } from '../runtime/listPages.ts';
 import { isKeptPod } from '../tasks/keptPod.ts';
 import {
   confirmedDrifts,
@@ -56,7 +57,6 @@ const LOGGED = 20;
 export class LedgerAudit {
   readonly #options: LedgerAuditOptions;
   #stopping = new AbortController();
-  #timer: CancelTimer = () => undefined;
   #found: FoundDrifts = { count: 0 };
 
   constructor(options: LedgerAuditOptions) {
@@ -64,23 +64,11 @@ export class LedgerAudit {
   }
 
   start(): void {
-    const { pods, log } = this.#options;
-    const delayMs = Math.max(EVERY_MS, (pods().length / PODS_PER_SECOND) * 1000);
-    this.#timer = this.#options.clock.setTimer(delayMs, () => {
-      this.run().then(
-        () => this.#again(),
-        (error: unknown) => {
-          if (this.#stopping.signal.aborted) return;
-          log.warn('the ledger could not be audited', { error });
-          this.#again();
-        },
-      );
-    });
+    void this.#repeat();
   }
 
   stop(): void {
     this.#stopping.abort(new Error('the audit was stopped'));
-    this.#timer();
   }
 
   /** Runs one audit; resolves with the differences found. */
@@ -101,8 +89,16 @@ export class LedgerAudit {
     return this.#found;
   }
 
-  #again(): void {
-    if (!this.#stopping.signal.aborted) this.start();
+  async #repeat(): Promise<void> {
+    const { clock, pods, log } = this.#options;
+    const { signal } = this.#stopping;
+    while (!signal.aborted)
+      try {
+        await sleep(clock, Math.max(EVERY_MS, (pods().length / PODS_PER_SECOND) * 1000), signal);
+        await this.run();
+      } catch (error) {
+        if (!signal.aborted) log.warn('the ledger could not be audited', { error });
+      }
   }
 
   /**
@@ -112,11 +108,9 @@ export class LedgerAudit {
   async #lastingDrifts(changed: ReadonlySet<string>): Promise<readonly Drift[]> {
     const differences = await this.#compareVersions();
     if (differences.length === 0) return [];
-    await new Promise<void>((resolve) => {
-      this.#timer = this.#options.clock.setTimer(CONFIRM_MS, resolve);
-    });
+    await sleep(this.#options.clock, CONFIRM_MS, this.#stopping.signal);
     const suspects = differences.filter((drift) => !('pod' in drift && changed.has(drift.pod)));
-    if (suspects.length === 0 || this.#stopping.signal.aborted) return [];
+    if (suspects.length === 0) return [];
     return confirmedDrifts(suspects, await this.#compareVersions());
   }
 
@@ -126,16 +120,9 @@ export class LedgerAudit {
 
   async #compareVersions(): Promise<readonly Drift[]> {
     const listed = new Map<string, string>();
-    let continueToken: string | undefined;
-    do {
-      const page = await this.#options.kube.list<Pod>(
-        PODS,
-        { limit: PAGE, ...(continueToken === undefined ? {} : { continueToken }) },
-        this.#stopping.signal,
-      );
-      for (const pod of page.items) if (!isKeptPod(pod)) listed.set(...versionEntry(pod));
-      continueToken = page.continueToken;
-    } while (continueToken !== undefined && continueToken !== '');
+    const { kube } = this.#options;
+    for await (const pods of listPages<Pod>(kube, PODS, { limit: PAGE }, this.#stopping.signal))
+      for (const pod of pods) if (!isKeptPod(pod)) listed.set(...versionEntry(pod));
     return await this.#inSlices(driftOfPods(listed, this.#options.pods()));
   }
 

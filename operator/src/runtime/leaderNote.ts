@@ -1,5 +1,10 @@
 import type { z } from 'zod';
-import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import {
+  ignoring,
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+} from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import { parseJson } from '../../../common/schema/parseJson.ts';
@@ -43,12 +48,10 @@ export class LeaderNote<Entry> {
   /** Returns the former leader's entries at the first call that can read them, and none at any other. */
   async inherit(): Promise<readonly Entry[]> {
     if (this.#text !== undefined) return [];
-    const { kube, ownNamespace: namespace } = this.#tools;
     try {
-      const map = await kube.get<NoteMap>(CONFIG_MAPS, { name: CHECKED_MAP, namespace });
-      this.#text = map.data?.[this.#key] ?? '[]';
+      this.#text = (await readNote(this.#tools, this.#key)) ?? '[]';
     } catch (error) {
-      if (isKubeError(error, 'notFound') || this.#isFinal(error)) this.#text = '[]';
+      if (this.#isFinal(error)) this.#text = '[]';
     }
     return parseJson(this.#entry.array(), this.#text) ?? [];
   }
@@ -57,12 +60,8 @@ export class LeaderNote<Entry> {
   async save(entries: readonly Entry[]): Promise<void> {
     const text = JSON.stringify(entries);
     if (this.#text === undefined || (text === this.#text && !this.#isAhead)) return;
-    const { kube, ownNamespace: namespace } = this.#tools;
-    const metadata = { name: CHECKED_MAP, namespace };
-    const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata, data: { [this.#key]: text } };
-    const owner = { fieldManager: `mezzo-${this.#key}`, force: true };
     this.#text = text;
-    this.#isAhead = await kube.patch(CONFIG_MAPS, metadata, 'apply', map, owner).then(
+    this.#isAhead = await writeNote(this.#tools, `mezzo-${this.#key}`, { [this.#key]: text }).then(
       () => false,
       (error: unknown) => !this.#isFinal(error),
     );
@@ -80,4 +79,26 @@ export class LeaderNote<Entry> {
     this.#hasWarned = true;
     return true;
   }
+}
+
+/** Returns the text that `CHECKED_MAP` has under a key, if there is one. */
+export async function readNote(
+  { kube, ownNamespace: namespace }: NoteTools,
+  key: string,
+): Promise<string | undefined> {
+  const map = await kube
+    .get<NoteMap>(CONFIG_MAPS, { name: CHECKED_MAP, namespace })
+    .catch(ignoring('notFound'));
+  return map?.data?.[key];
+}
+
+/** Writes keys of `CHECKED_MAP` by an apply, which unlike a create can be permitted by name. */
+export function writeNote(
+  { kube, ownNamespace: namespace }: NoteTools,
+  fieldManager: string,
+  data: NoteMap['data'],
+): Promise<unknown> {
+  const metadata = { name: CHECKED_MAP, namespace };
+  const map = { apiVersion: 'v1', kind: CONFIG_MAPS.kind, metadata, data };
+  return kube.patch(CONFIG_MAPS, metadata, 'apply', map, { fieldManager, force: true });
 }

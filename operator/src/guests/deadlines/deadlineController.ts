@@ -6,6 +6,7 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Channel, type Controller, type Watch, watch } from '../../runtime/controller.ts';
+import { listPages } from '../../runtime/listPages.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { OwnerObject } from '../../tasks/ownerKinds.ts';
 import type { GuestTools } from '../guestTools.ts';
@@ -95,14 +96,8 @@ export class DeadlineController implements Controller {
   async #search(namespace: string): Promise<WorkResult> {
     const { kube, world } = this.#options;
     try {
-      let continueToken: string | undefined;
-      do {
-        const options = { namespace, limit: PAGE_SIZE, ...(continueToken && { continueToken }) };
-        const page = await kube.list<OwnerObject>(BATCH_JOBS, options);
-        for (const job of page.items.filter(hasCredit))
-          this.#follow(`${namespace}/${job.metadata.name}`);
-        continueToken = page.continueToken;
-      } while (continueToken);
+      for await (const jobs of listPages(kube, BATCH_JOBS, { namespace, limit: PAGE_SIZE }))
+        for (const job of jobs.filter(hasCredit)) this.#follow(`${namespace}/${job.metadata.name}`);
     } catch (error) {
       if (!isKubeError(error, 'forbidden', 'notFound')) throw error;
       const pods = world.pods.byIndex('dependsOn', `Namespace/${namespace}`);
