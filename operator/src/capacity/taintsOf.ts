@@ -1,6 +1,6 @@
 import type { Taint } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
-import { isDevice } from '../tasks/deviceTolerations.ts';
+import { isExtendedResource } from '../tasks/deviceTolerations.ts';
 
 /** The taint that Kubernetes adds to a node shortly after the node is cordoned. */
 export const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
@@ -12,7 +12,7 @@ export const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect
 export function taintsOf({ spec = {}, status }: Node): readonly Taint[] {
   const { unschedulable } = spec;
   const isOfDevice = ({ key, effect }: Taint): boolean =>
-    effect === 'NoSchedule' && isDevice(key) && status?.allocatable?.[key] !== undefined;
+    effect === 'NoSchedule' && isExtendedResource(key) && status?.allocatable?.[key] !== undefined;
   const taints = (spec.taints ?? []).map(
     (taint): Taint => (isOfDevice(taint) ? { ...taint, isDevice: true } : taint),
   );

@@ -84,7 +84,7 @@ export function decideReplaceable<Task extends ExistingTask>(
       held: decidePendingReport(simulation, group).summary,
       unplaced: unplaced(),
     };
-  const hasEvicted = served !== undefined || simulation.lacksVictims;
+  const hasEvicted = served !== undefined || simulation.isAfterEvictions;
   const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, hasEvicted);
   const placeAny = placer(group);
   const charged = memoize((task: Task) => {

@@ -96,8 +96,11 @@ export class Simulation<H extends Host = AgentHost> {
     return this.#quota;
   }
 
-  /** True if a search for victims has chosen tasks to leave out. It has checked the guarantees. */
-  get lacksVictims(): boolean {
+  /**
+   * True if the simulation shows the cluster after evictions. The search that chose the victims has
+   * checked the guarantees, so capacity that is kept for them no longer blocks a task.
+   */
+  get isAfterEvictions(): boolean {
     return this.#input.gone?.[0] !== undefined;
   }
 
@@ -259,13 +262,8 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /** Caches the attributes of each agent, because every pending job reads them for all agents. */
-  readonly #attributesOf: FitContext['attributesOf'] = (agent) => {
-    const known = this.#attributes.get(agent);
-    if (known !== undefined) return known;
-    const attributes = this.#input.attributesOf(agent);
-    this.#attributes.set(agent, attributes);
-    return attributes;
-  };
+  readonly #attributesOf: FitContext['attributesOf'] = (agent) =>
+    entryOf(this.#attributes, agent, () => this.#input.attributesOf(agent));
 }
 
 const less = (amounts: Amounts, part: Amounts): Amounts => ({

@@ -6,7 +6,7 @@ import { resourcesToKube } from '../../../common/schema/quantity.ts';
  * True for the name of an extended resource, except Mezzo's own, which stand for CPU and memory.
  * Source: Kubernetes `IsExtendedResourceName`.
  */
-export const isDevice = (name: string): boolean =>
+export const isExtendedResource = (name: string): boolean =>
   name.includes('/') && !name.includes('kubernetes.io/') && !name.startsWith('mezzo.dev/');
 
 /**
@@ -15,7 +15,7 @@ export const isDevice = (name: string): boolean =>
  */
 export function withDeviceTolerations(spec: Pod['spec']): Pod['spec'] {
   const added = Object.keys(resourcesToKube(requestsAsked(spec)))
-    .filter(isDevice)
+    .filter(isExtendedResource)
     .map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' }) as const);
   if (added.length === 0) return spec;
   return { ...spec, tolerations: [...(spec.tolerations ?? []), ...added] };
