@@ -91,6 +91,12 @@ export function fits(part: Resources, whole: Resources): boolean {
   return true;
 }
 
+/** True if both have an amount of some resource. */
+export function overlaps(left: Resources, right: Resources): boolean {
+  for (const name in left) if (amountOf(left, name) > 0 && amountOf(right, name) > 0) return true;
+  return false;
+}
+
 /** The amounts of `part` that exceed `whole`, per name; empty when it fits. */
 export function shortfall(part: Resources, whole: Resources): Resources {
   return subtract(part, whole);

@@ -22,7 +22,8 @@ import {
   stepOfferBook,
   type Unavailability,
 } from '../../operator/src/allocator/offerBook.ts';
-import { PodSlots } from '../../operator/src/capacity/podSlots.ts';
+import { ledgerOf } from '../../operator/src/capacity/ledger.ts';
+import { slotsLeft } from '../../operator/src/capacity/podSlots.ts';
 import type { AcceptedResources } from '../../operator/src/offers/acceptedResources.ts';
 import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
 import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
@@ -233,7 +234,7 @@ export class HandScheduling implements Scheduling {
     const room = new LaunchRoom({
       offers: accepted,
       whyOverTier: (task) => this.#limits.whyOverTier(task, []),
-      podSlots: this.#podSlots(),
+      podSlots: this.#podSlotsOn(agent),
       reservations: () => this.reservationObjects,
     });
     const verdicts = operations.map((operation) =>
@@ -270,8 +271,9 @@ export class HandScheduling implements Scheduling {
     return [...(this.#book.byFramework.get(framework)?.values() ?? [])];
   }
 
-  #podSlots(): PodSlots {
-    return new PodSlots(this.#world, (agent) => this.#assumed.list(agent));
+  #podSlotsOn(agent: AgentId): number {
+    const pods = this.#world.pods.byIndex('node', agent);
+    return slotsLeft(this.#world, agent, ledgerOf(pods, this.#assumed.list(agent)));
   }
 
   #offerAgain(framework: FrameworkId): void {

@@ -1,5 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
+import { addCount } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
@@ -56,8 +57,7 @@ export class PoolBook {
     const name = node && poolForLabels(this.#objects, node.metadata.labels)?.name;
     if (name === undefined) return;
     const before = this.#sizes.get(name) ?? 0;
-    if (before + by === 0) this.#sizes.delete(name);
-    else this.#sizes.set(name, before + by);
+    addCount(this.#sizes, name, by);
     this.#hasOtherPools ||= before === 0 || before + by === 0;
   }
 

@@ -3,7 +3,14 @@ import { taskId } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
-import { add, amountOf, fits, subtract, sumOf } from '../../../common/model/resources.ts';
+import {
+  add,
+  fits,
+  overlaps,
+  resourcesOf,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
@@ -132,14 +139,13 @@ export class UnboundGuests {
     const node = world.nodes.get({ name });
     if (node === undefined) return { pods: [], hasStandIn: false, hasRoom: false };
     const { agent, ledger } = allocation.agent(node);
-    const used = sumOf(ledger.tasks.map((task) => task.resources));
     return {
       pods: world.pods.byIndex('node', name),
       hasStandIn: world.pods.byIndex(STAND_INS, name).length > 0,
       hasRoom:
         nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined &&
         !takesKeptRoom(world, holds.allRequests(), taskViewOf(pod)) &&
-        Object.keys(resources).every((key) => amountOf(used, key) <= amountOf(agent.total, key)),
+        !overlaps(resources, subtract(resourcesOf(ledger.tasks), agent.total)),
     };
   }
 }
@@ -150,7 +156,7 @@ export function hasLostRoom({ nodes, pods }: Pick<World, 'nodes' | 'pods'>, plac
   const node = nodes.get({ name: agent });
   if (node === undefined) return false;
   const { tasks, foreign } = ledgerOf(pods.byIndex('node', agent).filter(hasNode), []);
-  const used = sumOf([...tasks.map((task) => task.resources), ...foreign.values()]);
+  const used = sumOf([resourcesOf(tasks), ...foreign.values()]);
   return !fits(resources, subtract(nodeCapacity(node), used));
 }
 

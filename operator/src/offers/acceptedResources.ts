@@ -4,6 +4,7 @@ import {
   isEmpty,
   min,
   type Resources,
+  resourcesOf,
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
@@ -35,7 +36,7 @@ export class AcceptedResources {
 
   /** Reserved and unreserved resources, without shared volumes. */
   get resources(): Resources {
-    return sumOf([this.#unreserved, amountsIn(this.#plain), amountsIn(this.#volumes)]);
+    return sumOf([this.#unreserved, resourcesOf(this.#plain), resourcesOf(this.#volumes)]);
   }
 
   get forReservations(): Offered {
@@ -56,8 +57,8 @@ export class AcceptedResources {
   }
 
   holds(wanted: LaunchResources): boolean {
-    const plain = subtract(wanted.resources, amountsIn(this.#ownVolumes(wanted)));
-    const open = add(this.#unreserved, amountsIn(this.#plain));
+    const plain = subtract(wanted.resources, resourcesOf(this.#ownVolumes(wanted)));
+    const open = add(this.#unreserved, resourcesOf(this.#plain));
     return fits(plain, open) && fits(wanted.revocable, this.revocable);
   }
 
@@ -67,8 +68,8 @@ export class AcceptedResources {
    */
   take(wanted: LaunchResources): Resources {
     const own = this.#ownVolumes(wanted);
-    const plain = subtract(wanted.resources, amountsIn(own));
-    const reserved = min(plain, amountsIn(this.#plain));
+    const plain = subtract(wanted.resources, resourcesOf(own));
+    const reserved = min(plain, resourcesOf(this.#plain));
     let open = reserved;
     this.#plain = this.#plain.flatMap((part) => {
       const amount = min(open, part.resources);
@@ -79,7 +80,7 @@ export class AcceptedResources {
     this.#volumes = this.#volumes.filter((part) => !own.includes(part));
     this.#unreserved = subtract(this.#unreserved, subtract(plain, reserved));
     this.revocable = subtract(this.revocable, wanted.revocable);
-    return add(reserved, amountsIn(own));
+    return add(reserved, resourcesOf(own));
   }
 
   #ownVolumes({ volumes = [] }: LaunchResources): readonly ReservedPart[] {
@@ -94,9 +95,6 @@ export class AcceptedResources {
     this.#shared = parts.filter((part) => volumeOf(part)?.shared);
   }
 }
-
-const amountsIn = (parts: readonly ReservedPart[]): Resources =>
-  sumOf(parts.map((part) => part.resources));
 
 function withoutName({ role, reserved }: OutstandingOffer): readonly ReservedPart[] {
   return isEmpty(reserved) ? [] : [{ role, resources: reserved, reservationId: '' }];

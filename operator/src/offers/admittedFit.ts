@@ -1,4 +1,3 @@
-import type { AgentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import { add, isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
@@ -6,29 +5,17 @@ import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { AgentFacts, OfferFilter } from '../allocator/types.ts';
 import { displacesOffers, type Hold } from '../capacity/hold.ts';
 import { findOverrun, limitsOn } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
-import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
+import { promisedIn } from '../capacity/quotaLedger.ts';
 import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import type { AgentCache } from './agents/agentCache.ts';
+import type { CycleParts } from './cycleParts.ts';
 import { additionText, decideAddition, decideNodeFault, unfit } from './decideAdmittedFit.ts';
 import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
-import type { LimitSums } from './limitSums.ts';
 import { beyondHold } from './rescindRules.ts';
-import type { SchedulingOptions } from './schedulingOptions.ts';
-
-interface AdmittedFitOptions extends Pick<SchedulingOptions, 'world' | 'clock' | 'holds'> {
-  readonly agentCache: AgentCache;
-  readonly limits: LimitSums;
-  readonly ledgerFor: (role: string) => QuotaLedger;
-  readonly addFilter: (filter: OfferFilter) => void;
-  /** Called when a task gets more than it took from its offer. */
-  readonly onAddition: () => void;
-}
 
 /**
  * How long a framework is not offered an agent on which its task did not fit. Otherwise it could
@@ -41,10 +28,10 @@ const UNFIT_FILTER_MS = 5_000;
  * admission has changed its Pod. The framework chose the agent without knowing these changes.
  */
 export class AdmittedFit {
-  readonly #options: AdmittedFitOptions;
+  readonly #parts: CycleParts;
 
-  constructor(options: AdmittedFitOptions) {
-    this.#options = options;
+  constructor(parts: CycleParts) {
+    this.#parts = parts;
   }
 
   /**
@@ -53,14 +40,14 @@ export class AdmittedFit {
    * Assumes: the ledger counts the Pod as it was written.
    */
   judge(pod: Pod, effect: AdmissionEffect, whyUnfit?: string): Result<Pod, LaunchFailure> {
-    const { agentCache, clock, addFilter } = this.#options;
+    const { agentCache, updater, options } = this.#parts;
     const task = taskViewOf(pod);
     const verdict = whyUnfit === undefined ? this.#verdict(task, effect) : refuse(unfit(whyUnfit));
     if (verdict.ok || verdict.refusal.reason !== 'AgentUnfit') return verdict;
     const { framework, role, agent } = task;
-    const { total = {}, revocable = {} } = agentCache.record(agent)?.facts.agent ?? {};
-    const untilMs = clock.nowMs() + UNFIT_FILTER_MS;
-    addFilter({ framework, role, agent, refused: total, refusedRevocable: revocable, untilMs });
+    const { total: refused = {}, revocable = {} } = agentCache.record(agent)?.facts.agent ?? {};
+    const untilMs = options.clock.nowMs() + UNFIT_FILTER_MS;
+    updater.refuse({ framework, role, agent, refused, refusedRevocable: revocable, untilMs });
     return verdict;
   }
 
@@ -74,43 +61,38 @@ export class AdmittedFit {
     if (this.#overrunOf(first, sumOf(offers.map(beyondHold))))
       return offers.map((offer) => ({ offer, reason: 'LimitExceeded' }));
     const displaces = (hold: Hold): boolean => hold.agent === first.agent && displacesOffers(hold);
-    const { agentCache, holds } = this.#options;
-    if (holds().some(displaces)) agentCache.update();
+    const { agentCache, options } = this.#parts;
+    if (options.holds().some(displaces)) agentCache.update();
     const facts = agentCache.recordWithLaunches(first.agent)?.facts;
     return facts === undefined ? [] : decideOverdrawn(offers, facts);
   }
 
   /** Says which limit of its tier a task would pass. It may use what is held for its framework. */
   whyOverTier(task: TaskView): string | undefined {
-    const { limits, ledgerFor } = this.#options;
+    const { limits, promises } = this.#parts;
     if (limitsOn(limits.roles, task).every(({ tier }) => tier === undefined)) return undefined;
     return limits.whyOverTier(
       task,
-      ledgerFor(task.role).filter(({ framework }) => framework !== task.framework),
+      promises.ledgerFor(task.role).filter(({ framework }) => framework !== task.framework),
     );
   }
 
   #overrunOf({ role, agent }: Pick<TaskView, 'role' | 'agent'>, resources: Resources) {
-    const { world, limits } = this.#options;
-    const ledger = lazy(() => this.#options.ledgerFor(role));
-    const pool = poolOfAgentOrDefault(world.nodes, agent);
+    const { options, limits, promises } = this.#parts;
+    const ledger = lazy(() => promises.ledgerFor(role));
+    const pool = poolOfAgentOrDefault(options.world.nodes, agent);
     return findOverrun(limits, { role, pool, resources }, (limit) => promisedIn(ledger(), limit));
-  }
-
-  #factsOf(agent: AgentId): AgentFacts | undefined {
-    this.#options.agentCache.update();
-    return this.#options.agentCache.record(agent)?.facts;
   }
 
   #verdict(task: TaskView, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
     const { pod } = task;
-    const node = this.#options.world.nodes.get({ name: task.agent });
+    const node = this.#parts.options.world.nodes.get({ name: task.agent });
     const fault = node && decideNodeFault(effect, node);
     if (fault !== undefined) return refuse(fault);
     if (isEmpty(effect.added)) return ok(pod);
     const found = this.#findRoom(task, effect.added);
     if (!found.ok) return found;
-    this.#options.onAddition();
+    this.#parts.trigger();
     if (isEmpty(found.value)) return ok(pod);
     const reserved = JSON.stringify(formatResources(add(task.reserved, found.value)));
     const annotations = { ...pod.metadata.annotations, [ANNOTATION.reserved]: reserved };
@@ -118,7 +100,9 @@ export class AdmittedFit {
   }
 
   #findRoom(task: TaskView, added: Resources): Result<Resources, LaunchFailure> {
-    const { agent, allocations = [] } = this.#factsOf(task.agent) ?? {};
+    const { agentCache } = this.#parts;
+    agentCache.update();
+    const { agent, allocations = [] } = agentCache.record(task.agent)?.facts ?? {};
     if (agent === undefined)
       return refuse({ reason: 'AgentLost', message: `agent ${task.agent} was removed` });
     const overTier = this.whyOverTier({ ...task, resources: added, revocable: {} });

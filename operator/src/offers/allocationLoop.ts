@@ -25,7 +25,7 @@ export class AllocationLoop {
   constructor(options: SchedulingOptions) {
     const { metrics, mayAct } = options;
     this.#parts = new CycleParts(options, () => this.trigger());
-    this.scheduling = new FrameworkCalls(this.#parts, this);
+    this.scheduling = new FrameworkCalls(this.#parts);
     this.state = new AllocationState(this.#parts);
     this.#cycle = new AllocationCycle(this.#parts);
     this.#pacer = new CyclePacer({

@@ -15,7 +15,7 @@ import type {
 } from '../allocator/types.ts';
 import type { HoldTarget } from '../capacity/hold.ts';
 import type { PastUse } from '../capacity/pastUse.ts';
-import { type PodSlots, slotsLeft } from '../capacity/podSlots.ts';
+import { slotsLeft } from '../capacity/podSlots.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { taskTableOf } from '../capacity/taskTable.ts';
@@ -110,7 +110,7 @@ export class AllocationState {
   }
 
   /** The Pod slots that are free as of the last `snapshot`. It reads no Pod. */
-  podSlots(): Pick<PodSlots, 'left'> {
+  podSlots(): { left(agent: AgentId): number } {
     const { options, agentCache } = this.#parts;
     return { left: (agent) => slotsLeft(options.world, agent, agentCache.record(agent)?.ledger) };
   }

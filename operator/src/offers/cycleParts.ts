@@ -7,7 +7,6 @@ import { PastUse } from '../capacity/pastUse.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { isSpecChange } from '../runtime/controller.ts';
-import { AdmittedFit } from './admittedFit.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
 import { Suspensions } from './agents/suspensions.ts';
@@ -18,7 +17,6 @@ import { InverseOffers } from './inverseOffers.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 import { LimitSums } from './limitSums.ts';
 import { OfferBackOffs } from './offerBackOffs.ts';
-import { Operations } from './operations.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
 import type { OwnScheduler } from './ownScheduler.ts';
 import { PromiseReader } from './promiseReader.ts';
@@ -28,17 +26,17 @@ import { WithheldOffers } from './withheldOffers.ts';
 /** The state that allocation cycles, framework calls and readers share. Private to `offers/`. */
 export class CycleParts {
   readonly options: SchedulingOptions;
+  /** Requests a cycle. */
+  readonly trigger: () => void;
   readonly connected = new ConnectedFrameworks();
   readonly backOffs: OfferBackOffs;
   readonly withheld: WithheldOffers;
   readonly inverse: InverseOffers;
-  readonly operations: Operations;
   readonly limits: LimitSums;
   readonly promises: PromiseReader;
   readonly outstanding: OutstandingOffers;
   readonly agentCache: AgentCache;
   readonly suspensions: Suspensions;
-  readonly admitted: AdmittedFit;
   readonly holdWatch: HoldWatch;
   readonly pastUse: PastUse;
   readonly updater: LedgerUpdater;
@@ -58,6 +56,7 @@ export class CycleParts {
     const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher, metrics } = options;
     const { connected } = this;
     this.options = options;
+    this.trigger = trigger;
     this.backOffs = new OfferBackOffs(timeoutMs);
     this.withheld = new WithheldOffers({
       connected,
@@ -65,16 +64,8 @@ export class CycleParts {
       hasHeldRoom: (id) => options.holds().some((hold) => hold.framework === id && isUsable(hold)),
       hasPendingTasks: () => (this.scheduler?.roles().size ?? 0) > 0,
     });
-    this.#watchBudgets(trigger);
+    this.#watchBudgets();
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
-    this.operations = new Operations({
-      ...options,
-      connected,
-      whyOverTier: (task) => this.admitted.whyOverTier(task),
-      judge: (...asked) => this.admitted.judge(...asked),
-      holdsOn: (agent) => this.agentCache.holds.get(agent) ?? [],
-      onDone: trigger,
-    });
     this.outstanding = new OutstandingOffers({
       epoch,
       metrics,
@@ -89,14 +80,13 @@ export class CycleParts {
     });
     this.limits = new LimitSums({ world, launcher, agentCache: this.agentCache });
     this.promises = new PromiseReader(options, this.agentCache);
-    this.suspensions = this.#createSuspensions();
-    this.admitted = new AdmittedFit({
+    this.suspensions = new Suspensions({
       ...options,
       agentCache: this.agentCache,
       limits: this.limits,
-      ledgerFor: (role) => this.promises.ledgerFor(role),
-      addFilter: (filter) => this.updater.refuse(filter),
-      onAddition: trigger,
+      ledger: () => this.promises.lastLedger(),
+      frameworks: () => this.members(connected.ids()),
+      waitingFor: (agent, role) => this.scheduler?.waitingFor(agent, role) ?? [],
     });
     this.holdWatch = new HoldWatch(world.pods);
     this.#snapshots = new SnapshotCache(this.agentCache, () => this.promises.promises());
@@ -137,18 +127,6 @@ export class CycleParts {
     return this.options.clock.monotonicMs();
   }
 
-  #createSuspensions(): Suspensions {
-    return new Suspensions({
-      world: this.options.world,
-      reservations: this.options.reservations,
-      agentCache: this.agentCache,
-      limits: this.limits,
-      ledger: () => this.promises.lastLedger(),
-      frameworks: () => this.members(this.connected.ids()),
-      waitingFor: (agent, role) => this.scheduler?.waitingFor(agent, role) ?? [],
-    });
-  }
-
   #member(id: FrameworkId): AllocatorFramework | undefined {
     const member = this.connected.forAllocator(id, this.withheld.has(id));
     const protectedRoles = member && this.options.protectedRoles?.(member);
@@ -156,11 +134,11 @@ export class CycleParts {
   }
 
   /** Budgets and the labels of Pod templates decide `protectedRoles`. */
-  #watchBudgets(trigger: () => void): void {
+  #watchBudgets(): void {
     const { budgets, frameworks } = this.options.world;
     const touch = (ids: readonly FrameworkId[]): void => {
       for (const id of ids) this.connected.touch(id);
-      if (ids.length > 0) trigger();
+      if (ids.length > 0) this.trigger();
     };
     budgets.subscribeToChanges((event) => isSpecChange(event) && touch([...this.connected.ids()]));
     frameworks.subscribeToChanges((event) => {

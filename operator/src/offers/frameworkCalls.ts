@@ -2,9 +2,12 @@ import type { FrameworkId, OfferId, RolePath } from '../../../common/model/ids.t
 import type { FrameworkTier } from '../../../common/model/job.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
+import { MAX_REFUSE_SECONDS } from '../../../common/schema/mesos/call.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
+import { AdmittedFit } from './admittedFit.ts';
 import type { CycleParts } from './cycleParts.ts';
+import { Operations } from './operations.ts';
 import type { OutstandingOffers } from './outstandingOffers.ts';
 import {
   ANSWER_WAIT_MS,
@@ -16,13 +19,6 @@ import {
   type Scheduling,
 } from './types.ts';
 
-interface Loop {
-  trigger(): void;
-  rescind(offers: readonly OfferId[]): void;
-}
-
-/** Maximum filter duration: one year. Source: Mesos `Filters.refuse_seconds`. */
-const MAX_REFUSE_MS = 31_536_000_000;
 /**
  * An offer counts in the role's share until it is answered, so useless offers would cost a slow
  * framework its turns. Their filter lasts this many times as long as the answer took.
@@ -34,18 +30,20 @@ const PIECE_FACTOR = 2;
 /** Executes the calls of frameworks, and triggers a cycle when a call may change an allocation. */
 export class FrameworkCalls implements Scheduling {
   readonly #parts: CycleParts;
-  readonly #loop: Loop;
+  readonly #operations: Operations;
+  readonly #admitted: AdmittedFit;
 
-  constructor(parts: CycleParts, loop: Loop) {
+  constructor(parts: CycleParts) {
     this.#parts = parts;
-    this.#loop = loop;
+    this.#operations = new Operations(parts);
+    this.#admitted = new AdmittedFit(parts);
   }
 
   register(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
     this.#parts.connected.add(registration, callbacks);
     this.#parts.backOffs.forget(registration.id);
     this.#parts.options.demand?.onSubscribe(registration.id);
-    this.#loop.trigger();
+    this.#parts.trigger();
   }
 
   update(registration: FrameworkRegistration): void {
@@ -58,7 +56,7 @@ export class FrameworkCalls implements Scheduling {
 
   tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
     this.#parts.connected.change(framework, { tolerations });
-    this.#loop.trigger();
+    this.#parts.trigger();
   }
 
   setTier(framework: FrameworkId, tier: FrameworkTier): void {
@@ -76,7 +74,7 @@ export class FrameworkCalls implements Scheduling {
     this.#parts.updater.clearRefusals(framework);
     this.#parts.backOffs.forget(framework);
     this.#parts.connected.remove(framework);
-    this.#loop.trigger();
+    this.#parts.trigger();
   }
 
   suppress(framework: FrameworkId, roles: readonly RolePath[]): void {
@@ -88,7 +86,7 @@ export class FrameworkCalls implements Scheduling {
     this.#parts.updater.clearRefusals(framework, revived);
     this.#parts.options.demand?.onRevive(framework, revived);
     this.#parts.backOffs.revived(framework);
-    this.#loop.trigger();
+    this.#parts.trigger();
   }
 
   decline(framework: FrameworkId, ids: readonly OfferId[], refuseMs: number): void {
@@ -102,7 +100,7 @@ export class FrameworkCalls implements Scheduling {
         refuseMs,
       });
     }
-    this.#loop.trigger();
+    this.#parts.trigger();
   }
 
   perform(
@@ -111,7 +109,7 @@ export class FrameworkCalls implements Scheduling {
     operations: readonly OfferOperation[],
     refuseMs: number,
   ): PerformOutcome {
-    this.#loop.trigger();
+    this.#parts.trigger();
     this.#rescindOverdrawn(framework, ids);
     const [fault] = this.#parts.outstanding.refusals(framework, ids);
     if (fault !== undefined || ids.length === 0) {
@@ -122,11 +120,7 @@ export class FrameworkCalls implements Scheduling {
     const offers = this.#answer({ kind: 'accept', framework, ids });
     const first = offers[0] as OutstandingOffer;
     const { agent, role } = first;
-    const { verdicts, launches, left } = this.#parts.operations.carryOut(
-      framework,
-      offers,
-      operations,
-    );
+    const { verdicts, launches, left } = this.#operations.carryOut(framework, offers, operations);
     // A filter matches only amounts, so it would withhold the resources that this call has just
     // reserved. Mesos does not filter newly reserved resources either.
     const hasReserved = verdicts.some((verdict) => verdict.kind === 'reserving');
@@ -148,9 +142,9 @@ export class FrameworkCalls implements Scheduling {
     answer: 'accepted' | 'declined',
     refuseMs: number,
   ): void {
-    const capped = Math.min(refuseMs, MAX_REFUSE_MS);
+    const capped = Math.min(refuseMs, MAX_REFUSE_SECONDS * 1000);
     this.#parts.inverse.answer({ framework, ids, answer, refuseMs: capped });
-    this.#loop.trigger();
+    this.#parts.trigger();
   }
 
   outstanding(framework: FrameworkId): readonly Offer[] {
@@ -167,19 +161,20 @@ export class FrameworkCalls implements Scheduling {
 
   #rescindIn(framework: FrameworkId, isAffected: (role: RolePath) => boolean): void {
     const offers = this.outstanding(framework).filter(({ role }) => isAffected(role));
-    this.#loop.rescind(offers.map(({ id }) => id));
-    this.#loop.trigger();
+    this.#parts.outstanding.rescind({ kind: 'rescind', ids: offers.map(({ id }) => id) });
+    this.#parts.trigger();
   }
 
   /** Rescinds the named offers whose room or quota a Pod, a sidecar or a hold has taken since the last cycle. */
   #rescindOverdrawn(framework: FrameworkId, ids: readonly OfferId[]): void {
-    const { outstanding, admitted, options } = this.#parts;
+    const { outstanding, options } = this.#parts;
     if (outstanding.refusals(framework, ids).length > 0) return;
-    const rescinds = admitted.overdrawn(
+    const rescinds = this.#admitted.overdrawn(
       ids.flatMap((id) => outstanding.of(framework).get(id) ?? []),
     );
     for (const { reason } of rescinds) options.metrics.rescind(reason);
-    if (rescinds.length > 0) this.#loop.rescind(rescinds.map(({ offer }) => offer.id));
+    if (rescinds.length > 0)
+      outstanding.rescind({ kind: 'rescind', ids: rescinds.map(({ offer }) => offer.id) });
   }
 
   /** Ends offers that a framework accepted or declined, and records the answer for its back-off. */
@@ -204,7 +199,7 @@ export class FrameworkCalls implements Scheduling {
       (other) => other.framework === framework && other.role === role,
     );
     const minMs = isScrap ? scrapMs : isPiece ? PIECE_FACTOR * answerMs : 0;
-    const untilMs = clock.nowMs() + Math.min(Math.max(refuseMs, minMs), MAX_REFUSE_MS);
+    const untilMs = clock.nowMs() + Math.min(Math.max(refuseMs, minMs), MAX_REFUSE_SECONDS * 1000);
     this.#parts.updater.refuse({ framework, role, agent, refused, refusedRevocable, untilMs });
   }
 }

@@ -1,7 +1,6 @@
 import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { PodSlots } from '../capacity/podSlots.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { AcceptedResources, type Reservations } from './acceptedResources.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
@@ -11,7 +10,8 @@ interface LaunchRoomOptions {
   readonly offers: readonly OutstandingOffer[];
   /** Offers have no tier, so the allocator alone cannot keep a task within its tier's limits. */
   readonly whyOverTier: (task: TaskView) => string | undefined;
-  readonly podSlots: PodSlots;
+  /** How many more Pods the agent accepts. Offers do not show it: frameworks know no such resource. */
+  readonly podSlots: number;
   /** Reservations by name, including those being written. */
   readonly reservations: Reservations;
 }
@@ -23,6 +23,7 @@ export class LaunchRoom {
   /** The remaining resources of the offers. */
   readonly accepted: AcceptedResources;
   readonly #options: LaunchRoomOptions;
+  #newPods = 0;
 
   constructor(options: LaunchRoomOptions) {
     this.#options = options;
@@ -43,14 +44,14 @@ export class LaunchRoom {
     }
     // A task that joins an existing Pod does not count against the agent's Pod limit.
     const takesSlot = launch.instead === undefined;
-    if (takesSlot && podSlots.left(agent) <= 0) {
+    if (takesSlot && this.#newPods >= podSlots) {
       const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
     const overTier = whyOverTier(taskViewOf(launch.pod));
     if (overTier !== undefined)
       return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
-    if (takesSlot) podSlots.take(agent);
+    if (takesSlot) this.#newPods += 1;
     return ok(this.accepted.take(launch));
   }
 }

@@ -5,8 +5,8 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { Inherited } from '../allocator/types.ts';
 import { limitsBorrowers } from '../capacity/agents.ts';
-import type { Hold } from '../capacity/hold.ts';
-import { PodSlots } from '../capacity/podSlots.ts';
+import { ledgerOf } from '../capacity/ledger.ts';
+import { slotsLeft } from '../capacity/podSlots.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import { planOperation, type ReservationOperation } from '../reservations/planOperation.ts';
@@ -14,24 +14,13 @@ import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservat
 import { isGated } from '../tasks/agentOfPod.ts';
 import { withBoundMemory } from '../tasks/boundMemory.ts';
 import type { Launch, LaunchResult } from '../tasks/launcher.ts';
-import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
+import { usesVolume } from '../tasks/taskView.ts';
 import type { AcceptedResources } from './acceptedResources.ts';
-import type { AdmittedFit } from './admittedFit.ts';
-import type { ConnectedFrameworks } from './connectedFrameworks.ts';
+import { AdmittedFit } from './admittedFit.ts';
+import type { CycleParts } from './cycleParts.ts';
 import { LaunchRoom } from './launchRoom.ts';
 import { placedPod } from './placedPod.ts';
-import type { SchedulingOptions } from './schedulingOptions.ts';
 import type { AcceptedLaunch, LaunchRequest, OfferOperation, OperationVerdict } from './types.ts';
-
-interface OperationsOptions extends SchedulingOptions {
-  readonly whyOverTier: AdmittedFit['whyOverTier'];
-  /** The holds on an agent, as of the last cycle. */
-  readonly holdsOn: (agent: AgentId) => readonly Hold[];
-  readonly judge: AdmittedFit['judge'];
-  readonly connected: ConnectedFrameworks;
-  /** Called when an operation ends. The resources that the operation did not use are then free. */
-  readonly onDone: () => void;
-}
 
 interface Place {
   readonly agent: AgentId;
@@ -55,10 +44,12 @@ interface OperationResults {
  * left.
  */
 export class Operations {
-  readonly #options: OperationsOptions;
+  readonly #parts: CycleParts;
+  readonly #admitted: AdmittedFit;
 
-  constructor(options: OperationsOptions) {
-    this.#options = options;
+  constructor(parts: CycleParts) {
+    this.#parts = parts;
+    this.#admitted = new AdmittedFit(parts);
   }
 
   /** `offers` must not be empty, and all must be for the same agent. */
@@ -68,10 +59,12 @@ export class Operations {
     operations: readonly OfferOperation[],
   ): OperationResults {
     const { agent } = offers[0] as OutstandingOffer;
-    const { whyOverTier, frameworkReservations } = this.#options;
-    const reservations = () => frameworkReservations.current();
-    const podSlots = this.#podSlotsFor(framework, agent);
-    const room = new LaunchRoom({ offers, whyOverTier, podSlots, reservations });
+    const room = new LaunchRoom({
+      offers,
+      whyOverTier: (task) => this.#admitted.whyOverTier(task),
+      podSlots: this.#podSlotsFor(framework, agent),
+      reservations: () => this.#parts.options.frameworkReservations.current(),
+    });
     const { accepted } = room;
     const launches: AcceptedLaunch[] = [];
     const verdicts = operations.map((operation): OperationVerdict => {
@@ -85,12 +78,13 @@ export class Operations {
   }
 
   /** An external framework does not get the Pod slots that are held for others. */
-  #podSlotsFor(framework: FrameworkId, agent: AgentId): PodSlots {
-    const { world, launcher, holdsOn } = this.#options;
-    const podSlots = new PodSlots(world, (id) => launcher.assumed(id));
-    for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
-      if (hold.podSlots > 0 && hold.framework !== framework) podSlots.take(agent);
-    return podSlots;
+  #podSlotsFor(framework: FrameworkId, agent: AgentId): number {
+    const { world, launcher } = this.#parts.options;
+    const assumed = launcher.assumed(agent);
+    const holds = openHoldsNow(world, assumed, this.#parts.agentCache.holds.get(agent) ?? []);
+    const held = holds.filter((hold) => hold.podSlots > 0 && hold.framework !== framework);
+    const ledger = ledgerOf(world.pods.byIndex('node', agent), assumed);
+    return slotsLeft(world, agent, ledger) - held.length;
   }
 
   #launch(framework: FrameworkId, place: Place, launch: LaunchRequest): AcceptedLaunch {
@@ -98,20 +92,20 @@ export class Operations {
     let added = NO_RESOURCES;
     const noteAndJudge: AdmittedFit['judge'] = (pod, effect, whyUnfit) => {
       added = effect.added;
-      return this.#options.judge(pod, effect, whyUnfit);
+      return this.#admitted.judge(pod, effect, whyUnfit);
     };
     // A joining task creates no Pod, so admission cannot change it.
     const judge = launch.instead === undefined ? this.#judgeOf(launch, noteAndJudge) : undefined;
     this.start(launch, { ...place, judge }, (result) => {
       resolve({ isCreated: result.kind !== 'failed', added });
       if (result.kind === 'failed')
-        this.#options.connected.callbacks(framework)?.onLaunchFailed(launch.task, result.failure);
+        this.#parts.connected.callbacks(framework)?.onLaunchFailed(launch.task, result.failure);
     });
     return { resources: launch.resources, revocable: launch.revocable, result: promise };
   }
 
   #judgeOf({ readFit }: LaunchRequest, judge: AdmittedFit['judge']): Launch['judge'] {
-    const { launcher } = this.#options;
+    const { launcher } = this.#parts.options;
     if (readFit === undefined) return judge;
     return readFit().then((whyUnfit) => (pod, effect) => {
       const { name, namespace } = pod.metadata;
@@ -131,7 +125,7 @@ export class Operations {
     { agent, reserved, inherits, judge }: Place,
     done: (result: LaunchResult) => void,
   ): void {
-    const { priorityClasses, launcher, metrics, onDone } = this.#options;
+    const { priorityClasses, launcher, metrics } = this.#parts.options;
     // kube-scheduler does not know which nodes can limit a borrower.
     const isLimited = this.#isLimitedBorrower(launch, agent);
     const isOnlyHere =
@@ -146,13 +140,13 @@ export class Operations {
     launcher.launch({ ...placed, preferred }, (result) => {
       metrics.launch(result.kind);
       done(result);
-      onDone();
+      this.#parts.trigger();
     });
   }
 
   /** True if Mezzo creates the Pod of a borrower on an agent whose actuator can limit it in any shape. */
   #isLimitedBorrower({ pod, revocable }: LaunchRequest, name: AgentId): boolean {
-    const { agents } = this.#options.world;
+    const { agents } = this.#parts.options.world;
     return !isEmpty(revocable) && !pod.guest && limitsBorrowers(agents.get({ name }));
   }
 
@@ -162,7 +156,7 @@ export class Operations {
    * kube-scheduler sees only taints.
    */
   #hasMezzoOnlyRestrictions(): boolean {
-    const { world, inMaintenance, suspects, reservations } = this.#options;
+    const { world, inMaintenance, suspects, reservations } = this.#parts.options;
     return (
       inMaintenance().size > 0 ||
       (suspects?.().size ?? 0) > 0 ||
@@ -179,11 +173,14 @@ export class Operations {
     request: ReservationOperation | VolumeOperation,
   ): OperationVerdict {
     const { operation, record } = request;
-    const { frameworkReservations, connected, onDone } = this.#options;
+    const { world, launcher, frameworkReservations } = this.#parts.options;
     // Capture the callbacks here, because the framework may reconnect before the operation ends.
-    const callbacks = connected.callbacks(framework);
+    const callbacks = this.#parts.connected.callbacks(framework);
     const reservations = frameworkReservations.current();
-    const isInUse = (name: string): boolean => this.#isInUse(agent, name);
+    const isInUse = (name: string): boolean =>
+      [...world.pods.byIndex('node', agent), ...launcher.assumed()].some((pod) =>
+        usesVolume(pod, name),
+      );
     const context = { framework, agent, reservations, isInUse };
     const plan = isVolumeOperation(request)
       ? planVolume(accepted.forReservations, request, context)
@@ -192,21 +189,12 @@ export class Operations {
       return { kind: 'operationRefused', operation, message: plan.message };
     const done = (result: OperationResult): void => {
       callbacks?.onOperation?.(operation, result);
-      onDone();
+      this.#parts.trigger();
     };
     frameworkReservations.apply(plan, done, record);
     // This must come after `apply`, because only then is a newly created volume recognised as a
     // volume.
     accepted.replace(plan.offered);
     return { kind: 'reserving', operation };
-  }
-
-  /** True when a live task, or one being launched, uses the volume. */
-  #isInUse(agent: AgentId, volume: string): boolean {
-    const { world, launcher } = this.#options;
-    return [...world.pods.byIndex('node', agent), ...launcher.assumed()].some((pod) => {
-      const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
-      return task !== undefined && !task.terminal && task.volumes.includes(volume);
-    });
   }
 }

@@ -6,7 +6,8 @@ import type { LimitUse } from '../capacity/limits.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import type { Placement } from '../placement/matcher.ts';
 import type { ReturnInput } from '../reservations/decideReturn.ts';
-import type { Operations } from './operations.ts';
+import type { LaunchResult } from '../tasks/launcher.ts';
+import type { LaunchRequest } from './types.ts';
 
 /** Mezzo's own scheduler as the allocation cycle calls it. */
 export interface OwnScheduler {
@@ -45,5 +46,5 @@ export interface Round {
   ) => boolean;
   /** Charges a placed task to its role. The task must be launched before the round ends. */
   readonly charge: (placement: Placement) => void;
-  readonly launch: Operations['start'];
+  launch(request: LaunchRequest, placement: Placement, done: (result: LaunchResult) => void): void;
 }

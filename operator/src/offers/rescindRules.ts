@@ -6,7 +6,9 @@ import {
   fits,
   isEmpty,
   min,
+  overlaps,
   type Resources,
+  resourcesOf,
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
@@ -56,25 +58,17 @@ export function onClosedAgents({ snapshot }: RuleInput, offers: Offers): Offers 
  * grow into offered resources, or when revocable resources are needed again.
  */
 export function exceedingAgents({ snapshot }: RuleInput, offers: Offers): Offers {
-  const tasks = tasksByAgent(snapshot);
   const offersOf = offersByAgent(offers);
   const gone: OutstandingOffer[] = [];
   for (const agent of snapshot.agents) {
     const here = offersOf.get(agent.id);
     if (here === undefined) continue;
-    const used = tasks.get(agent.id) ?? NO_TASKS;
-    // Nearly all agents have room for their offers, so check that first without allocating objects.
-    const isOver =
-      exceeds(used.resources, here, 'resources', agent.total) ||
-      exceeds(used.revocable, here, 'revocable', agent.revocable);
-    if (!isOver) continue;
-    const taken = sumOf([used.resources, ...here.map((offer) => offer.resources)]);
-    const lent = sumOf([used.revocable, ...here.map((offer) => offer.revocable)]);
-    let over = subtract(taken, agent.total);
-    let overRevocable = subtract(lent, agent.revocable);
+    const all = [...(takenByAgent(snapshot).get(agent.id) ?? []), ...here];
+    let over = subtract(resourcesOf(all), agent.total);
+    let overRevocable = subtract(sumOf(all.map(({ revocable }) => revocable)), agent.revocable);
     for (const offer of here) {
       if (isEmpty(over) && isEmpty(overRevocable)) break;
-      if (!touches(offer.resources, over) && !touches(offer.revocable, overRevocable)) continue;
+      if (!overlaps(offer.resources, over) && !overlaps(offer.revocable, overRevocable)) continue;
       gone.push(offer);
       over = subtract(over, offer.resources);
       overRevocable = subtract(overRevocable, offer.revocable);
@@ -97,14 +91,12 @@ export function exceedingReservations({ snapshot }: RuleInput, offers: Offers): 
     if (here === undefined) continue;
     for (const offer of here) if (!isCovered(offer, agent)) gone.add(offer);
     if (agent.reservations.length === 0) continue;
-    const { unreserved: used, inReservations } = tasksByAgent(snapshot).get(agent.id) ?? NO_TASKS;
+    const taken = takenByAgent(snapshot).get(agent.id) ?? [];
+    const inReservations = taken.filter(usesReservation);
     for (const offer of here) if (isUsedUp(offer, agent, inReservations)) gone.add(offer);
     const left = here.filter((offer) => !gone.has(offer));
-    const open = subtract(
-      agent.total,
-      sumOf(agent.reservations.map((reservation) => reservation.resources)),
-    );
-    const over = subtract(sumOf([used, ...left.map(unreserved)]), open);
+    const open = subtract(agent.total, resourcesOf(agent.reservations));
+    const over = subtract(sumOf([...taken, ...left].map(unreserved)), open);
     for (const offer of firstToFree(over, left)) gone.add(offer);
   }
   return [...gone];
@@ -129,7 +121,7 @@ function isUsedUp(
       ({ reservationId, volume }) => reservationId === part.reservationId && volume === undefined,
     ),
   );
-  return !fits(sumOf(plain.map((part) => part.resources)), roomFor(agent, role, tasks).reserved);
+  return !fits(resourcesOf(plain), roomFor(agent, role, tasks).reserved);
 }
 
 /** Finds offers to rescind because a role's limit in the cluster is below its consumption. */
@@ -188,7 +180,7 @@ function* firstToFree(
   for (const offer of offers) {
     if (isEmpty(over)) return;
     const freed = freedBy(offer);
-    if (!touches(freed, over)) continue;
+    if (!overlaps(freed, over)) continue;
     yield offer;
     over = subtract(over, freed);
   }
@@ -212,7 +204,7 @@ export function blockingGuarantees({ snapshot }: RuleInput, offers: Offers): Off
       const missing = subtract(kept, free);
       if (isEmpty(missing)) break;
       const counted = unreserved(offer);
-      if (!touches(counted, missing) || isOwed(offer, missing, specs, consumed)) continue;
+      if (!overlaps(counted, missing) || isOwed(offer, missing, specs, consumed)) continue;
       gone.push(offer);
       free = add(free, counted);
     }
@@ -252,10 +244,7 @@ function freeUnreserved(snapshot: AllocatorSnapshot, offers: Offers): Resources 
     snapshot.agents.map((agent) =>
       subtract(
         agent.total,
-        sumOf([
-          ...agent.reservations.map((reservation) => reservation.resources),
-          ...(taken.get(agent.id) ?? []).map(beyondHold),
-        ]),
+        sumOf([resourcesOf(agent.reservations), ...(taken.get(agent.id) ?? []).map(beyondHold)]),
       ),
     ),
   );
@@ -275,64 +264,27 @@ function consumedWith(snapshot: AllocatorSnapshot, offers: Offers): ReadonlyMap<
   return sums.withSubRoles();
 }
 
-/** True if tasks plus offers exceed the total for any offered resource. */
-function exceeds(
-  used: Resources,
-  offers: Offers,
-  part: 'resources' | 'revocable',
-  total: Resources,
-): boolean {
-  const isOver = (name: string): boolean => {
-    let sum = amountOf(used, name);
-    for (const offer of offers) sum += amountOf(offer[part], name);
-    return sum > amountOf(total, name);
-  };
-  for (const offer of offers) for (const name in offer[part]) if (isOver(name)) return true;
-  return false;
-}
-
 /**
  * Groups offers by agent. The result is cached, because a rule that finds nothing passes the same
  * list to the next rule.
  */
 const offersByAgent = memoize((offers: Offers) => Map.groupBy(offers, ({ agent }) => agent));
 
-interface TaskSums {
-  readonly resources: { [name: string]: number };
-  readonly revocable: { [name: string]: number };
-  readonly unreserved: { [name: string]: number };
-  readonly inReservations: Allocation[];
-}
-const noTasks = (): TaskSums => ({
-  resources: {},
-  revocable: {},
-  unreserved: {},
-  inReservations: [],
-});
-const NO_TASKS = noTasks();
+const usesReservation = ({ reserved = {} }: Allocation): boolean => !isEmpty(reserved);
 
-/** Sums the resources of tasks on each agent, and of the holds that displace offers. */
-const tasksByAgent = memoize((snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> => {
-  const sums = new Map<string, TaskSums>();
-  const count = (allocation: Allocation): void => {
-    const sum = entryOf(sums, allocation.agent, noTasks);
-    if (!isEmpty(allocation.reserved ?? {})) sum.inReservations.push(allocation);
-    for (const name in allocation.resources) {
-      const amount = amountOf(allocation.resources, name);
-      sum.resources[name] = (sum.resources[name] ?? 0) + amount;
-      const outside = Math.max(0, amount - amountOf(allocation.reserved ?? {}, name));
-      sum.unreserved[name] = (sum.unreserved[name] ?? 0) + outside;
-    }
-    for (const name in allocation.revocable)
-      sum.revocable[name] = (sum.revocable[name] ?? 0) + amountOf(allocation.revocable, name);
-  };
-  for (const allocation of snapshot.allocations) if (allocation.kind === 'task') count(allocation);
-  for (const hold of snapshot.allocations.filter(({ displacesOffers }) => displacesOffers)) {
-    const agent = snapshot.agents.find(({ id }) => id === hold.agent);
-    const room = agent && roomFor(agent, hold.role, sums.get(agent.id)?.inReservations ?? []);
-    count({ ...hold, reserved: min(hold.resources, room?.reserved ?? {}) });
+/** Returns the tasks on each agent, and the holds that displace offers. */
+const takenByAgent = memoize(({ agents, allocations }: AllocatorSnapshot) => {
+  const byAgent = Map.groupBy(
+    allocations.filter(({ kind }) => kind === 'task'),
+    ({ agent }) => agent,
+  );
+  for (const hold of allocations.filter(({ displacesOffers }) => displacesOffers)) {
+    const agent = agents.find(({ id }) => id === hold.agent);
+    const taken = entryOf(byAgent, hold.agent, () => []);
+    const room = agent && roomFor(agent, hold.role, taken.filter(usesReservation));
+    taken.push({ ...hold, reserved: min(hold.resources, room?.reserved ?? {}) });
   }
-  return sums;
+  return byAgent;
 });
 
 /**
@@ -340,6 +292,3 @@ const tasksByAgent = memoize((snapshot: AllocatorSnapshot): ReadonlyMap<string, 
  */
 export const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
   subtract(unreserved(allocation), allocation.fromHold ?? {});
-
-const touches = (amounts: Resources, over: Resources): boolean =>
-  Object.keys(over).some((name) => amountOf(amounts, name) > 0 && amountOf(over, name) > 0);

@@ -6,15 +6,18 @@ import { afterStart } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { Placement } from '../placement/matcher.ts';
 import type { CycleParts } from './cycleParts.ts';
+import { Operations } from './operations.ts';
 
 /** Connects Mezzo's own scheduler to the ledger. */
 export class SchedulerTurns {
   readonly #parts: CycleParts;
+  readonly #operations: Operations;
   readonly #read = new Set<AgentId>();
   #rounds = 0;
 
   constructor(parts: CycleParts) {
     this.#parts = parts;
+    this.#operations = new Operations(parts);
     parts.agentCache.follow((agent) => this.#read.add(agent));
   }
 
@@ -35,7 +38,7 @@ export class SchedulerTurns {
     { number, offered }: { readonly number: number } & Pick<TurnOptions, 'offered'>,
     issue: (planned: PlannedOffer) => readonly OutstandingOffer[],
   ): Readonly<{ isComplete: boolean; hasPlaced: boolean; issued: readonly OutstandingOffer[] }> {
-    const { scheduler, updater, agentCache, options, operations, limits, divided } = this.#parts;
+    const { scheduler, updater, agentCache, options, limits, divided } = this.#parts;
     const issued: OutstandingOffer[] = [];
     const onOffer: TurnOptions['onOffer'] = (planned) => {
       if (divided.includes(planned)) return divided.setAside(planned) ? 'part' : undefined;
@@ -62,7 +65,7 @@ export class SchedulerTurns {
       },
       launch: (...args) => {
         hasPlaced = true;
-        operations.start(...args);
+        this.#operations.start(...args);
       },
     });
     divided.endRound(isComplete ?? true);

@@ -294,3 +294,9 @@ export function isEndingSlowerThan({ metadata, spec, status }: Pod, graceSeconds
 /** True if the task is being stopped, or is about to be. */
 export const isLeaving = ({ deleting, pod }: TaskView): boolean =>
   deleting || pod.metadata.annotations?.[ANNOTATION.intent] !== undefined;
+
+/** True for a live task of Mezzo's own that uses the persistent volume. */
+export function usesVolume(pod: Pod, volume: string): boolean {
+  const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
+  return task !== undefined && !task.terminal && task.volumes.includes(volume);
+}

@@ -26,18 +26,18 @@ import { podGroupOf } from './podGroups.ts';
 /** The valid settings of a Pod. */
 export interface Settings {
   readonly role: string | undefined;
-  readonly tier: Tier | undefined;
-  readonly priority: number | undefined;
+  readonly tier?: Tier | undefined;
+  readonly priority?: number | undefined;
   /** Set if `priority` comes from Kueue's priority class. */
   readonly classPriority?: number;
-  readonly pools: readonly string[] | undefined;
-  readonly movable: boolean | undefined;
-  readonly gangName: string | undefined;
-  readonly gang: GuestGang | undefined;
+  readonly pools?: readonly string[] | undefined;
+  readonly movable?: boolean | undefined;
+  readonly gangName?: string | undefined;
+  readonly gang?: GuestGang | undefined;
   /** The setting or object that gives the gang its size, for messages. Unset if the Pod's owner does. */
   readonly sizedBy?: string | undefined;
   /** Describes the first setting that is invalid. */
-  readonly error: string | undefined;
+  readonly error?: string | undefined;
 }
 
 interface Format<T> {
@@ -109,21 +109,9 @@ interface Reader {
   readonly errors: string[];
 }
 
-const NO_SETTINGS = {
-  tier: undefined,
-  priority: undefined,
-  pools: undefined,
-  movable: undefined,
-  gangName: undefined,
-  gang: undefined,
-  error: undefined,
-};
-
 /** Of the settings of a system Pod, only the role counts. */
 export const readSettings = (pod: Pod, reading = pod.guest?.reading): Settings =>
-  isSystemPod(pod)
-    ? { ...NO_SETTINGS, role: settingOf(pod, GUEST_SETTING.role) }
-    : readAllSettings(pod, reading);
+  isSystemPod(pod) ? { role: settingOf(pod, GUEST_SETTING.role) } : readAllSettings(pod, reading);
 
 function readAllSettings(pod: Pod, reading: OwnerReading | undefined): Settings {
   const member = reading?.member;
@@ -180,7 +168,7 @@ function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): 
   errors.push(
     `${owner.kind} ${owner.name} needs ${size} Pods together, but a gang has at most ${MAX_GANG_SIZE}, so it must set ${GUEST_SETTING.gangSize}`,
   );
-  return { gangName: name, gang: undefined };
+  return { gangName: name };
 }
 
 /** Returns the size of the gang that the Pod's Job asks for. The release records it. */
@@ -213,7 +201,7 @@ function statedGang(
     );
   const sized = (size: number | undefined, sizedBy?: string): NamedGang => ({
     gangName: named ?? group,
-    ...(size === undefined ? { gang: undefined } : { gang: { size }, sizedBy }),
+    ...(size !== undefined && { gang: { size }, sizedBy }),
   });
   if (own !== undefined) return sized(own, GUEST_SETTING.gangSize);
   if (group === undefined) return sized(ofJob);

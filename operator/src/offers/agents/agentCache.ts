@@ -1,5 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId } from '../../../../common/model/ids.ts';
+import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -70,7 +71,7 @@ export class AgentCache {
   readonly #onlyOffers = new Set<AgentId>();
   #changed = new Set<AgentId>();
   #assumed = new Set<Pod>();
-  readonly #assumedOn = new Map<string, Pod[]>();
+  readonly #assumedOn = new Map<string, Set<Pod>>();
   /** True if a Pod has changed since the holds were computed. */
   #areHoldsOld = false;
   #reservations = new Map<string, readonly AgentReservation[]>();
@@ -275,7 +276,7 @@ export class AgentCache {
   }
 
   #ledgerOn(agent: AgentId): Ledger {
-    const assumed = this.#assumedOn.get(agent)?.filter((pod) => !this.#isCached(pod)) ?? [];
+    const assumed = [...(this.#assumedOn.get(agent) ?? [])].filter((pod) => !this.#isCached(pod));
     return ledgerOf(this.#sources.world.pods.byIndex('node', agent), assumed);
   }
 
@@ -357,10 +358,8 @@ export class AgentCache {
 
   #setAssumed(pod: Pod, isAssumed: boolean): void {
     const agent = agentOfPod(pod) ?? '';
-    const here = this.#assumedOn.get(agent)?.filter((other) => other !== pod) ?? [];
-    if (isAssumed) here.push(pod);
-    if (here.length === 0) this.#assumedOn.delete(agent);
-    else this.#assumedOn.set(agent, here);
+    if (isAssumed) entryOf(this.#assumedOn, agent, () => new Set()).add(pod);
+    else removeFrom(this.#assumedOn, agent, pod);
     this.#invalidateName(agent);
   }
 

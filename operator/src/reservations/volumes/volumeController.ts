@@ -23,7 +23,7 @@ import {
 import { type Controller, ownKey, watch } from '../../runtime/controller.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo, taskViewOf, usesVolume } from '../../tasks/taskView.ts';
 import { recordsOn, UNACKNOWLEDGED } from '../operationRecords.ts';
 import {
   DESTROYED,
@@ -247,10 +247,9 @@ async function deletePod(kube: KubeApi, key: ObjectKey, pod: Pod): Promise<void>
 
 /** Live task Pods that use the volume. */
 function holdersOf(world: Pick<World, 'pods'>, object: ReservationObject): readonly Pod[] {
-  return world.pods.byIndex('node', object.spec.agent ?? '').filter((pod) => {
-    const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
-    return task !== undefined && !task.terminal && task.volumes.includes(object.metadata.name);
-  });
+  return world.pods
+    .byIndex('node', object.spec.agent ?? '')
+    .filter((pod) => usesVolume(pod, object.metadata.name));
 }
 
 const ownerOf = ({ metadata }: ReservationObject): OwnerReference => ({

@@ -1,4 +1,4 @@
-import { amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { overlaps, resourcesOf, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
@@ -29,9 +29,6 @@ export function takesKeptRoom(
     .byIndex('node', guest.agent)
     .filter(({ metadata }) => !metadata.deletionTimestamp && !uids.has(metadata.uid));
   const { tasks, foreign } = ledgerOf(staying, []);
-  const sizes = [guest, ...tasks, ...kept].map(({ resources }) => resources);
-  const [used, capacity] = [sumOf([...sizes, ...foreign.values()]), nodeCapacity(node)];
-  return Object.keys(guest.resources).some(
-    (name) => amountOf(used, name) > amountOf(capacity, name),
-  );
+  const used = sumOf([resourcesOf([guest, ...tasks, ...kept]), ...foreign.values()]);
+  return overlaps(guest.resources, subtract(used, nodeCapacity(node)));
 }

@@ -14,7 +14,7 @@ import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { NO_AGENT } from '../../../../common/model/guest.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import { amountOf, resourcesOf } from '../../../../common/model/resources.ts';
+import { overlaps, resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { isStandIn } from '../../../../common/model/standIn.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import { ignoring, isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -293,10 +293,7 @@ export class StandIns implements Controller, HandOver {
       ...others,
     ];
     const used = resourcesOf([task, ...counted.map(taskViewOf)]);
-    const capacity = nodeCapacity(node);
-    return Object.keys(task.resources).some(
-      (name) => amountOf(used, name) > amountOf(capacity, name),
-    );
+    return overlaps(task.resources, subtract(used, nodeCapacity(node)));
   }
 
   async #pass(): Promise<void> {
