@@ -196,11 +196,8 @@ class MoveSearch {
       const { best } = searchVictims({
         forecast,
         obstacle: () => obstacleOn(forecast, group, agent),
-        // A move frees no quota.
-        candidates: ({ reach, isEasedBy }) =>
-          reach === 'cluster'
-            ? []
-            : [...movers.keys()].filter((task) => !forecast.isGone(task) && isEasedBy(task)),
+        candidates: ({ isEasedBy }) =>
+          [...movers.keys()].filter((task) => !forecast.isGone(task) && isEasedBy(task)),
         limitOf: this.#limitOf,
         damageOf: (tasks) => damageOf(among(tasks)),
         bound,
@@ -273,21 +270,24 @@ class MoveSearch {
       : undefined;
   }
 
-  /** True if a rule about the agent's topology domain, such as its zone, would fail after the move. */
+  /**
+   * True if the task would be in the way from its new agent too: by a rule about a topology domain,
+   * such as a zone, or by the quota that it uses there. A move can free quota, for example if the task
+   * leaves a Reservation for a tainted agent, on which no guarantee counts.
+   */
   #blocks(move: PlannedMove, agent: AllocatorAgent, group: TaskGroup): boolean {
     const { forecast } = this.#state;
     const placed = forecast.place(move.group, move.to);
     const reach = obstacleOn(forecast, group, agent)?.reach;
     forecast.unplace(placed);
     forecast.visits += 1;
-    return (
-      typeof reach === 'object' && move.to.attributes[reach.label] === agent.attributes[reach.label]
-    );
+    if (typeof reach !== 'object') return reach === 'cluster';
+    return move.to.attributes[reach.label] === agent.attributes[reach.label];
   }
 
   /**
    * Finds a new agent for each task, or names one that has none. Returns neither if the moved tasks
-   * still keep the group from starting, as under a limit.
+   * still keep the group from starting.
    */
   #relocate(movers: readonly Mover[], agent: AllocatorAgent, group: TaskGroup) {
     const { forecast } = this.#state;
