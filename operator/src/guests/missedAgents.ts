@@ -1,7 +1,12 @@
+import { NO_AGENT } from '../../../common/model/guest.ts';
+import { agentId } from '../../../common/model/ids.ts';
 import type { PlacementConstraint } from '../../../common/model/job.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
-import type { TaskView } from '../tasks/taskView.ts';
+import { kubeletAnswerOf } from '../tasks/kubeletAnswer.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 
 export const MISS_MS = 600_000;
 const MAX_SETS = 1_000;
@@ -9,7 +14,9 @@ const MAX_AGENTS = 10_000;
 
 /**
  * A guest *misses* its agent if kube-scheduler binds it to another one, where it passes a limit and
- * is evicted. One miss may be a race. After a second one the PodSet avoids that agent for `MISS_MS`.
+ * is evicted, or where the kubelet rejects it. Its replacement would get the same agent again, whose
+ * room would then serve nobody. One miss may be a race. After a second one the PodSet avoids that agent
+ * for `MISS_MS`.
  */
 export class MissedAgents {
   readonly #clock: Clock;
@@ -25,6 +32,14 @@ export class MissedAgents {
     const misses = this.#bySet.get(jobKey) ?? new ExpiringCache(this.#clock, MAX_AGENTS);
     misses.set(agent, { agent, isRepeated: misses.get(agent) !== undefined }, MISS_MS);
     this.#bySet.set(jobKey, misses, MISS_MS);
+  }
+
+  /** Adds a miss if the kubelet of another agent than the chosen one has just rejected the guest. */
+  addIfRejected(previous: Pod, pod: Pod): void {
+    const chosen = pod.guest && pod.metadata.annotations?.[ANNOTATION.agent];
+    if (!chosen || chosen === NO_AGENT || chosen === pod.spec.nodeName) return;
+    if (kubeletAnswerOf(pod) === 'rejected' && kubeletAnswerOf(previous) !== 'rejected')
+      this.add({ ...taskViewOf(pod), agent: agentId(chosen) });
   }
 
   /** Returns the rule that keeps a PodSet from the agents that it avoids, if there are any. */

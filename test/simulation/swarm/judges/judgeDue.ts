@@ -178,14 +178,13 @@ export const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
       pod.spec.affinity?.nodeAffinity,
   );
 
-/** Returns the nodes for which two guests of the job were released, bound elsewhere and evicted of late. */
+/** Returns the nodes for which two guests of the job were released, bound elsewhere, and evicted or rejected of late. */
 export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly string[] {
   const missed = (job.isGuest ? historyOf(facts, job) : []).filter(
-    ({ node, firstNode, stopped }) =>
+    ({ pod, node, firstNode, stopped, endedMs = -Infinity }) =>
       node !== firstNode &&
-      stopped &&
-      isOperator(stopped.by) &&
-      stopped.atMs > facts.nowMs - 610_000,
+      (stopped ? isOperator(stopped.by) : pod.status?.message?.startsWith('Pod was rejected')) &&
+      (stopped?.atMs ?? endedMs) > facts.nowMs - 610_000,
   );
   return scene.agents
     .map(({ name }) => name)
