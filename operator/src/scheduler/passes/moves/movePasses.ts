@@ -89,9 +89,20 @@ export class MovePasses {
     return moves;
   }
 
-  async review(pass: Pass): Promise<void> {
-    const waiters = new Set(openMoves(this.#tools.workloads).map(({ waiter }) => waiter));
-    await tryEach(waiters, (waiter) => reviewMoves(this.#tools, pass, waiter));
+  /** Returns the keys of the workloads for which tasks move. */
+  waiters(): Iterable<string> {
+    return new Set(openMoves(this.#tools.workloads).map(({ waiter }) => waiter.key));
+  }
+
+  /**
+   * Call it after the searches of a pass, with the `waiters` from before them. A waiting task that may
+   * take the new place of a moved task has then done so, while that task still runs.
+   */
+  async review(pass: Pass, waiters: Iterable<string>): Promise<void> {
+    await tryEach(waiters, async (key) => {
+      const waiter = this.#tools.workloads.get(key);
+      if (waiter) await reviewMoves(this.#tools, pass, waiter);
+    });
   }
 
   /** Searches for moves for the waiting workloads of a tier, before these may preempt. */
