@@ -22,6 +22,8 @@ export interface Attempt {
 /** The causes that a Pod on any node can have. */
 const RULES_OF_PODS = /[aA]ffinity|topologySpread|constraint on/;
 const QUOTAS = /limit|guarantee/;
+/** New work can take the room of a preemption, of a gang, or of a moved task. */
+const LOST_ROOM = /lost (their room|its held room|its place)/;
 
 const nameOf = ({ owner }: Attempt): string => recordedJobOf(owner) ?? owner.metadata.name;
 
@@ -53,7 +55,7 @@ export function hasEventFor(run: Run, attempt: Attempt, sinceMs: number): boolea
     subjectsOf(event).some(
       (subject) =>
         names.some((name) => areRelated(name, subject)) ||
-        (/lost (their|its held) room/.test(message) && isWork(subject)),
+        (LOST_ROOM.test(message) && isWork(subject)),
     );
   const events = run.events.filter(({ atMs }) => atMs >= sinceMs);
   if (events.length === 0) return false;
