@@ -46,7 +46,7 @@ export const UpdateStatus = z
     ).optional(),
     noSurgeFor: text(
       63,
-      'Hash of the template for which the extra instances were stopped, because the other instances needed their capacity.',
+      'Hash of the template for which the extra instances were given up, because the other instances needed their capacity.',
     ).optional(),
     held: ResourceAmounts.optional().describe(
       'Resources that the tasks held when the update began. This much of the quota limit of the role is reserved for a rollback.',

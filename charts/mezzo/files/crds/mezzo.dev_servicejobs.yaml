@@ -2748,7 +2748,7 @@ spec:
                       maxLength: 64
                     noSurgeFor:
                       description: >-
-                        Hash of the template for which the extra instances were stopped, because the other
+                        Hash of the template for which the extra instances were given up, because the other
                         instances needed their capacity.
                       type: string
                       maxLength: 63

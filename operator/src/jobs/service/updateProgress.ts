@@ -56,7 +56,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   const disruptionsAllowed = working.length - neededOf(facts, job, lost.length);
   let held: string | undefined;
   let successors = NO_SUCCESSORS;
-  let endsSurge = false;
+  let withExtras: readonly number[] | undefined;
   let isStuck = false;
   const decision = decideJobUpdate({
     wanted: instances,
@@ -93,7 +93,8 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       const wish = { candidates, count: Math.min(count, spare), leaving, owed };
       const found = withoutStarting(facts, working, facts.replaceable(wish));
       isStuck = !goesOn(found) && isSettled(facts, job);
-      endsSurge = isStuck && needsRoomOfExtras(facts, job, wish);
+      const endsSurge = isStuck && needsRoomOfExtras(facts, job, wish);
+      withExtras = endsSurge ? numbersWithExtras(facts, job, candidates) : undefined;
       const isInVain = wouldPreemptInVain(facts, job, working, found);
       isStuck ||= isInVain;
       if (isInVain) return [];
@@ -112,11 +113,10 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   return {
     decision,
     successors,
-    endsSurge,
+    endsSurge: withExtras !== undefined,
     renumbered:
-      isStuck && !endsSurge
-        ? completeNumbers(facts, job, working)
-        : numbersWithSubstitute(job, successors),
+      withExtras ??
+      (isStuck ? completeNumbers(facts, job, working) : numbersWithSubstitute(job, successors)),
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
 }
@@ -170,8 +170,8 @@ function withSuccessors(
 }
 
 /**
- * An extra instance can use the room or the quota that larger instances need. It gives way once the
- * update has started nothing for `LONG_WAIT_MS`, if that lets the update replace an instance.
+ * An extra instance can use the room or the quota that larger instances need. The update goes on without
+ * one once it has started nothing for `LONG_WAIT_MS`, if that lets it replace an instance.
  */
 function needsRoomOfExtras(
   facts: ServiceJobFacts,
@@ -181,6 +181,22 @@ function needsRoomOfExtras(
   const dropped = live.filter(({ instance }) => !own.has(instance));
   if (surge === 0 || dropped.length === 0 || !mayStopFirst(facts)) return false;
   return goesOn(facts.replaceable({ ...wish, dropped }));
+}
+
+/**
+ * Each working extra instance takes the place of one of the `next` old instances. To stop it for that
+ * instance's successor would keep the numbers, but other work could plan with its room in between.
+ */
+function numbersWithExtras(
+  { templateHash }: ServiceJobFacts,
+  { own, live }: JobInstances,
+  next: readonly TaskView[],
+): readonly number[] {
+  const extras = live.filter(
+    (task) => !own.has(task.instance) && task.templateHash === templateHash && isWorking(task),
+  );
+  const old = next.map(({ instance }) => instance).filter((instance) => own.has(instance));
+  return Array.from(own, (instance) => extras[old.indexOf(instance)]?.instance ?? instance);
 }
 
 /**
@@ -258,7 +274,7 @@ function whyNoRoom(facts: ServiceJobFacts, job: JobInstances, found: Replaceable
 function extrasRemark(facts: ServiceJobFacts, { live, own, surge }: JobInstances): string {
   if (surge === 0 || live.every(({ instance }) => own.has(instance))) return '';
   return mayStopFirst(facts)
-    ? `; the extra instances of this update count too, and stop after ${LONG_WAIT_MS / 1000} s if that makes room`
+    ? `; the extra instances of this update count too, and replace old instances after ${LONG_WAIT_MS / 1000} s if their room is needed`
     : '; the extra instances of this update count too, and can stop only if you lower spec.sla.minAvailable';
 }
 
