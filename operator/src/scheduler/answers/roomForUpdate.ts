@@ -9,10 +9,10 @@
  * 3. Ask preemption which tasks the successors may stop (`proposeVictims`), and try all agents
  *    without these tasks and the holds that yield. Preemption applies its own rules.
  *
- * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
- * room that its old task does not free, the steps run again on a current snapshot. That has the room
- * and the quota that other updates plan to use, because a job assumes the holds of its successors in
- * the same synchronous step in which it asks.
+ * All jobs share a snapshot that may be outdated. It serves only for step 1, and only if no successor
+ * needs more than its old task frees. Otherwise the steps run on a current snapshot. That shows the room
+ * that has just come free. It also has the room and the quota that other updates plan to use, because a
+ * job assumes the holds of its successors in the same synchronous step in which it asks.
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
@@ -57,12 +57,9 @@ export function roomForUpdate(
   request: UpdateRequest,
   decide: Decide,
 ): Replaceable<TaskView> {
-  const propose = lazy(() => askPreemption(sources, request));
-  const found = findRoom(sources, request, { decide, propose });
-  const takesFreeRoom = (task: TaskView) => takesMore(task, request.group, found.agents?.get(task));
-  if (!found.preempting && !request.served && !found.tasks.some(takesFreeRoom)) return found;
-  const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
-  return findRoom(current, request, { decide, propose });
+  const found = request.served ? undefined : roomInPlace(sources, request, decide);
+  if (found && !found.tasks.some((task) => needsMore(request.group, task))) return found;
+  return findRoom({ ...sources, snapshot: lazy(sources.currentSnapshot) }, request, decide);
 }
 
 /** True if a successor on `agent` needs room or quota that its old task does not free. */
@@ -73,7 +70,7 @@ export const takesMore = (old: TaskView, group: TaskGroup, agent: AgentId | unde
 function findRoom(
   sources: UpdateSources,
   request: UpdateRequest,
-  { decide, propose }: { readonly decide: Decide; readonly propose: () => ProposedVictims },
+  decide: Decide,
 ): Replaceable<TaskView> {
   const { group, served, candidates } = request;
   const inPlace = roomInPlace(sources, request, decide);
@@ -88,7 +85,7 @@ function findRoom(
   const now = decide(simulateWithout(sources, group, { victims: [], holds }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
   if (now.held === undefined || now.tasks.length > 0 || served) return now;
-  const { plans, ending, yielding = [], whyNotMore } = propose();
+  const { plans, ending, yielding = [], whyNotMore } = askPreemption(sources, request);
   const blocked = whyNotMore ? { ...now, held: `${now.held}; ${whyNotMore}` } : now;
   if (plans.size === 0) return blocked;
   const yields = ({ heldFor, holder }: Allocation) =>

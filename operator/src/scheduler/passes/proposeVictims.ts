@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
@@ -82,7 +83,9 @@ export function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
   const imagined = { group, tasks: replaces.length, replaces };
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   return searchWithYielding(tools, { imagined, times }, (state, displaces) => {
-    const leaving = state.forecast.leaving().filter(({ jobKey }) => jobKey !== group.jobKey);
+    const leaving = state.forecast
+      .leaving()
+      .filter((task) => task.jobKey !== group.jobKey || isSurplus(task));
     const found = planSuccessors(tools, state, { ...question, displaces });
     // The role's share decides which holds yield, and must not include the old task.
     if (found.plans.size === 0)
@@ -90,6 +93,10 @@ export function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
     return { ...found, leaving };
   });
 }
+
+/** True if the task's job has stopped it for good, so that no successor has a claim to its room. */
+const isSurplus = ({ pod }: TaskView): boolean =>
+  pod.metadata.annotations?.[ANNOTATION.intent] === 'kill';
 
 /** An update needs no bound, because each of its successors replaces a live task. */
 const asGrowing = memoize((group: TaskGroup): TaskGroup => ({ ...group, growsTo: Infinity }));
