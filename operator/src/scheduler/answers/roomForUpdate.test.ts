@@ -9,7 +9,7 @@ import { roomForUpdate } from './roomForUpdate.ts';
 
 test.each([
   ['of the same size reads only its own agent', 1000, [1]],
-  ['that grows reads all agents, in the shared and in a current snapshot', 2000, [3, 3]],
+  ['that grows reads all agents, once', 2000, [3]],
 ])('while an earlier successor needs room, one %s', (_, cpus, expected) => {
   const all = new OperatorWorld(new FakeClock());
   const { world } = all;
