@@ -1,5 +1,6 @@
 import { agentId, frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { TaskGroup } from '../../common/model/job.ts';
+import { poolOf } from '../../common/model/pools.ts';
 import type { Resources } from '../../common/model/resources.ts';
 import type { DisruptionBudget, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent, RoleSpec } from '../../operator/src/allocator/types.ts';
@@ -8,6 +9,7 @@ import { Budgets } from '../../operator/src/placement/preemption/budgets.ts';
 import type { BurstOwner } from '../../operator/src/placement/preemption/burstCover.ts';
 import {
   Forecast,
+  type ForecastInput,
   type RescindableOffer,
 } from '../../operator/src/placement/preemption/forecast.ts';
 import { expectEnd, type PreemptionState } from '../../operator/src/placement/preemption/state.ts';
@@ -109,6 +111,9 @@ export interface ClusterSetting {
   readonly refusedBefore?: readonly string[];
   /** The `sla.minAvailable` of each service. */
   readonly minAvailable?: Readonly<Record<string, number>>;
+  /** What else the cluster knows, such as scarce devices or failures. */
+  readonly seen?: Partial<SeenCluster>;
+  readonly input?: Partial<ForecastInput>;
 }
 
 /** The state of a preemption pass, in which the tasks that are being deleted will end. */
@@ -119,6 +124,8 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     minAvailable: cluster.minAvailable?.[task.jobUid ?? ''],
   });
   const index = new TaskIndex();
+  if (agents.some(({ pool }) => pool))
+    index.setPools(new Map(agents.map((agent) => [agent.id, poolOf(agent).name])));
   index.update(
     Map.groupBy(tasks, ({ agent }) => agent),
     standingOf,
@@ -135,7 +142,8 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
     hasReclaim: books !== undefined,
     hasGuarantees: books !== undefined,
     quota: quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, []),
-    cluster: seenCluster(cluster),
+    cluster: { ...seenCluster(cluster), ...cluster.seen },
+    ...cluster.input,
   });
   const wasRefused = (uid: string): boolean => cluster.refusedBefore?.includes(uid) === true;
   const order = new VictimOrder(forecast, roles, standingOf, wasRefused);

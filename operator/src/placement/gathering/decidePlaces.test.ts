@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { inPools } from '../../../../common/model/pools.ts';
+import { gpusOn, keysOf } from '../../../../test/support/placement/evictions.ts';
 import {
   awayFrom,
   cpuAgent,
@@ -65,9 +66,16 @@ interface Row extends Partial<ClusterSetting> {
   /** In how many minutes the room is free. Unset if no task has to end. */
   readonly minutes?: number;
   readonly awaitsQuota?: boolean;
+  /** An agent that the further part may not use. */
+  readonly closed?: string;
 }
 
 const gang = (part: string, more: object) => ({ gang: { minCount: 2, part, parts: [], ...more } });
+function behindFoes(length: number) {
+  const agents = Array.from({ length }, (_, at) => cpuAgent(`A${at}`, 4));
+  const tasks = agents.map(({ id }) => task(id, 0, undefined, { job: 'foe' }));
+  return { agents: [...agents, cpuAgent('Z', 4)], tasks, group: awayFrom('foe', 'hostname') };
+}
 const POOLS = [poolAgent('A', 4, 'a'), poolAgent('B', 4, 'b'), poolAgent('C', 4, 'c')];
 
 // biome-ignore format: a table
@@ -93,11 +101,20 @@ test.each<Row>([
   { when: 'a second part must share the zone', agents: [A, B, C], tasks: [task('B', 4, 5)], group: gang('a', { topologyKey: 'zone' }), part: gang('b', { topologyKey: 'zone' }), places: 'AB', minutes: 5 },
   { when: 'a second part chooses among other pools', agents: POOLS, tasks: [task('B', 4, 9), task('C', 4, 5)], group: gang('a', { choosesPool: true }), part: { ...gang('b', { choosesPool: true }), constraints: [inPools(['b', 'c'])] }, places: 'AC', minutes: 5 },
   { when: 'the first part has no place', tasks: [task('A', 2, undefined), task('B', 2, undefined)], part: { resources: { cpus: 1000 } }, places: '' },
-])('if $when, tasks of 3 CPUs gather room on "$places"', ({ agents = [A, B], count = 1, group: more, part, places, minutes, awaitsQuota = false, ...cluster }) => {
+  { when: 'an agent is closed to the second part', agents: [A, B, C], tasks: [], part: {}, closed: 'B', places: 'AC' },
+  { when: 'one agent has a GPU', tasks: [], seen: gpusOn('A'), places: 'B' },
+  { when: 'the first task to end frees no quota', agents: [A], tasks: [task('A', 0.5, 2), task('A', 0.5, 5, { role: 'web' })], roles: [roleWith('web', { limits: { cpus: 3000 } })], places: 'A', minutes: 5 },
+  { when: 'its room would be kept for a guarantee', agents: [A, cpuAgent('B', 2)], tasks: [task('B', 1, 2, { role: 'db' }), task('A', 1, 5)], roles: [roleWith('db', { guarantees: { cpus: 3000 } })], places: 'A', minutes: 5 },
+  { when: 'the first agent fails after its task has ended', tasks: [task('A', 4, 2), task('A', 0, undefined, { job: 'foe' }), task('B', 4, 5)], group: awayFrom('foe', 'hostname'), places: 'B', minutes: 5 },
+  { when: 'a Pod has no creation time yet', tasks: [task('A', 4, 31), task('B', 4, Infinity, { createdAtMs: 0 })], places: 'B', minutes: Infinity },
+  { when: 'the pools of a second part both wait for unknown ends', agents: POOLS, tasks: [task('B', 4, Infinity), task('C', 4, Infinity)], group: gang('a', { choosesPool: true }), part: { ...gang('b', { choosesPool: true }), constraints: [inPools(['c', 'b'])] }, places: 'AC', minutes: Infinity },
+  { when: '32 agents have a Pod to avoid', ...behindFoes(32), places: 'Z' },
+  { when: '33 have', ...behindFoes(33), places: '' },
+])('if $when, tasks of 3 CPUs gather room on "$places"', ({ agents = [A, B], count = 1, group: more, part, places, minutes, awaitsQuota = false, closed, ...cluster }) => {
   const group = waitingGroup({ cpus: 3000 }, more);
   const input = inputFor({ agents, ...cluster }, group);
   const batches = [{ group, count }, ...(part ? [{ group: waitingGroup({ cpus: 3000 }, part), count: 1 }] : [])];
-  const found = decidePlaces(input, batches, { agents, isOpen: () => true });
+  const found = decidePlaces(input, batches, { agents, isOpen: ({ id }) => id !== closed });
   const freeAtMs = minutes === undefined ? 0 : (NOW + minutes) * MINUTE_MS;
   expect({ ...found, agents: found.agents.map(({ id }) => id).join('') }).toEqual({ agents: places, freeAtMs, awaitsQuota });
   expect([input.forecast.leaving(), input.forecast.placedOf(group.jobKey)]).toEqual([cluster.tasks.filter(({ deleting }) => deleting), []]);
@@ -141,4 +158,34 @@ test('the last instances give up places that they would lose again', () => {
     B,
   ]);
   expect(mayEnd).toEqual([[], []]);
+});
+
+test('a task that ends no later than an awaited one may fill the hold instead', () => {
+  const tasks = [
+    task('A', 1, 2),
+    task('A', 1, 5, { job: 'a' }),
+    task('A', 1.5, 5),
+    task('A', 0.25, 6),
+    task('B', 4, 9),
+  ];
+  const input = inputFor({ agents: [cpuAgent('A', 4.75), B], tasks }, GROUP);
+  const mayEnd: string[] = [];
+  const wouldBeReclaimed: PlacesInput['wouldBeReclaimed'] = ({ agent }, mayEndFirst) => {
+    mayEnd.push(`${agent.id}: ${keysOf(mayEndFirst())}`);
+    return true;
+  };
+  const places = [...input.forecast.agents.values()].map((agent) => ({ group: GROUP, agent }));
+  expect(checkPlaces({ ...input, wouldBeReclaimed }, places).agents).toEqual([]);
+  expect([mayEnd, input.forecast.placedOf(GROUP.jobKey)]).toEqual([['B: ', 'A: A-1.5-5'], []]);
+});
+
+test('a shortlist has two agents for each instance, 32 that may fail, and the spare ones', () => {
+  const { agents } = behindFoes(50);
+  const steps = shortlistPlaces(inputFor({ agents, tasks: [] }, GROUP), agents, {
+    count: 3,
+    spare: 1,
+  });
+  let step = steps.next();
+  while (!step.done) step = steps.next();
+  expect(step.value).toHaveLength(2 * 3 + 32 + 1);
 });

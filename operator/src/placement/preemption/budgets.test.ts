@@ -37,6 +37,8 @@ test.each<{ when: string; budgets: DisruptionBudget[]; of?: Pod; isRefused?: boo
   { when: 'a waiting replica uses the budget', budgets: [healthy(2, 2)], gated: [GATED, pod('gated', 'b'), pod('gated', 'a', 'other')], limit: [0, 'now, because 1 replica that Mezzo keeps waiting uses up the budget;', true] },
   { when: 'two use a part of it', budgets: [healthy(3, 2, 1)], gated: [GATED, GATED], limit: [1, 'only 1 eviction now, because 2 replicas that Mezzo keeps waiting use up part of the budget'] },
   { when: 'their start would not help', budgets: [healthy(1, 2)], gated: [GATED], limit: [0, 'no eviction now; relax'] },
+  { when: 'it is ready in a healthy service', budgets: [healthy(2, 2)], limit: [0, 'no eviction now; relax', true] },
+  { when: 'its budget is a percentage', budgets: [budget({ currentHealthy: 5, disruptionsAllowed: 1 }, { minAvailable: '50%' })], limit: [1, 'only 1 eviction now; relax', false] },
 ])('the limit on the eviction of a Pod if $when', ({ budgets, of = pod('ready'), isRefused, gated = [], limit }) => {
   const found = new Budgets(budgets, new Map(isRefused ? [['p', 'no']] : []), () => gated).limitOf(of);
   expect(found && [found.left, found.cause, found.growsWithPods].slice(0, limit?.length)).toEqual(limit?.with(1, expect.stringContaining(limit[1]) as never));

@@ -3,7 +3,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Burst } from '../../../../common/schema/crd/gathering.ts';
 import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
-import { cpuAgent, cpuTask } from '../../../../test/support/placement/smallCluster.ts';
+import { cpuAgent, cpuTask, poolAgent } from '../../../../test/support/placement/smallCluster.ts';
 import {
   preemptionState,
   type TaskSetting,
@@ -83,4 +83,36 @@ test('a burst without a pool may use any', () => {
     sharesPool({ pool: 'a' }, 'a'),
     sharesPool({ pool: 'a' }, 'b'),
   ]).toEqual([true, true, true, false]);
+});
+
+test('one burst that yields is enough, and a workload without a burst has no tasks in one', () => {
+  const owners = [
+    owner('big'),
+    owner('open', { against: [] }),
+    { uid: 'none', key: 'none', records: {} },
+  ];
+  const { bursts } = preemptionState({
+    agents: [cpuAgent('A', 9)],
+    tasks: [],
+    bursts: owners,
+  }).forecast;
+  expect([bursts.anyYieldsTo(groupOf('ahead')), bursts.tasksOf('none')]).toEqual([true, []]);
+});
+
+test('a victim no longer counts in its burst', () => {
+  const tasks = [task('a'), task('b')];
+  const { forecast } = preemptionState({
+    agents: [cpuAgent('A', 9)],
+    tasks,
+    bursts: [owner('big')],
+  });
+  forecast.toggle(tasks[0] as TaskView);
+  expect(forecast.bursts.tasksOf('big')).toEqual(tasks.slice(1));
+});
+
+// biome-ignore format: a table
+test.each([['a', 1, true], ['b', 1, false], ['b', 2, true]])('a burst in pool %s for %d tasks has a task in pool a: %s', (pool, tasks, has) => {
+  const running = task('a');
+  const { forecast } = preemptionState({ agents: [poolAgent('A', 9, 'a')], tasks: [running], bursts: [owner('big', { pool, tasks })] });
+  expect(forecast.bursts.has(running)).toBe(has);
 });

@@ -4,6 +4,8 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { inPools } from '../../../../common/model/pools.ts';
 import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
 import { type GuestShape, guestPod } from '../../../../test/support/guestPod.ts';
+import { keysOf } from '../../../../test/support/placement/evictions.ts';
+import { burstOf, groupOf, sharedState } from '../../../../test/support/placement/sharedCluster.ts';
 import {
   awayFrom,
   cpuAgent,
@@ -123,6 +125,11 @@ test.each<Row>([
   { when: 'a later victim makes room for all three', agents: [cpuAgent('A', 1), cpuAgent('B', 1), cpuAgent('C', 3)], tasks: [cpuTask('t', 1, 'A'), cpuTask('u', 1, 'B'), cpuTask('large', 3, 'C')], group: ONE, count: 3, plans: 'C: large later, C: later, C: later' },
   { when: 'a later victim makes room for two of three', agents: [cpuAgent('A', 1), cpuAgent('B', 1), cpuAgent('C', 2)], tasks: [cpuTask('t', 1, 'A', { createdAtMs: 9 }), cpuTask('u', 1, 'B', { createdAtMs: 8 }), cpuTask('large', 2, 'C')], group: ONE, count: 3, plans: 'A: t later, C: large later, C: later' },
   { when: 'that room is in another pool', agents: [poolAgent('A', 2, 'a'), poolAgent('B', 4, 'b')], tasks: [cpuTask('t', 2, 'A'), cpuTask('large', 4, 'B')], count: 2, plans: 'A: t later, B: large later' },
+  { when: 'only one agent is allowed', tasks: [], wanted: { agents: new Set('B') }, plans: 'B:' },
+  { when: "its start uses up one pool's limit", agents: POOLS, roles: inPoolLimit(2), tasks: [], count: 2, plans: 'B: in web, A: in web' },
+  { when: 'one of two tasks awaits quota that a large victim frees', agents: [cpuAgent('A', 4), cpuAgent('B', 6)], roles: [limited(8)], tasks: [cpuTask('t', 6, 'B', OWN)], count: 2, plans: 'A: in web, A: t later quota in web' },
+  { when: 'two tasks share a budget', tasks: [cpuTask('t', 2, 'A', { job: 'k' }), cpuTask('u', 2, 'B', { job: 'k' })], budgets: [budget('k', 1)], count: 2, plans: 'A: t later', why: /blocked by PodDisruptionBudget/ },
+  { when: 'a planned task needs the younger Pod', agents: [cpuAgent('A', 1, { zone: 'x' }), B, C], tasks: [cpuTask('db', 1, 'B', { createdAtMs: 9 }), cpuTask('t', 1, 'B'), cpuTask('p', 2, 'C', FIXED)], group: ONE, planned: nearTo('db', 'zone'), plans: 'B: t later' },
 ])('if $when, the plans are: $plans', ({ agents = [A, B], group: more, count = 1, wanted, planned, plans, why, ...cluster }) => {
   const state = preemptionState({ agents, ...cluster });
   if (planned) state.forecast.place(waitingGroup({ cpus: 1000 }, { jobKey: 'Job/apps/other', jobUid: 'other', ...planned }), agents[0] ?? A);
@@ -133,4 +140,26 @@ test.each<Row>([
   expect(lines.join(', ')).toBe(plans);
   expect(decision.noPlan?.why).toEqual(why && expect.stringMatching(why));
   expect(new Set(state.forecast.leaving())).toEqual(new Set([...decision.plans.flatMap(({ victims }) => victims), ...cluster.tasks.filter(({ deleting }) => deleting)]));
+});
+
+// biome-ignore format: a table
+test.each([
+  { when: 'another task makes room', other: cpuTask('other', 6, 'B'), victims: 'other' },
+  { when: 'none does', other: cpuTask('other', 6, 'B', { ...FIXED, role: 'batch' }), victims: 'burst' },
+])('if $when, a fair share beside a burst takes $victims', ({ other, victims }) => {
+  const group = groupOf('web', 3);
+  const tasks = [cpuTask('burst', 6, 'A', { createdAtMs: 9 }), other];
+  const state = sharedState({ agents: [cpuAgent('A', 6), cpuAgent('B', 6)], tasks, bursts: [burstOf('burst', 6, ['ahead'])] }, [[group, 4]]);
+  expect(decidePreemption(state, group, { tasks: 1 }).plans.map((plan) => keysOf(plan.victims))).toEqual([victims]);
+});
+
+test('a plan with victims of two rules is recorded under the first', () => {
+  const tasks = [cpuTask('t', 1, 'A'), cpuTask('u', 1, 'A', { ...OWN, ...FIXED })];
+  const state = preemptionState({ agents: [A], tasks });
+  const { plans } = decidePreemption(state, waitingGroup({ cpus: 2000 }, { priority: 1 }), {
+    tasks: 1,
+  });
+  expect(plans).toMatchObject([
+    { rule: 'PriorityWithinRole', rules: [{ title: 'higher tier' }, { title: 'higher priority' }] },
+  ]);
 });

@@ -4,7 +4,9 @@ import { agentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { inPools } from '../../../../common/model/pools.ts';
 import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
+import { failuresOn } from '../../../../test/support/placement/evictions.ts';
 import {
+  awayFrom,
   cpuAgent,
   cpuTask,
   nearTo,
@@ -12,6 +14,7 @@ import {
   preferring,
   reservedAgent,
   spreadOver,
+  withRules,
 } from '../../../../test/support/placement/smallCluster.ts';
 import {
   type ClusterSetting,
@@ -19,6 +22,7 @@ import {
   roleWith,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import type { Whole } from './draftRoom.ts';
 import type { RescindableOffer } from './forecast.ts';
@@ -95,6 +99,19 @@ const limit = (cpus: number) => ({ limits: { cpus: cpus * 1000 } });
 const limitIn = (name: string, cpus: number) => [
   roleWith('web', { pools: [{ name, ...limit(cpus), guarantees: {} }] }),
 ];
+const inRack = (agent: AllocatorAgent, rack: string) => ({
+  ...agent,
+  attributes: { ...agent.attributes, rack },
+});
+const FIVE = [...'ABCDE'];
+const GPU_POOLS = [
+  poolAgent('A', 2, 'late', 2),
+  { ...poolAgent('B', 3, 'early', 1), total: { ...WITH_GPU, cpus: 3000 } },
+];
+const WITH_LAUNCHER: Row['size'] = [
+  [1, 2, { resources: WITH_GPU }],
+  [1, 1],
+];
 const only = (pool: string) => ({ constraints: [inPools([pool])] });
 const offerOn = (agent: string) =>
   ({
@@ -142,6 +159,15 @@ test.each<Row>([
   { when: 'a part cannot use the first pool', agents: [poolAgent('A', 4, 'late', 2), poolAgent('B', 4, 'early', 1)], size: [[1, 2], [2, 1, only('late')]], gang: BY_POOL, result: 'A+AA' },
   { when: 'its parts have no pool in common', agents: POOLS, size: [[1, 2, only('early')], [2, 1, only('late')]], gang: BY_POOL, result: 'B+AA' },
   { when: 'a launcher without GPUs may use another pool', agents: [poolAgent('A', 2, 'late', 2), { ...poolAgent('B', 2, 'early', 1), total: WITH_GPU }], size: [[1, 2, { resources: WITH_GPU }], [1, 0.5]], gang: BY_POOL, result: 'B+A' },
+  { when: 'the pool of its workers would need a victim for the launcher', agents: GPU_POOLS, tasks: [cpuTask('t', 2, 'B'), cpuTask('u', 1, 'B')], size: WITH_LAUNCHER, gang: BY_POOL, result: 'B+A t' },
+  { when: 'the other pool would too', agents: GPU_POOLS, tasks: [cpuTask('t', 2, 'A'), cpuTask('u', 1, 'B')], size: WITH_LAUNCHER, gang: BY_POOL, result: 'B+B u' },
+  { when: 'only its second part may preempt', agents: ZONES.slice(0, 2), tasks: [cpuTask('t', 2, 'B')], size: [[1, 2, { tier: 'preemptible' }], [2, 1]], result: 'A+BB t' },
+  { when: 'it has failed in one zone', agents: ZONES, seen: failuresOn({ A: 1 }), size: 2, gang: BY_ZONE, result: 'BB' },
+  { when: 'it has failed more often in the other', agents: ZONES, seen: failuresOn({ A: 1, C: 2 }), size: 2, gang: BY_ZONE, result: 'AA' },
+  { when: 'a fifth zone has the youngest victim', agents: FIVE.map((id) => inZone(id, 2, id)), tasks: FIVE.map((id, createdAtMs) => cpuTask(`t${id}`, 2, id, { createdAtMs })), size: 2, gang: BY_ZONE, result: 'DD tD' },
+  { when: 'it is given without batches', agents: ZONES, size: 3, gang: BY_ZONE, whole: { batches: undefined as never }, result: 'BBC' },
+  { when: 'a victim would spare it the wait for an offer', agents: ZONES.slice(0, 2), offers: [offerOn('A')], tasks: [cpuTask('t', 2, 'B')], size: 2, result: 'AA' },
+  { when: 'a part of the other room is still coming free', agents: [cpuAgent('A', 2), cpuAgent('B', 1), cpuAgent('C', 1)], offers: [offerOn('A')], tasks: [cpuTask('t', 1, 'C', { deleting: true })], size: 2, result: 'AB' },
 ])('a gang starts on $result if $when', check);
 
 // biome-ignore format: a table
@@ -155,6 +181,12 @@ test.each<Row>([
   { when: "they exceed a pool's limit", agents: [poolAgent('A', 9, 'p')], roles: limitIn('p', 3), size: [[1, 2], [2, 1]], gang: BY_POOL, result: /too little cpus in pool p now$/ },
   { when: 'a part exceeds the limit of its own pool', agents: POOLS, roles: limitIn('late', 1), size: [[1, 2, only('early')], [2, 1, only('late')]], gang: BY_POOL, result: /too little cpus in pool late now$/ },
   { when: 'a budget protects the victims', agents: ZONES.slice(0, 1), tasks: [cpuTask('t', 2, 'A')], budgets: [NO_EVICTION], size: 2, result: /^blocked: .*2 instances; preemption is blocked by PodDisruptionBudget/ },
+  { when: 'agents have different obstacles', agents: [...'ABCD'].map((id) => cpuAgent(id, id === 'A' ? 1 : 2)), tasks: [...'BC'].map((id) => cpuTask(id, 0, id, { ...FIXED, job: 'foe' })).concat(cpuTask('D', 0, 'D', { ...FIXED, job: 'foe' })), size: 2, group: awayFrom('foe', 'hostname'), result: /fit, 3 agents have a Pod that podAntiAffinity forbids/ },
+  { when: 'two obstacles are equally common', agents: ZONES.slice(0, 2), tasks: [cpuTask('foe', 0, 'A', FIXED)], size: 3, group: awayFrom('foe', 'hostname'), result: /fit, 1 agent has too little cpus free$/ },
+  { when: 'a part fits on no agent', agents: ZONES, size: [[1, 2], [1, 3]], result: /room and quota for 2 instances$/ },
+  { when: 'a part with two resources does not fit', agents: [{ ...cpuAgent('A', 3), total: { cpus: 3000, gpus: 4000 } }], size: [[2, 2, { resources: WITH_GPU }], [1, 2, { resources: WITH_GPU }]], result: /for a member of cpus 2, gpus 1$/ },
+  { when: "a launcher could leave its pool's limit", agents: GPU_POOLS, tasks: [cpuTask('t', 3, 'B', FIXED)], roles: limitIn('early', 2), size: WITH_LAUNCHER, gang: BY_POOL, result: /within one pool per part$/ },
+  { when: 'it may span pools, of which one has a limit', agents: POOLS, roles: [...limitIn('early', 1)], size: [[1, 2], [2, 1]], result: /for 3 instances: beside/ },
 ])('a gang waits if $when', check);
 
 /** Each agent is `block/rack/cpus`, and has the next letter as its name. */
@@ -181,4 +213,30 @@ test.each<Row>([
   { when: 'the close room is still coming free', agents: RACKS, tasks: [cpuTask('t', 1, 'B', { deleting: true })], size: 3, whole: LEVELS, result: 'AAA' },
   { when: 'closer agents are less liked', agents: racks('a/1/1', 'a/2/1', 'b/1/2'), size: 2, group: preferring('block', 'a'), whole: LEVELS, result: 'AB' },
   { when: 'its second part must be near', agents: racks('b/1/2', 'b/2/2', 'b/3/4'), size: [[1, 2], [2, 1]], whole: LEVELS, result: 'C+CC' },
+  { when: 'a later pool has one rack for it', agents: [inRack(poolAgent('A', 1, 'early', 1), '1'), inRack(poolAgent('B', 1, 'early', 1), '2'), inRack(poolAgent('C', 2, 'late', 2), '3')], size: 2, gang: BY_POOL, whole: LEVELS, result: 'AB' },
+  { when: 'an equal pool has', agents: [inRack(poolAgent('A', 1, 'a'), '1'), inRack(poolAgent('B', 1, 'a'), '2'), inRack(poolAgent('C', 2, 'b'), '3')], size: 2, gang: BY_POOL, whole: LEVELS, result: 'CC' },
+  { when: 'that rack is in a block that is too small for all', agents: racks('a/1/1', 'a/2/1', 'a/3/1', 'b/1/2'), size: 2, gang: { topologyKey: 'block' }, whole: { ...LEVELS, waiting: 3 }, result: 'AC' },
+  { when: 'it needs a less liked agent anyway', agents: racks('a/1/1', 'b/1/1', 'b/2/2'), size: 2, group: preferring('block', 'a'), whole: LEVELS, result: 'CC' },
+  { when: 'only its second part needs one', agents: racks('a/1/2', 'b/1/3'), size: [[1, 2], [1, 1]], group: preferring('block', 'a'), whole: LEVELS, result: 'A+B' },
+  { when: 'the near room of its second part is still coming free', agents: racks('b/1/3', 'b/2/4'), tasks: [cpuTask('t', 1, 'A', { deleting: true })], size: [[1, 2], [1, 1]], whole: LEVELS, result: 'B+B' },
+  { when: 'its second part cannot run in its rack', agents: racks('a/1/1', 'a/2/1', 'b/1/2', 'c/1/1'), size: [[2, 1], [1, 1, withRules({ nodeSelector: { block: 'c' } })]], whole: LEVELS, result: 'CC+D' },
 ])('a gang moves together on $result if $when', check);
+
+test('the brief reason of a gang names a limit, but no obstacle', () => {
+  const brieflyUnder = (cpus: number) => {
+    const state = preemptionState({
+      agents: ZONES,
+      tasks: [],
+      roles: [roleWith('web', limit(cpus))],
+    });
+    return decidePreemption(state, waitingGroup({ cpus: 1000 }), {
+      tasks: 7,
+      whole: { members: [] },
+    }).noPlan;
+  };
+  const waits = 'the gang waits until there is room and quota for 7 instances';
+  expect([9, 6].map(brieflyUnder)).toMatchObject([
+    { briefly: waits, limitOf: undefined },
+    { briefly: `${waits}, and the Quota of role web leaves too little cpus now`, limitOf: 'web' },
+  ]);
+});

@@ -32,6 +32,9 @@ test.each<{ when: string; tasks: TaskView[]; terms?: OwnerTerms; removed?: TaskV
   { when: 'the service needs two', tasks: [A, B], terms: { minAvailable: 2 }, grade: 'essential', isMargin: false },
   { when: 'only a drain needs it', tasks: [A, B, C], terms: { minAvailable: 2 }, grade: 'essential', isMargin: true },
   { when: 'a budget needs it', tasks: [A, B].map((task) => underBudget(task, 1)), grade: 'exempt', isMargin: true, isForBudget: true },
+  { when: 'the others are stopping or have ended, and it is not ready', tasks: [UNREADY, replica('d', { deleting: true }), replica('e', { terminal: true })], grade: 'exempt', isMargin: false },
+  { when: 'it is not ready, and the other is a victim', tasks: [UNREADY, A], removed: [A], grade: 'exempt', isMargin: false },
+  { when: 'only an unready one is about to be a victim', tasks: [A, B, UNREADY], beside: [UNREADY], grade: 'spare', isMargin: true },
 ])('a replica is $grade if $when', ({ tasks, terms, removed = [], beside, grade, isMargin, isForBudget = false }) => {
   const essentials = Essentials.among(tasks, () => terms);
   for (const task of removed) essentials.setRemoved(task, true);
@@ -131,3 +134,11 @@ test.each([
     expect(new Essentials(quorums).extraPodIn(role)?.key).toBe(extra);
   },
 );
+
+test('an agent becomes sparse with its victims', () => {
+  const far = ['x', 'y'].map((name) => replica(name, { agent: 'B' }));
+  const essentials = Essentials.among([A, B, ...far]);
+  expect([[], [B]].map((beside) => essentials.isOnSparseAgent(A, beside))).toEqual([false, true]);
+  essentials.setRemoved(B, true);
+  expect(essentials.isOnSparseAgent(A, [])).toBe(true);
+});

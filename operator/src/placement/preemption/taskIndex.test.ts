@@ -7,6 +7,7 @@ import {
   poolAgent,
   reservedAgent,
 } from '../../../../test/support/placement/smallCluster.ts';
+import type { TaskSetting } from '../../../../test/support/preemptionState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type Standing, TaskIndex } from './taskIndex.ts';
 
@@ -47,6 +48,7 @@ test.each<[string, readonly TaskView[], readonly string[]]>([
   ['a task of another size', [cpuTask('big', 3, 'A')], ['batch 4000m, 2 stay: 1/1 1/1']],
   ['a task with a toleration', [cpuTask('t', 1, 'A', { spec: { tolerations: [{ key: 'gpu' }] } })], ['batch 2000m, 2 stay: 1/1 1/1']],
   ['a task of a new kind', [ONE, TWO, cpuTask('high', 1, 'A', { priority: 1 })], ['batch 1000m, 1 stay: 1/1', 'batch 2000m, 2 stay: 2/2', 'web 2000m, 1 stay: 1/1']],
+  ['members of a gang in two sizes', [1, 2].map((cpus) => cpuTask(`g${cpus}`, cpus, 'A', { job: 'g', role: 'web', gang: { minCount: 2 } } as TaskSetting)), ['batch 1000m, 1 stay: 1/1', 'web 3000m, 2 stay: 1/1 1/1']],
 ])('the kinds follow an agent that now has %s', (_change, tasks, kinds) => {
   const index = indexOf([ONE, TWO, FAR]);
   kindsIn(index);
@@ -165,7 +167,40 @@ test.each([
   ['a plain agent', cpuAgent('A', 4), ['/batch 2000', '/web 2000', 'A/ 3000', 'B/ 1000']],
   ['an agent in a pool', poolAgent('A', 4, 'gpu'), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
   ['an agent with a reservation', reservedAgent('A', 4, 1), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
+  ['a cordoned agent', cpuAgent('A', 4, {}, { schedulable: false }), ['/batch 1000', '/web 0', 'A/batch 1000', 'A/web 2000', 'B/ 1000']],
 ])('the summary counts each task once for %s and once for its role', (_agent, agent, expected) => {
   const allocations = indexOf([ONE, TWO, FAR]).condensed([agent, cpuAgent('B', 4)]);
   expect(allocations.map((each) => `${each.agent}/${each.role} ${each.resources['cpus'] ?? 0}`).toSorted()).toEqual(expected);
+});
+
+test('the sums of the last four lists of kinds are kept', () => {
+  const index = indexOf(
+    [0, 1, 2, 3].map((priority) => cpuTask(`t${priority}`, 1, 'A', { priority })),
+  );
+  const sumOf = (...at: number[]) =>
+    index.amountsIn(index.kinds().filter((_, place) => at.includes(place)));
+  const first = sumOf(0, 1);
+  expect([sumOf(0, 2), sumOf(0), sumOf(1), sumOf(0, 1)].map((sum) => sum === first)).toEqual([
+    false,
+    false,
+    false,
+    true,
+  ]);
+  sumOf(2);
+  expect(sumOf(0, 1)).not.toBe(first);
+});
+
+test('the list of kinds is kept while a task joins a known kind, and an empty agent has nothing', () => {
+  const index = indexOf([ONE]);
+  const kinds = index.kinds();
+  index.update([[B, [FAR]]], asCreated, 0);
+  expect(index.kinds()).toBe(kinds);
+  expect(index.stockOn(C)).toEqual({
+    tasks: [],
+    entries: [],
+    used: {},
+    lower: {},
+    largest: {},
+    roles: [],
+  });
 });

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { type GuestShape, guestPod } from '../../../../test/support/guestPod.ts';
+import { asGuest, budgetOf } from '../../../../test/support/placement/evictions.ts';
 import { cpuAgent, cpuTask } from '../../../../test/support/placement/smallCluster.ts';
 import {
   type ClusterSetting,
@@ -10,6 +11,7 @@ import {
 } from '../../../../test/support/preemptionState.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { compareDamage } from './damage.ts';
+import { COUNT } from './searchVictims.ts';
 import { expectEnd } from './state.ts';
 import type { Standing } from './taskIndex.ts';
 
@@ -46,6 +48,14 @@ const slow = (terminationGracePeriodSeconds: number) => ({
 });
 const OWNS = { guest: { ownsPods: true } } as const;
 const [R1, R2] = [{ role: 'r1' }, { role: 'r2' }];
+const PARTS = ['a', 'b'].map((name) => ({ name, minCount: 1, resources: {} }));
+const ofPart = (part: string, count: number) =>
+  several(part, count, {
+    jobUid: 'g',
+    gang: { minCount: 2, parts: PARTS, part, needsEachPart: true },
+  }).map((each) => asGuest(each, { gang: { size: 2, part } }));
+const [WORKERS, LAUNCHER] = [ofPart('a', 3), ofPart('b', 1)];
+const STOPPING = task('stopping', { role: 'r', deleting: true }, 2);
 const LARGE = [task('large', R1, 5)];
 
 interface Row extends Partial<ClusterSetting> {
@@ -89,6 +99,15 @@ test.each<Row>([
   { rule: 'a replica that leaves its service spread', better: SPREAD.slice(0, 1), worse: SPREAD.slice(2), others: SPREAD.slice(1, 2) },
   { rule: 'the task that started later', better: [task('a', { startedAtMs: 9 }, 2)], worse: [task('b', { createdAtMs: 8 })] },
   { rule: 'the smaller task, with 4 GiB as one CPU', better: [task('a', {}, 2)], worse: [{ ...task('b'), resources: { cpus: 1000, mem: 4 * 2 ** 30 } }] },
+  { rule: 'one production task, not two', better: [task('a', { tier: 'production' })], worse: several('p', 2, { tier: 'production' }), refusedBefore: ['a'] },
+  { rule: 'the spare members of one part, not the last of another', better: WORKERS.slice(1), worse: [...WORKERS.slice(0, 1), ...LAUNCHER] },
+  { rule: 'those, even after a loss', better: WORKERS.slice(1, 2), worse: LAUNCHER, others: WORKERS.toSpliced(1, 1), lost: WORKERS.slice(0, 1) },
+  { rule: 'a spare member of each of two gangs', better: [ELASTIC[0] as TaskView, task('f0', { job: 'f', gang: { minCount: 1 } })], worse: [...TWO, task('z')], others: [...ELASTIC.slice(1), task('f1', { job: 'f', gang: { minCount: 1 } })] },
+  { rule: 'no member of a gang that has never had its minimum', better: TWO, worse: GANG.slice(0, 1), others: GANG.slice(1, 2) },
+  { rule: 'no task without retries', better: TWO, worse: [task('b', { hasNoRetries: true })] },
+  { rule: 'a spare member of a store', better: [guest('a', { owner: 'Job/a', spec: { containers: [{ name: 'db', image: 'postgres' }] } })], worse: TWO },
+  { rule: 'no task whose replacement would find only a stopping one beside a last replica', better: TWO, worse: [task('b', { priority: 1, role: 'r' })], others: [task('c', { ...SERVICE, role: 'r' }), STOPPING] },
+  { rule: 'the task with fewer CPUs', better: [{ ...task('a'), resources: { cpus: 1000, mem: 2 ** 30 } }], worse: [task('b', {}, 2)] },
 ])('the better victims are $rule', ({ better, worse, others = [], lost = [], ...cluster }) => {
   const state = preemptionState({ agents: AGENTS, tasks: [...better, ...worse, ...others], ...cluster });
   for (const each of lost) expectEnd(state, each);
@@ -96,14 +115,14 @@ test.each<Row>([
 });
 
 test('the run time of a member counts from when its gang had its minimum', () => {
-  const members = [3, 1, 2].map((createdAtMs) =>
-    task(`m${createdAtMs}`, { job: 'g', gang: { minCount: 2 }, createdAtMs }),
+  const members = [3, 1, 4, 2].map((createdAtMs) =>
+    task(`m${createdAtMs}`, { job: 'g', gang: { minCount: 3 }, createdAtMs }),
   );
   const stopping = task('old', { job: 'g', gang: { minCount: 2 }, deleting: true });
   const { order } = preemptionState({ agents: AGENTS, tasks: [...members, stopping] });
-  expect(members.map((each) => order.runsSinceMs(each))).toEqual([3, 2, 2]);
+  expect(members.map((each) => order.runsSinceMs(each))).toEqual([3, 3, 4, 3]);
   expect(members.map((each) => [order.membersLeft(each), order.spareMembers(each)])[0]).toEqual([
-    3, 1,
+    4, 1,
   ]);
 });
 
@@ -117,4 +136,33 @@ test("the run time counts from the Pod's creation, plus the startup that its nod
     pod: { ...made.pod, status: { startTime: '1970-01-01T00:08:20Z', containerStatuses } },
   };
   expect(preemptionState({ agents: AGENTS, tasks: [late] }).order.runsSinceMs(late)).toBe(8000);
+});
+
+// biome-ignore format: a table
+test.each([[0, 3], [1, 2]])('after %d losses, a further victim of a gang of 3 with a minimum of 3 or 2 counts as %d', (lost, count) => {
+  const members = lost === 0 ? GANG : ELASTIC;
+  const state = preemptionState({ agents: AGENTS, tasks: members });
+  for (const each of members.slice(0, lost)) expectEnd(state, each);
+  expect(state.order.damageOf(members.slice(-1))[COUNT]).toBe(count);
+});
+
+test('a gain lowers the damage', () => {
+  const { order } = preemptionState({ agents: AGENTS, tasks: TWO });
+  expect(compareDamage(order.damageOf(TWO, 5, 1), order.damageOf(TWO))).toBeLessThan(0);
+});
+
+test('a task that is in no gang runs since its own start', () => {
+  const tasks = [1, 5].map((createdAtMs) => task(`t${createdAtMs}`, { job: 'j', createdAtMs }));
+  const { order } = preemptionState({ agents: AGENTS, tasks });
+  expect(tasks.map((each) => order.runsSinceMs(each))).toEqual([1, 5]);
+});
+
+test('an end counts once against a budget, and is returned if the task stays', () => {
+  const [x] = TWO as [TaskView];
+  const state = preemptionState({ agents: AGENTS, tasks: TWO, budgets: [budgetOf('x', 2)] });
+  const left = ([1, 1, -1, -1] as const).map((by) => {
+    expectEnd(state, x, by);
+    return state.budgets.limitOf(x.pod)?.left;
+  });
+  expect(left).toEqual([1, 1, 2, 2]);
 });
