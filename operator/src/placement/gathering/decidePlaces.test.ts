@@ -10,6 +10,7 @@ import {
   spreadOver,
 } from '../../../../test/support/placement/smallCluster.ts';
 import {
+  agentWith,
   type ClusterSetting,
   preemptionState,
   roleWith,
@@ -110,6 +111,8 @@ test.each<Row>([
   { when: 'the pools of a second part both wait for unknown ends', agents: POOLS, tasks: [task('B', 4, Infinity), task('C', 4, Infinity)], group: gang('a', { choosesPool: true }), part: { ...gang('b', { choosesPool: true }), constraints: [inPools(['c', 'b'])] }, places: 'AC', minutes: Infinity },
   { when: '32 agents have a Pod to avoid', ...behindFoes(32), places: 'Z' },
   { when: '33 have', ...behindFoes(33), places: '' },
+  { when: 'one agent lacks a smaller part of an instance', agents: [agentWith('A', { cpus: 4000, mem: 10 }), agentWith('B', { cpus: 4000, mem: 10 })], tasks: [Object.assign(task('A', 0, 5), { resources: { mem: 9 } }), task('B', 2, 5)], group: { resources: { cpus: 3000, mem: 10 } }, places: 'B', minutes: 5 },
+  { when: 'each placed instance allows one more failure', ...behindFoes(33), agents: [cpuAgent('0', 4), ...behindFoes(33).agents], count: 2, places: '0Z' },
 ])('if $when, tasks of 3 CPUs gather room on "$places"', ({ agents = [A, B], count = 1, group: more, part, places, minutes, awaitsQuota = false, closed, ...cluster }) => {
   const group = waitingGroup({ cpus: 3000 }, more);
   const input = inputFor({ agents, ...cluster }, group);

@@ -57,6 +57,8 @@ test.each<Partial<ClusterSetting> & { when: string; group?: Partial<TaskGroup>; 
   { when: "that is in the gatherer's role", ...NO_SHARES, group: { ...FIXED, onlyReclaims: true, role: rolePath('org/b') }, goesFirst: false },
   { when: 'it is an essential task of a lower priority there', group: { ...SERVICE, role: rolePath('org/b') }, goesFirst: false },
   { when: "only it fits into their role's guarantee", roles: [guaranteed('org/a', 3)], gatherer: { role: rolePath('org/a'), resources: { cpus: 6000 } }, goesFirst: false },
+  { when: 'it is essential, but in another role', ...NO_SHARES, group: { ...SERVICE, priority: 1 }, goesFirst: false },
+  { when: "the gatherer's role shares no more than its own limit", group: { role: rolePath('org/b') }, tasks: [...running('org/b', 1), task('r', 3, 'A', { role: 'org/b', tier: 'revocable' })], goesFirst: false },
 ])('a task goes before a gatherer if $when: $goesFirst', ({ group: more, gatherer: other, goesFirst, ...cluster }) => {
   const [group, gatherer] = [groupOf('org/a', 3, more), groupOf('org/b', 1, { priority: 1, ...other })];
   const state = sharedState({ agents: [A], tasks: running('org/b'), roles: [SHARED_LIMIT], ...cluster }, [[group, 1], [gatherer, 1]]);

@@ -47,7 +47,10 @@ test.each<{ when: string; rules: Partial<TaskGroup>; searching?: Partial<TaskGro
 
 const FOREIGN = {
   ...vip('foreign', 'A'),
-  pod: { ...vip('foreign', 'A').pod, metadata: { namespace: 'other', labels: { app: 'vip' } } },
+  pod: {
+    ...vip('foreign', 'A').pod,
+    metadata: { name: 'foreign', namespace: 'other', labels: { app: 'vip' } },
+  },
 };
 
 // biome-ignore format: a table

@@ -10,7 +10,7 @@ import {
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { sharesPool } from './burstCover.ts';
+import { sharesPool, workloadUidOf } from './burstCover.ts';
 
 const owner = (uid: string, more: Partial<Burst> = {}) => ({
   uid,
@@ -115,4 +115,19 @@ test.each([['a', 1, true], ['b', 1, false], ['b', 2, true]])('a burst in pool %s
   const running = task('a');
   const { forecast } = preemptionState({ agents: [poolAgent('A', 9, 'a')], tasks: [running], bursts: [owner('big', { pool, tasks })] });
   expect(forecast.bursts.has(running)).toBe(has);
+});
+
+test("a task without a job belongs to its Pod's owner", () => {
+  const bare = task('a', 2, { jobUid: undefined });
+  const owners = [undefined, [], [{ apiVersion: 'v1', kind: 'Set', name: 'set', uid: 'owner' }]];
+  const uids = owners.map((ownerReferences) =>
+    workloadUidOf({
+      ...bare,
+      pod: {
+        ...bare.pod,
+        metadata: { ...bare.pod.metadata, ...(ownerReferences && { ownerReferences }) },
+      },
+    }),
+  );
+  expect(uids).toEqual(['', '', 'owner']);
 });

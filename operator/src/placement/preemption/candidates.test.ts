@@ -26,7 +26,6 @@ import {
   agentWith,
   type ClusterSetting,
   preemptionState,
-  roleWith,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -101,7 +100,7 @@ test.each<Case & { order: string; failed?: number }>([
   { when: 'one needs no victim', tasks: [task('a', 4)], order: 'BA' },
   { when: 'one needs two', tasks: [...several('a', 4, 1, 'A', YOUNG), ONE_VICTIM], order: 'BA' },
   { when: 'its large task is enough', tasks: [task('s', 1), task('a', 2, 'A', YOUNG), task('t', 1), ONE_VICTIM], order: 'AB' },
-  { when: 'it has a lower tier beside a last replica', tasks: [task('s', 2, 'A', { isService: true }), task('r', 2, 'A', { tier: 'revocable' }), ONE_VICTIM], order: 'AB' },
+  { when: 'it has a lower tier beside a last replica', tasks: [task('last', 2, 'A', { isService: true }), task('r', 2, 'A', { tier: 'revocable' }), ONE_VICTIM], order: 'AB' },
   { when: 'its lower tier frees too little', tasks: [task('r', 1, 'A', { tier: 'revocable' }), task('a', 1), task('p', 2, 'A', FIXED), ONE_VICTIM], order: 'BA' },
   { when: 'a budget closes one', tasks: [task('a', 4), ONE_VICTIM], budgets: [budgetOf('a', 0)], order: 'B', failed: 1 },
   { when: "one runs the job's own task", tasks: [task('a', 4, 'A', { job: 'vip' }), ONE_VICTIM], order: 'B', failed: 1 },
@@ -109,10 +108,13 @@ test.each<Case & { order: string; failed?: number }>([
   { when: 'the job has failed on one', tasks: [task('a', 4), ONE_VICTIM], seen: failuresOn({ A: 1 }), order: 'BA' },
   { when: 'one has a Pod to avoid', tasks: [task('a', 4, 'A', YOUNG), task('foe', 0, 'A', FIXED), ONE_VICTIM], group: awayFrom('foe', 'hostname'), order: 'BA' },
   { when: 'one is at its Pod limit', tasks: [task('a', 4, 'A', YOUNG), ONE_VICTIM], input: { podSlots: { left: (id) => Number(id === 'B') } }, order: 'BA' },
-  { when: 'the victim on one also frees quota', tasks: [task('a', 4, 'A', YOUNG), task('b', 2, 'B', YOUNG), task('own', 2, 'B', OWN)], roles: [limited('web', 2), roleWith('batch', { weightMilli: 9000 })], order: 'BA' },
+  { when: 'the victim on one also frees quota', tasks: [task('a', 4, 'A', YOUNG), task('b', 2, 'B', YOUNG), task('own', 2, 'B', OWN)], roles: [limited('web', 2)], order: 'BA' },
   { when: 'the younger task there frees none', tasks: [task('a', 3, 'A', { ...OWN, createdAtMs: 5 }), task('b', 2, 'B', YOUNG), task('own', 2, 'B', OWN), task('c', 9, 'C')], roles: [limited('web', 5)], order: 'AB' },
   { when: 'reserved room needs no quota', agents: [A, reservedAgent('B', 4, 2)], tasks: [], roles: [limited('web', 2)], order: 'BA' },
   { when: 'all are alike', agents: [C, A, B], order: 'ABC' },
+  { when: 'its second victim would be slow', tasks: [task('a', 1, 'A', YOUNG), task('slow', 1, 'A', { spec: { terminationGracePeriodSeconds: 999 } }), task('p', 2, 'A', FIXED), ...several('b', 4, 1, 'B')], order: 'BA' },
+  { when: 'only its first victim must free quota', tasks: [task('own', 1, 'A', OWN), task('last', 1, 'A', { ...OWN, isService: true }), ...several('a', 2, 1, 'A', YOUNG), task('b', 1, 'B', { ...OWN, hasNoRetries: true }), ...several('c', 3, 1, 'B')], roles: [limited('web', 4)], order: 'AB' },
+  { when: 'a stopping task leaves too little room on one', tasks: [task('a', 1, 'A', { deleting: true }), task('p', 3, 'A', FIXED), ONE_VICTIM], order: 'B', failed: 1 },
 ])('the most promising agents are $order if $when', ({ order, failed = 0, ...row }) => {
   const failures: string[] = [];
   const agents = candidatesIn(row).promisingAgents(({ veto }, count = 1) => failures.push(`${count} ${veto.code} ${veto.detail}`));
@@ -265,4 +267,17 @@ test('agents that need victims are compared in batches of 200', () => {
   const tasks = agents.map(({ id }, at) => task(id, 2, id, { createdAtMs: at }));
   const ids = Array.from(candidatesIn({ agents, tasks }).promisingAgents(), ({ id }) => id);
   expect([ids[0], ...ids.slice(199)]).toEqual(['n1199', 'n1000', 'n1201', 'n1200']);
+});
+
+test('a young task on an agent with too few victims tells when to search again', () => {
+  const group = groupOf('web', 2);
+  const tasks = [
+    task('a', 1, 'A', { createdAtMs: 1000 }),
+    task('p', 3, 'A', { ...FIXED, role: 'other' }),
+    ...several('b', 4, 1, 'B'),
+  ];
+  const state = sharedState({ agents: [A, B], tasks }, [[group, 4]]);
+  const rights = new Rights(state, group, waited(0, 100));
+  expect([...new Candidates(state, group, { agents: [A], rights }).promisingAgents()]).toEqual([]);
+  expect(rights.changesAtMs).toBe(301_000);
 });

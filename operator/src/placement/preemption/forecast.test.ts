@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { GRADE } from '../../../../common/model/grade.ts';
 import { agentId, offerId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import {
@@ -226,4 +227,14 @@ test.each<{ when: string; agents: AllocatorAgent[]; placed?: number; withheld: n
   const host = forecast.hostFor(agent, GROUP);
   expect([host.resources, host.withheld?.resources, host.withheld?.reservedIn({ role: 'web', pool: 'default' })]).toEqual([8 - placed, withheld, reserved].map((cpus) => ({ cpus: cpus * 1000 })));
   expect(forecast.hostFor(RESERVED, GROUP).withheld).toBeUndefined();
+});
+
+test('a task that is removed and put back before the books are open keeps its grade there', () => {
+  const replicas = several('s', 2, 1, 'A', { isService: true });
+  const { forecast } = sharedState({ agents: [A], tasks: replicas }, []);
+  for (const each of [...replicas, ...replicas]) forecast.toggle(each);
+  const running = forecast.index.classOf(replicas[0] as TaskView);
+  expect(
+    [GRADE.spare, GRADE.exempt].map((grade) => forecast.books?.in().countOf(running, grade)),
+  ).toEqual([2, 1]);
 });

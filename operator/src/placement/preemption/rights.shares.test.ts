@@ -65,8 +65,9 @@ const slowOrg = (reclaim: ReclaimPolicy) => ({
 });
 
 // biome-ignore format: a table
-test.each<Case & { changesAt: number; has: boolean }>([
-  { when: 'it has a guarantee', roles: GUARANTEE, changesAt: 1200, has: true },
+test.each<Case & { changesAt: number; has: boolean; isGuaranteed?: boolean }>([
+  { when: 'it has a guarantee', roles: GUARANTEE, changesAt: 1200, has: true, isGuaranteed: true },
+  { when: 'its parent role has one', group: { role: rolePath('org/web') }, roles: [FAIR, guaranteed('org', 3)], changesAt: 1200, has: true, isGuaranteed: true },
   { when: 'waiting brings no victims', changesAt: Infinity, has: true },
   { when: 'it does', terms: waited(1000, 1100), changesAt: 9000, has: false },
   { when: 'it is owed nothing', roles: [reclaiming('Never')], changesAt: Infinity, has: false },
@@ -76,9 +77,9 @@ test.each<Case & { changesAt: number; has: boolean }>([
   { when: 'the time is unknown', group: SERVICE, changesAt: 1331, has: false },
   { when: 'its parent role has longer delays', ...slowOrg('FairShare'), changesAt: 1660, has: false },
   { when: 'those are only for guarantees', ...slowOrg('Guarantee'), changesAt: 1660, has: true },
-])('a task has a last resort if $when: $has', ({ changesAt, has, ...row }) => {
+])('a task has a last resort if $when: $has', ({ changesAt, has, isGuaranteed = false, ...row }) => {
   const { rights } = situation(row);
-  expect([rights.hasLastResort(changesAt * 1000), rights.isGuaranteed]).toEqual([has, row.roles === GUARANTEE]);
+  expect([rights.hasLastResort(changesAt * 1000), rights.isGuaranteed]).toEqual([has, isGuaranteed]);
 });
 
 const MIXED = [
@@ -142,6 +143,7 @@ test.each<Case & { has: boolean }>([
   { when: 'the small replica is not ready', tasks: [LARGE, { ...SMALL, readySinceMs: undefined }], has: false },
   { when: 'the small task is no replica', tasks: [LARGE, task('small', 2, 'A', OWN), replica('old', 3, { deleting: true })], has: false },
   { when: 'the guarantee covers both', tasks: [LARGE, SMALL], roles: [reclaiming('Guarantee'), guaranteed('web', 5)], group: { ...SERVICE, resources: { cpus: 6000 } }, has: false },
+  { when: 'a large replica is stopping beside the last one', tasks: [replica('old', 4, { deleting: true }), SMALL], has: false },
 ])('a task has a spare peer if $when: $has', ({ has, ...row }) => {
   expect(situation({ group: SERVICE, roles: [reclaiming('Guarantee'), guaranteed('web', 2)], ...row }).rights.hasKinds()).toBe(has);
 });
@@ -176,6 +178,7 @@ const partOf = (part: string, count: number, cpus: number) => {
     asGuest(each, { gang: { size: 2, part, parts: { a: 1, b: 1 } as never } }),
   );
 };
+const BEYOND_BASE = { tasks: several('a', 4, 2), group: { resources: { cpus: 1000 } } };
 const LATER = { terms: waited(0, 500) };
 const GROWING = { group: { growsTo: 1 } };
 const replicaGuest = asGuest(task('a', 3, 'A', { createdAtMs: 1000 }), {}, 'Deployment');
@@ -202,6 +205,9 @@ test.each<Case & { joins?: true; rule?: string; changesAt?: number; isExempt?: b
   { when: 'production meets it without any shares', tasks: [replicaGuest], group: FIXED, input: { books: undefined }, rule: 'higher tier' },
   { when: "production meets Mezzo's own last replica", tasks: [task('a', 3, 'A', { isService: true })], group: FIXED, rule: 'higher tier' },
   { when: 'a task of a default rank meets it under a budget', tasks: [{ ...LARGE, pod: { ...LARGE.pod, budget: { name: 'pdb', desiredHealthy: 1 } } }], group: { priority: 1, isRankedByDefault: true }, isExempt: true },
+  { when: 'it is entitled beyond its base share', ...BEYOND_BASE },
+  { when: 'the last resort meets it', ...BEYOND_BASE, terms: { isLastResort: true }, rule: 'base share' },
+  { when: 'nothing is known about Pods', input: { cluster: undefined }, rule: 'fair share' },
 ])('the rule that evicts a task if $when: $rule', ({ joins, rule, changesAt = Infinity, isExempt = false, ...row }) => {
   const { rights, state, tasks } = situation(row);
   const victim = tasks[0] as TaskView;
@@ -214,6 +220,17 @@ const rollout = (count: number) =>
   Array.from({ length: count }, (_, at) =>
     task(`r${at}`, 2, 'A', { job: 'r', isService: true, createdAtMs: at, rolloutSize: 4 }),
   );
+// biome-ignore format: a table
+test.each<Case & { of?: number; extra: string | undefined }>([
+  { when: 'it is an old Pod', extra: 'r3' },
+  { when: 'it is the extra Pod itself', of: 3, extra: undefined },
+  { when: 'it is a spare task of the role', tasks: [task('spare', 2), ...rollout(4)], extra: undefined },
+  { when: 'reclaim is off', input: { hasReclaim: false }, extra: undefined },
+])('the extra Pod that shields a task if $when: $extra', ({ of = 0, extra, ...row }) => {
+  const { rights, tasks } = situation({ tasks: rollout(4), ...row });
+  expect(rights.extraPodBeside(tasks[of] as TaskView)?.key).toBe(extra);
+});
+
 const HELD_GUEST = { jobKey: 'PodSet/apps/set', service: 'set' };
 const SPARE_BURST = { bursts: [burstOf('batch', 3, ['other'])] };
 

@@ -35,10 +35,10 @@ describe.each([
   { link: 'owns', head: { ownsPods: true }, job: 'workers' },
 ])('a parent that $link children, under a guarantee of 8 CPUs', ({ head, job }) => {
   function member(cpus: number, at: number): TaskView {
-    const task = runningTask(at ? `worker-${at}` : 'head', { cpus }, { job: at ? job : 'head' });
+    const own = runningTask(at ? `worker-${at}` : 'head', { cpus }, { job: at ? job : 'head' });
     const guest = { isEvictable: true, isTierNamed: true, owner: {}, ...(at === 0 && head) };
-    const metadata = { ...task.pod.metadata, ...(at > 0 && job === 'workers' && OWNED) };
-    return { ...task, pod: { ...task.pod, metadata, guest } } as unknown as TaskView;
+    const metadata = { ...own.pod.metadata, ...(at > 0 && job === 'workers' && OWNED) };
+    return { ...own, pod: { ...own.pod, metadata, guest } } as unknown as TaskView;
   }
 
   test.each([
@@ -57,10 +57,10 @@ describe.each([
     });
     const rights = new Rights(state, waitingGroup({ cpus: 1000 }, { tier: 'preemptible' }));
     const victims: string[] = [];
-    for (const task of tasks) {
-      if (rights.ruleFor(task)?.recordedAs !== 'ReclaimFairShare') continue;
-      victims.push(task.key);
-      expectEnd(state, task);
+    for (const own of tasks) {
+      if (rights.ruleFor(own)?.recordedAs !== 'ReclaimFairShare') continue;
+      victims.push(own.key);
+      expectEnd(state, own);
     }
     expect(victims).toEqual(taken);
   });
@@ -68,11 +68,11 @@ describe.each([
 
 test('a parent stays if only its grandchild, of a higher priority, takes it beyond a guarantee', () => {
   const member = (name: string, cpus: number, parent?: string): TaskView => {
-    const task = runningTask(name, { cpus }, { job: name, priority: cpus > 500 ? 5 : 0 });
+    const own = runningTask(name, { cpus }, { job: name, priority: cpus > 500 ? 5 : 0 });
     const guest = { isEvictable: true, isTierNamed: true, owner: {}, ownsPods: cpus === 500 };
     const ownerReferences = parent ? [{ kind: 'Pod', name: parent }] : [];
-    const metadata = { ...task.pod.metadata, ownerReferences };
-    return { ...task, pod: { ...task.pod, metadata, guest } } as unknown as TaskView;
+    const metadata = { ...own.pod.metadata, ownerReferences };
+    return { ...own, pod: { ...own.pod, metadata, guest } } as unknown as TaskView;
   };
   const head = member('head', 500);
   const roles = [reclaiming('FairShare'), roleWith('batch', { guarantees: { cpus: 8000 } })];
@@ -98,6 +98,7 @@ const workers = (more: Setting = {}, guest: Parameters<typeof asGuest>[1] = {}) 
   ['w0', 'w1'].map((name) => relative(name, 3, more, guest));
 const GUARANTEE = [FAIR, guaranteed('web', 6)];
 const GONE = relative('gone', 3);
+const GONE_GRANDCHILD = relative('gone', 3, { job: 'g' }, { reading: { parent: 'w0' } } as never);
 
 // biome-ignore format: a table
 test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; group?: Partial<TaskGroup>; victims: string }>([
@@ -112,12 +113,14 @@ test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; group?: P
   { when: 'one has a child of its own', tasks: [HEAD, relative('w0', 2, {}, { ownsPods: true, isTierNamed: true }), relative('w1', 2), relative('g', 2, { job: 'g' }, { reading: { parent: 'w0' } } as never)], victims: 'w1' },
   { when: 'the parent is a member of a gang', tasks: [relative('head', 1, { gang: { minCount: 1 } }, EXPECTS), ...workers()], victims: 'head' },
   { when: 'the taker has a higher priority in their role', tasks: [HEAD, ...workers()], group: { role: rolePath('batch'), priority: 1 }, victims: 'head w0 w1' },
+  { when: 'a guest without children borrows beside a family', tasks: [HEAD, relative('single', 6, { job: 'single' }), relative('second', 6, { job: 'single' })], victims: 'head single second' },
+  { when: 'a victim was the only child of a child', tasks: [HEAD, relative('w0', 3, {}, { ownsPods: true, isTierNamed: true }), relative('w1', 3), GONE_GRANDCHILD], victims: 'w0 w1' },
 ])('with a share of 6 CPUs, a family may lose "$victims" if $when', ({ group, victims, ...cluster }) => {
   const taker = groupOf('web', 1, group);
   const state = sharedState({ agents: [cpuAgent('A', 12)], ...cluster }, [[taker, 1], [groupOf('web', 1), 12]]);
-  if (cluster.tasks.includes(GONE)) expectEnd(state, GONE);
+  for (const each of cluster.tasks) if (each.key === 'gone') expectEnd(state, each);
   const rights = new Rights(state, taker);
-  expect(keysOf(cluster.tasks.filter((each) => each !== GONE && rights.ruleFor(each)))).toBe(victims);
+  expect(keysOf(cluster.tasks.filter((each) => each.key !== 'gone' && rights.ruleFor(each)))).toBe(victims);
 });
 
 const PARTS = [

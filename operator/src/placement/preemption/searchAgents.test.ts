@@ -1,6 +1,12 @@
 import { expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { asGuest, budgetOf, limited, task } from '../../../../test/support/placement/evictions.ts';
+import {
+  asGuest,
+  budgetOf,
+  limited,
+  several,
+  task,
+} from '../../../../test/support/placement/evictions.ts';
 import {
   awayFrom,
   cpuAgent,
@@ -120,4 +126,11 @@ test.each<Partial<ClusterSetting> & { when: string; tasks: TaskView[]; why: stri
   const failures = searchAgents(candidates) as FailedSearch['failures'];
   expect(explain([{ candidates, failures }])).toEqual({ kind: 'blocked', why: expect.stringMatching(why) });
   expect(candidates.forecast.leaving()).toEqual([]);
+});
+
+test('without effort, the search still heeds the budgets and finds victims', () => {
+  const tasks = [task('a', 1, 'X'), ...several('k', 3, 1, 'X', { createdAtMs: 9 })];
+  const candidates = candidatesIn({ agents: [X], tasks, budgets: [budgetOf('k', 1)] });
+  candidates.forecast.effort.left = 0;
+  expect(searchAgents(candidates)).toMatchObject({ victims: [{ key: 'k0' }, { key: 'a' }] });
 });

@@ -103,6 +103,7 @@ test.each<Search & { when: string; best: string | undefined; greedy?: string }>(
   { when: 'a candidate is no longer one', tasks: ones('abc'), cpus: 2, more: { stillEases: (_, { key }) => key !== 'b' }, best: 'a b', greedy: 'a c' },
   { when: 'a budget allows too few', tasks: several('k', 2, 1), budgets: [budgetOf('k', 1)], cpus: 2, best: undefined },
   { when: 'another agent does no damage', tasks: ones('a'), cpus: 1, more: { bound: [] }, best: undefined },
+  { when: 'the tasks differ in age', tasks: [...ones('a'), ...ones('b', YOUNG), ...ones('c', { createdAtMs: 5 })], cpus: 2, best: 'b c' },
 ])('if $when, the victims are $best', ({ best, greedy = best, ...row }) => {
   expect([search(row).victims, search({ ...row, effort: 0 }).victims]).toEqual([best, greedy]);
 });
@@ -187,6 +188,16 @@ describe('among 130 tasks', () => {
 
   test('the search ends 100 steps after an obstacle that other victims might avoid', () => {
     expect(search({ tasks, cpus: 1, wall: 'PodAffinity', more }).extended).toHaveLength(2 + 100);
+  });
+
+  test('a list that may have been shortened proves no shortage', () => {
+    expect(
+      [128, 129].map(
+        (count) =>
+          search({ tasks: tasks.slice(0, count), cpus: 200, effort: 400, more }).extended.length >
+          1,
+      ),
+    ).toEqual([false, true]);
   });
 
   test('a task gets no 129th victim', () => {

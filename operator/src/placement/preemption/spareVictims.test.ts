@@ -88,6 +88,7 @@ test.each<ClusterSetting & { when: string; group?: Partial<TaskGroup>; given: re
   { when: 'the other has quota without that', ...IN_RESERVATION, roles: [limited('web', 3)], drafts: 'R:, A: y' },
   { when: 'a part without CPUs has freed that quota', agents: [cpuAgent('A', 1), cpuAgent('B', 0)], tasks: OWN, roles: [limited('web', 1)], given: [['B', 'x', { resources: {} }], ['A', 'y']], drafts: 'B: x, A: y' },
   { when: 'only a smaller part fits beside a victim', agents: [cpuAgent('A', 0.5), cpuAgent('B', 1.5)], tasks: [task('a', 0.5), task('b', 1.5, 'B')], given: [['A', 'a', { resources: { cpus: 500 } }], ['B', 'b']], drafts: 'B: b, B:' },
+  { when: '32 full agents come before the one that a victim opens', ...BEHIND_FOE, agents: [...Array.from({ length: 32 }, (_, at) => inZone(`full${at}`, 0, 'z')), ...BEHIND_FOE.agents], group: AVOIDS, drafts: 'B: foe, B:' },
 ])('tasks of 1 CPU keep "$drafts" if $when', ({ group, given, drafts, ...cluster }) => {
   expect(spare(preemptionState(cluster), waitingGroup({ cpus: 1000 }, group), given).lines).toBe(drafts);
 });

@@ -65,6 +65,8 @@ interface Row extends Partial<ClusterSetting> {
   readonly others?: readonly TaskView[];
   /** Those of the others that are victims already. */
   readonly lost?: readonly TaskView[];
+  /** Those of the others that were victims for a while. */
+  readonly kept?: readonly TaskView[];
 }
 
 // In each row, a later criterion would choose the other way.
@@ -108,9 +110,12 @@ test.each<Row>([
   { rule: 'a spare member of a store', better: [guest('a', { owner: 'Job/a', spec: { containers: [{ name: 'db', image: 'postgres' }] } })], worse: TWO },
   { rule: 'no task whose replacement would find only a stopping one beside a last replica', better: TWO, worse: [task('b', { priority: 1, role: 'r' })], others: [task('c', { ...SERVICE, role: 'r' }), STOPPING] },
   { rule: 'the task with fewer CPUs', better: [{ ...task('a'), resources: { cpus: 1000, mem: 2 ** 30 } }], worse: [task('b', {}, 2)] },
-])('the better victims are $rule', ({ better, worse, others = [], lost = [], ...cluster }) => {
+  { rule: 'a member of the smaller of two gangs beside a spare member', better: [ELASTIC[0] as TaskView, task('f0', { job: 'f', gang: { minCount: 1 } })], worse: GANG.slice(0, 1), others: [...ELASTIC.slice(1), ...GANG.slice(1)] },
+  { rule: 'the replica whose twin stays after all', better: DRAINABLE.slice(1), worse: TWO, others: DRAINABLE.slice(0, 1), kept: DRAINABLE.slice(0, 1) },
+])('the better victims are $rule', ({ better, worse, others = [], lost = [], kept = [], ...cluster }) => {
   const state = preemptionState({ agents: AGENTS, tasks: [...better, ...worse, ...others], ...cluster });
-  for (const each of lost) expectEnd(state, each);
+  for (const each of [...lost, ...kept]) expectEnd(state, each);
+  for (const each of kept) expectEnd(state, each, -1);
   expect(compareDamage(state.order.damageOf(better), state.order.damageOf(worse))).toBeLessThan(0);
 });
 
