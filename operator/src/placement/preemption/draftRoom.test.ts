@@ -72,6 +72,7 @@ test.each<Row>([
   { when: 'borrowed tasks are enough', agents: [cpuAgent('A', 2), cpuAgent('Z', 4)], tasks: [task('a', 2), task('z', 4, 'Z')], roles: [FAIR, guaranteed('web', 6)], drafts: 'A: a, Z: z' },
   { when: 'the free room is too scattered', ...SCATTERED, wanted: { tasks: 1 }, drafts: 'A: a' },
   { when: 'that search has no last resort', ...SCATTERED, wanted: { tasks: 1, isLastResort: false }, drafts: '' },
+  { when: 'a borrowed task is too young, and an entitled one is not', agents: [cpuAgent('A', 5), cpuAgent('B', 7)], tasks: [task('a', 5, 'A', { createdAtMs: 1000 }), task('b', 7, 'B', { role: 'big', createdAtMs: 400_000 })], demand: 1, wanted: { tasks: 1, ...waited(0, 500) }, drafts: '', changesAt: 700 },
   { when: 'the victims are too young', ...FULL, wanted: waited(0, 100), drafts: '', changesAt: 301 },
   { when: 'only the first task replaces a drained one', ...DRAINED, group: SERVICE, drafts: 'A: a0', changesAt: 32 },
   { when: 'the tasks are a gang', ...DRAINED, group: { ...SERVICE, gang: { minCount: 2 } }, drafts: 'A: a0, A: a1' },
