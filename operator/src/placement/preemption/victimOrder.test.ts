@@ -144,8 +144,7 @@ test("the run time counts from the Pod's creation, plus the startup that its nod
 });
 
 // biome-ignore format: a table
-test.each([[0, 3], [1, 2]])('after %d losses, a further victim of a gang of 3 with a minimum of 3 or 2 counts as %d', (lost, count) => {
-  const members = lost === 0 ? GANG : ELASTIC;
+test.each([{ members: GANG, lost: 0, count: 3 }, { members: ELASTIC, lost: 1, count: 2 }])('a victim that breaks its gang after $lost losses counts as $count', ({ members, lost, count }) => {
   const state = preemptionState({ agents: AGENTS, tasks: members });
   for (const each of members.slice(0, lost)) expectEnd(state, each);
   expect(state.order.damageOf(members.slice(-1))[COUNT]).toBe(count);
