@@ -238,3 +238,14 @@ test('a task that is removed and put back before the books are open keeps its gr
     [GRADE.spare, GRADE.exempt].map((grade) => forecast.books?.in().countOf(running, grade)),
   ).toEqual([2, 1]);
 });
+
+test('an exempt task that is put back after a spare one has left stays exempt in the books', () => {
+  const tasks = [...several('s', 1, 1, 'A', { isService: true }), ...several('b', 1, 1, 'A')];
+  const [last, spare] = tasks as [TaskView, TaskView];
+  const { forecast } = sharedState({ agents: [A], tasks }, []);
+  for (const each of [last, spare, last]) forecast.toggle(each);
+  const running = forecast.index.classOf(last);
+  expect(
+    [GRADE.spare, GRADE.exempt].map((grade) => forecast.books?.in().countOf(running, grade)),
+  ).toEqual([1, 1]);
+});
