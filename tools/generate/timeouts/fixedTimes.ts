@@ -159,7 +159,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         missedAgents.MISS_MS,
-        "How long an owner's Pods avoid a node after kube-scheduler has twice bound them elsewhere and above a limit.",
+        "How long an owner's Pods avoid a node after kube-scheduler has twice bound them elsewhere, where they were rejected or exceeded a limit.",
       ],
       [
         stuckRollouts.PATIENCE_MS,
