@@ -1,0 +1,110 @@
+import { expect, test } from '@jest/globals';
+import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { cpus, guaranteed } from '../../../test/support/handBooks.ts';
+import {
+  closedAgent,
+  type SmallSetting,
+  simulate,
+  taintedAgent,
+} from '../../../test/support/placement/simulate.ts';
+import {
+  cpuAgent,
+  cpuTask,
+  poolAgent,
+  reservedAgent,
+} from '../../../test/support/placement/smallCluster.ts';
+import {
+  agentWith,
+  roleWith,
+  runningTask,
+  waitingGroup,
+} from '../../../test/support/preemptionState.ts';
+import { reclaiming } from '../../../test/support/shareBooks.ts';
+import {
+  decidePendingReport,
+  type PendingReport,
+  type PreemptionNotes,
+  reportIntervalMs,
+  UNCOUNTED,
+  wordReport,
+} from './decidePendingReport.ts';
+
+interface Row extends SmallSetting {
+  readonly when: string;
+  readonly group?: Partial<TaskGroup>;
+  readonly notes?: PreemptionNotes;
+  readonly says: readonly string[];
+  readonly fits?: boolean;
+  readonly heldBack?: PendingReport['heldBack'];
+}
+
+const MIB = 2 ** 20;
+const [A, B] = [cpuAgent('A', 4), cpuAgent('B', 4)];
+const FULL = [cpuTask('t', 3, 'A')];
+const ONLY = 'the only agent does not fit';
+const LACKS = '1 agent has too little cpus free (nearest: A, which lacks 1 cpus)';
+const KEPT = '1 agent has free capacity that is guaranteed to role db';
+const WHY_NOT = { whyNotPreempting: () => 'no victims' };
+const only = (operator: 'In' | 'NotIn', id: string, perAgent?: true) => ({
+  constraints: [{ attribute: 'hostname', operator, values: [id], ...(perAgent && { perAgent }) }],
+});
+const inPoolA = (path: string, count: number) =>
+  roleWith(path, { pools: [{ name: 'a', guarantees: cpus(count), limits: {} }] });
+const closed = (...reasons: string[]) =>
+  reasons.map((reason, at) => closedAgent(cpuAgent(`n${at}`, 4), reason));
+const GANG = { gang: { minCount: 3, choosesPool: true } } as const;
+
+/** Two agents of which these CPUs and MiB are used. The task needs all of an agent. */
+const using = (...used: [number, number][]) => ({
+  agents: ['A', 'B'].map((id) => agentWith(id, { cpus: 4000, mem: 4000 * MIB })),
+  tasks: used.map(([cpu, mem], at) =>
+    runningTask('t', { cpus: cpu, mem: mem * MIB }, { agent: at ? 'B' : 'A' }),
+  ),
+  group: { resources: { cpus: 4000, mem: 4000 * MIB } },
+});
+const nearest = (text: string) => [
+  'none of 2 agents fits',
+  `2 agents have too little cpus free (nearest: ${text})`,
+];
+
+// biome-ignore format: a table
+test.each<Row>([
+  { when: 'all agents have room', agents: [A, B], notes: WHY_NOT, says: ['2 of 2 agents have room', 'waiting for its turn'], fits: true, heldBack: [] },
+  { when: 'it cannot preempt', tasks: FULL, notes: WHY_NOT, says: [ONLY, LACKS, 'no victims'] },
+  { when: 'victims are stopping', tasks: FULL, notes: { ...WHY_NOT, roomBeingMade: 'stopping' }, says: ['stopping', ONLY, LACKS] },
+  { when: 'it is too large for anything else to matter', agents: [cpuAgent('A', 1), cpuAgent('B', 1.5)], notes: WHY_NOT, says: ['no agent has 2 cpus even when empty', 'the largest has 1500m', 'ask for less cpus or add a larger agent'] },
+  { when: 'one MiB is nearer than two milli-CPUs', ...using([12, 1], [10, 2]), says: nearest('B, which lacks 10m cpus, 2Mi mem') },
+  { when: 'one milli-CPU is nearer than two MiB', ...using([10, 3], [11, 1]), says: nearest('B, which lacks 11m cpus, 1Mi mem') },
+  { when: 'two agents are equally near', ...using([10, 2], [11, 1]), says: nearest('A, which lacks 10m cpus, 2Mi mem') },
+  { when: 'a closed agent is not selected anyway', agents: [A, closedAgent(B)], tasks: FULL, group: only('In', 'A'), says: ['none of 2 agents fits', '1 agent breaks the constraint on hostname', LACKS] },
+  { when: 'there are more causes than rows', agents: [A, B, ...closed('NodeNotReady', 'NodeNotReady', 'NodeNotReady', 'NodeCordoned', 'AgentFrozen', 'InMaintenance')], tasks: FULL, group: only('NotIn', 'B'), says: ['none of 8 agents fits', '3 agents are not ready', '1 agent is frozen (spec.freeze)', '1 agent is in a maintenance window', LACKS, '2 agents have other obstacles'] },
+  { when: 'it excludes the agents that have an instance', agents: [A, B], group: only('NotIn', 'B', true), says: ['1 of 2 agents has room', 'waiting for its turn', '1 agent already has an instance of the job'], fits: true },
+  { when: 'its own agent is closed', agents: [A, closedAgent(B)], group: only('In', 'B', true), says: ['the agent is cordoned'], heldBack: [{ check: 'NodeCordoned', agents: 1 }] },
+  { when: 'only a reservation avoids a guarantee', agents: [A, reservedAgent('B', 2, 2)], roles: [guaranteed('db', 4)], says: ['1 of 2 agents has room', 'waiting for its turn', KEPT], fits: true },
+  { when: 'only a tainted agent avoids it', agents: [A, { ...taintedAgent(B), taints: [] }], roles: [guaranteed('db', 4)], says: ['1 of 2 agents has room', 'waiting for its turn', KEPT], fits: true },
+  { when: 'only another pool avoids it', agents: [poolAgent('A', 4, 'a'), poolAgent('B', 4, 'b')], roles: [inPoolA('db', 3)], says: ['1 of 2 agents has room', 'waiting for its turn', `${KEPT} in pool a`], fits: true },
+  { when: 'a pool has a guarantee too', agents: [poolAgent('A', 4, 'a')], roles: [guaranteed('db', 3), inPoolA('ops', 3)], says: [ONLY, KEPT, 'free capacity is also guaranteed to role ops in pool a'] },
+  { when: 'its namespace protects it', roles: [reclaiming('Guarantee'), guaranteed('db', 3)], group: { tier: 'preemptible', protectedBy: NAMESPACE_PROTECT_STATEFUL }, says: [ONLY, KEPT, `that capacity is lent only to tasks that can be evicted at any time, and the label ${NAMESPACE_PROTECT_STATEFUL} of their namespace protects these`, 'give role web a guarantee'] },
+  { when: 'it could not borrow a guarantee that a framework keeps', roles: [reclaiming('Guarantee'), { ...guaranteed('db', 3), isUnlent: true }], says: [ONLY, KEPT] },
+  { when: 'its gang would just fit in an empty pool', agents: [A, cpuAgent('B', 2)], tasks: [...FULL, cpuTask('u', 2, 'B')], group: GANG, says: nearest('A, which lacks 1 cpus') },
+  { when: 'it would not', agents: [A, closedAgent(cpuAgent('B', 1))], tasks: FULL, group: GANG, says: ['none of 2 agents fits', '1 agent is in a pool that is too small for the gang', '1 agent is too small'], heldBack: [{ check: 'NodeCordoned', agents: 1 }, { check: 'Insufficient:cpus', cause: 'PoolTooSmall', agents: 1 }] },
+  { when: 'its gang may span pools', tasks: FULL, group: { gang: { minCount: 3 } }, says: [ONLY, LACKS] },
+])('the report on a task if $when', ({ group, notes, says, fits = false, heldBack = expect.any(Array), ...setting }) => {
+  expect(decidePendingReport(simulate(setting), waitingGroup(cpus(2), group), notes)).toEqual({ summary: says.join('; '), fits, heldBack });
+});
+
+test('a task that is known to fit waits for its turn, and a summary has at most 2,048 characters', () => {
+  expect(wordReport(UNCOUNTED, undefined, WHY_NOT)).toEqual({
+    fits: true,
+    summary: 'waiting for its turn',
+    heldBack: [],
+  });
+  expect(
+    wordReport(UNCOUNTED, undefined, { roomBeingMade: 'x'.repeat(3000) }).summary,
+  ).toHaveLength(2048);
+});
+
+test('a report is refreshed every 10 s, and less often in a large cluster', () => {
+  expect([1, 5000].map(reportIntervalMs)).toEqual([10_000, 60_000]);
+});
