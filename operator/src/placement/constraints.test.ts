@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { PlacementConstraint } from '../../../common/model/job.ts';
-import { brokenConstraint } from './constraints.ts';
+import { brokenConstraint, ConstraintTally } from './constraints.ts';
 
 interface Row {
   readonly sentence: string;
@@ -98,4 +98,11 @@ test.each(ROWS)('$sentence', ({ rule: constraint, zone, running = 0, allowed }) 
 test('reports the first violated constraint', () => {
   const rules = [rule('Exists'), rule('In', { values: ['z'] }), rule('NotIn', { values: ['a'] })];
   expect(brokenConstraint(rules, { zone: 'a' }, () => 0)).toBe(rules[1]);
+});
+
+test('a tally counts the chosen tasks by attribute and value', () => {
+  const rules = [{ attribute: 'zone', operator: 'MaxPerValue', limit: 2 }] as const;
+  const tally = new ConstraintTally(rules);
+  for (const zone of ['a', 'a', 'b']) tally.add({ zone, rack: 'b' });
+  expect(['a', 'b', 'c'].map((zone) => tally.allows(rules, { zone }))).toEqual([false, true, true]);
 });

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { cpus, guaranteed } from '../../../test/support/handBooks.ts';
+import { handCluster } from '../../../test/support/placement/handCluster.ts';
 import {
   closedAgent,
   type SmallSetting,
@@ -13,6 +14,7 @@ import {
   cpuTask,
   poolAgent,
   reservedAgent,
+  withRules,
 } from '../../../test/support/placement/smallCluster.ts';
 import {
   agentWith,
@@ -32,6 +34,7 @@ import {
 
 interface Row extends SmallSetting {
   readonly when: string;
+  readonly cluster?: ReturnType<typeof handCluster>;
   readonly group?: Partial<TaskGroup>;
   readonly notes?: PreemptionNotes;
   readonly says: readonly string[];
@@ -90,6 +93,10 @@ test.each<Row>([
   { when: 'its gang would just fit in an empty pool', agents: [A, cpuAgent('B', 2)], tasks: [...FULL, cpuTask('u', 2, 'B')], group: GANG, says: nearest('A, which lacks 1 cpus') },
   { when: 'it would not', agents: [A, closedAgent(cpuAgent('B', 1))], tasks: FULL, group: GANG, says: ['none of 2 agents fits', '1 agent is in a pool that is too small for the gang', '1 agent is too small'], heldBack: [{ check: 'NodeCordoned', agents: 1 }, { check: 'Insufficient:cpus', cause: 'PoolTooSmall', agents: 1 }] },
   { when: 'its gang may span pools', tasks: FULL, group: { gang: { minCount: 3 } }, says: [ONLY, LACKS] },
+  { when: 'a framework keeps a guarantee that it could borrow', roles: [reclaiming('Guarantee'), { ...guaranteed('db', 3), isUnlent: true }], group: { tier: 'preemptible' }, says: [ONLY, KEPT, 'that capacity is not lent while a framework of that role asks for offers without saying what it needs', 'set spec.taskSize of its Framework'] },
+  { when: 'a reservation avoids one of two limits', agents: [A, reservedAgent('B', 4, 2)], roles: [roleWith('web', { limits: cpus(2), tierLimits: { production: cpus(2) } })], tasks: [cpuTask('t', 1, 'A', { role: 'web', tier: 'production' })], says: ['the quota of role web limits tier production of role web to cpus 2: its tasks hold 1 and one more needs 2', 'raise spec.tierLimits or stop other tasks of the tier'] },
+  { when: 'no agent that is large enough would lend so much', agents: [{ ...A, mostLentCpu: 400 }, { ...cpuAgent('B', 1), mostLentCpu: 0 }], group: { revocable: cpus(1) }, says: ['no agent may lend 1 cpus even when idle, so waiting does not help', 'the most is 400m', 'ask for less, raise spec.overcommit.maxRevocableCpuPercent of an Agent, or use another tier'] },
+  { when: 'its selector allows only a small agent, and its role is at its limit', agents: [A, cpuAgent('B', 1)], cluster: handCluster([{ name: 'A' }, { name: 'B', labels: { disk: 'ssd' } }], []), roles: [roleWith('web', { limits: cpus(1) })], group: withRules({ nodeSelector: { disk: 'ssd' } }), says: ['none of 2 agents fits', '1 agent is not selected by nodeSelector or nodeAffinity of the template', '1 agent is too small'] },
 ])('the report on a task if $when', ({ group, notes, says, fits = false, heldBack = expect.any(Array), ...setting }) => {
   expect(decidePendingReport(simulate(setting), waitingGroup(cpus(2), group), notes)).toEqual({ summary: says.join('; '), fits, heldBack });
 });

@@ -14,7 +14,8 @@ import { agentWith, waitingGroup } from '../../../test/support/preemptionState.t
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { decideCommonSizes } from './commonSizes.ts';
 import { decideStarts } from './decideStarts.ts';
-import { JobPlaces, ZONE } from './jobPlaces.ts';
+import { isPackedService } from './deviceFit.ts';
+import { JobPlaces, leftOver, reservedPart, ZONE } from './jobPlaces.ts';
 import { HOSTNAME_LABEL } from './nodeTerms.ts';
 import type { Refusal } from './refusals.ts';
 import { type Sample, sampleHosts, sampleSize } from './sampleHosts.ts';
@@ -111,6 +112,7 @@ test.each<Case & { starts: string }>([
   { when: 'a reservation on B covers one task', reservedOnB: { cpus: 1000, mem: 5 }, agents: [A, zoned('B', 9, 'x')], starts: 'BA' },
   { when: 'B has fewer free GPUs', agents: [withDevice(A, 4), withDevice(B, 2)], group: GPU_TASK, starts: 'BBA' },
   { when: 'the task would strand the GPUs of A', agents: [withDevice(zoned('A', 32, 'x'), 4), withDevice(zoned('B', 64, 'x'), 4)], group: { resources: { cpus: 24_000, gpus: 1000 } }, common: { cpus: 8000, gpus: 1000 }, starts: 'B' },
+  { when: 'a job has failed more often on A than on B', failures: { A: 3, B: 2 }, starts: 'BBBA' },
 ])('if $when, tasks start on $starts', ({ starts, ...row }) => {
   const { simulation, group } = simulate(row);
   const pending = starts.split('').map((podName, instance) => ({ group, instance, generation: 0, podName, sinceMs: 0 }));
@@ -141,6 +143,7 @@ test.each<Case & { hosts: string; recheck?: string; isRuled?: boolean }>([
   { when: 'all its devices are free', agents: [withDevice(A, 2), withDevice(B, 1), C], group: GPU_TASK, hosts: 'AB' },
   { when: 'it is closed', agents: [{ ...A, schedulable: false }, B], hosts: 'B' },
   { when: 'a rule about other Pods excludes it', group: { constraints: [{ attribute: 'hostname', operator: 'MaxPerValue', limit: 1 }] }, running: 'A', hosts: 'AB', isRuled: true },
+  { when: 'the task takes all its devices', agents: [withDevice(A, 1), withDevice(B, 1)], group: GPU_TASK, hosts: 'A' },
 ])('a sample of one good agent has $hosts if $when', ({ hosts, recheck = '', isRuled = false, ...row }) => {
   const { simulation, group } = simulate({ agents: [A, B, C], ...row });
   const sample: Sample = { hosts: [], recheck: [], isRuled: false };
@@ -170,4 +173,60 @@ test.each<[string, Partial<TaskGroup>, number]>([
   ['an affinity within a zone', nearTo('vip', ZONE), 103],
 ])('the size of the sample for three tasks with %s', (_rules, group, size) => {
   expect(sampleSize(waitingGroup({}, group), 3)).toBe(size);
+});
+
+test('what a task leaves over counts a CPU as 4,000 MiB, and a Reservation by the part that it covers', () => {
+  const MIB = 2 ** 20;
+  const group = waitingGroup({ cpus: 1000, mem: 4 * MIB });
+  const host = {
+    agent: A,
+    role: group.role,
+    resources: { cpus: 2000, mem: 7 * MIB },
+    revocable: {},
+  };
+  expect(leftOver(host, group)).toBe(4003);
+  expect(reservedPart({ ...host, reserved: { cpus: 3000, mem: MIB, gpus: 1 } }, group)).toBe(1.25);
+});
+
+test('a device is scarce on at most half of the nodes, a GPU on all but one, and nothing else is', () => {
+  const capacities = [
+    { gpus: 1, 'a.io/x': 1, 'a.io/y': 1, disk: 1 },
+    { gpus: 1, 'a.io/x': 1, 'a.io/y': 1 },
+    { gpus: 1, 'a.io/y': 1 },
+    {},
+  ];
+  const scarce = decideScarceDevices(
+    capacities.map((capacity, at) => ({ name: `n${at}`, capacity })),
+  );
+  expect(Object.fromEntries(scarce)).toEqual({
+    n0: ['gpus', 'a.io/x'],
+    n1: ['gpus', 'a.io/x'],
+    n2: ['gpus'],
+  });
+  const isPacked = (name: string, spread = true) =>
+    isPackedService(waitingGroup({ cpus: 1, [name]: 1 }, { spread }), scarce);
+  expect(['a.io/x', 'nvidia.com/mig-1g.5gb', 'a.io/y'].map((name) => isPacked(name))).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect(isPacked('gpus', false)).toBe(false);
+});
+
+test('the common sizes are the 32 whose tasks hold the most devices', () => {
+  const keys = Array.from({ length: 33 }, (_, at) => String(at + 1));
+  const of = (key: string) => ({ tasks: 2, allocated: { cpus: 6, gpus: 2 * Number(key) } });
+  const sizes = decideCommonSizes({ keys: () => keys, of } as unknown as Parameters<
+    typeof decideCommonSizes
+  >[0]);
+  expect(sizes.map(({ devices }) => devices)).toEqual(keys.slice(1).map(Number).toReversed());
+  expect(sizes[0]).toEqual({
+    amounts: [
+      ['cpus', 3],
+      ['gpus', 33],
+    ],
+    device: 'gpus',
+    devices: 33,
+    tasks: 2,
+  });
 });

@@ -14,6 +14,7 @@ import {
   nearTo,
   poolAgent,
   reservedAgent,
+  spreadOver,
   withRules,
 } from '../../../test/support/placement/smallCluster.ts';
 import { roleWith, waitingGroup } from '../../../test/support/preemptionState.ts';
@@ -55,10 +56,8 @@ const offerOn = (agent: string, count: number) => () => [
     revocable: {},
   },
 ];
-const NODES = handCluster(
-  [A, B].map(({ id, attributes }) => ({ name: id, labels: attributes })),
-  [],
-);
+const LABELLED = [A, B].map(({ id, attributes }) => ({ name: id, labels: attributes }));
+const NODES = handCluster(LABELLED, []);
 const failed = (counts: Record<string, number>) => ({
   cluster: { ...NODES, failuresOf: () => new Map(Object.entries(counts)) },
 });
@@ -78,6 +77,7 @@ const tolerating = (key: string, effect: 'NoExecute' | 'NoSchedule') => ({
   group: withRules({ tolerations: [{ key, operator: 'Exists', effect }] }),
 });
 const EMPTY = [poolAgent('A', 0, 'a', 1), ...POOLS.slice(1)];
+const MOVING = { movesFor: { jobKey: 'Job/apps/x', instance: 0 } };
 const STARTING = { purpose: PURPOSES.startingGang, state: 'waiting', resources: cpus(2) } as const;
 
 function matcherFor(
@@ -177,6 +177,13 @@ test.each<Row>([
   { when: 'it tolerates a node that is unreachable, as all Pods do', ...tolerating('node.kubernetes.io/unreachable', 'NoExecute'), outcomes: ['missed'] },
   { when: 'it asks to be scheduled there', ...tolerating('node.kubernetes.io/not-ready', 'NoSchedule'), outcomes: ['A'] },
   { when: 'it tolerates another taint', ...tolerating('k', 'NoExecute'), outcomes: ['A'] },
+  { when: 'two agents are equal', agents: [cpuAgent('Z', 1), cpuAgent('C', 1), cpuAgent('M', 1)], outcomes: ['C', 'M', 'Z'] },
+  { when: 'another job of its role holds a part of an agent', holds: [hold('A', { jobKey: 'Job/apps/x' })], outcomes: ['A', 'B'] },
+  { when: 'its hold is paid by another role', holds: [hold('A', { role: rolePath('old') })], outcomes: ['A'], marked: [1, 0] },
+  { when: 'its move has not begun', holds: [hold('A', { ...MOVING, state: 'idle', resources: {} })], outcomes: ['A'] },
+  { when: 'its move has begun, and the room is not ready', holds: [hold('A', { ...MOVING, state: 'waiting' })], outcomes: ['missed'] },
+  { when: 'a retry needs more than its hold, and its role is at its limit', holds: [hold('B', { resources: cpus(0.5) })], roles: limited(1), ...failed({ B: 1 }), outcomes: ['B held'], marked: [1, 0] },
+  { when: 'only a holder that may never start would keep it spread', cluster: handCluster(LABELLED, [{ on: 'A', namespace: 'apps', labels: { app: 'vip' } }]), group: spreadOver('hostname'), holds: [hold('A'), hold('B', { instance: 1, state: 'waiting', resources: cpus(3) })], outcomes: ['missed recheck A', 'missed rule'], marked: [1, 1] },
 ])('the outcomes for a job if $when', (row) => {
   const { outcomes, turnIn, marked = [0, 0] } = row;
   const group = waitingGroup(cpus(1), row.group);

@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { handCluster } from '../../../test/support/placement/handCluster.ts';
 import {
   awayFrom,
   cpuAgent,
@@ -106,3 +108,38 @@ test.each<Case>([
 test('the scarcest resource that a task needs decides how often it fits', () => {
   expect(copiesIn({ cpus: 7, mem: 5 }, { cpus: 1, mem: 2, gpus: 0 })).toBe(2);
 });
+
+test('a gang that chooses a pool counts only the largest', () => {
+  const agents = ['a', 'b', 'b'].map((pool) => ({ [POOL_ATTRIBUTE]: pool }));
+  expect(countOn(agents, { gang: { minCount: 2, choosesPool: true } })).toBe(8);
+  expect(
+    countOn(
+      agents.map((pool) => ({ ...pool, zone: 'a' })),
+      { gang: { minCount: 2, topologyKey: 'zone' } },
+    ),
+  ).toBe(12);
+});
+
+test('the count reads no more agents than it needs', () => {
+  const agents = ZONES.map((_, at) => cpuAgent(`n${at}`, 4)).values();
+  const options = { cluster: undefined, enough: 8 };
+  expect(
+    roomWhenEmpty({ [Symbol.iterator]: () => agents }, waitingGroup({ cpus: 1000 }), options),
+  ).toBe(8);
+  expect([...agents].map(({ id }) => id)).toEqual(['n2', 'n3']);
+});
+
+test.each([
+  { namespace: 'apps', tasks: 4 },
+  { namespace: 'other', tasks: 1 },
+])(
+  'with a Pod like them in namespace $namespace, one of two zones runs $tasks spread tasks',
+  ({ namespace, tasks }) => {
+    const nodes = ['a', 'b'].map((zone) => ({ name: zone, labels: { zone } }));
+    const cluster = handCluster(nodes, [{ on: 'b', namespace, labels: { app: 'vip' } }]);
+    const group = waitingGroup({ cpus: 1000 }, spreadOver('zone'));
+    expect(roomWhenEmpty([cpuAgent('a', 4)], group, { cluster, enough: 9, readsPods: true })).toBe(
+      tasks,
+    );
+  },
+);

@@ -19,6 +19,13 @@ const GANG = PARTS.map(({ name: part, resources }) =>
 const cpus = (count: number) => ({ cpus: count * 1000 });
 const WITH_GPU = tasksOf('a', 1, { resources: { cpus: 1000, gpus: 1000 } });
 
+function partsOf(...sizes: [minCount: number, resources: Bound][]): CountedClass[] {
+  const parts = sizes.map(([minCount, resources], at) => ({ name: `p${at}`, minCount, resources }));
+  return parts.map(({ name: part, resources }) =>
+    tasksOf('a', 3, { resources, gang: { minCount: 3, parts, part } }),
+  );
+}
+
 // biome-ignore format: a table
 test.each<{ rule: string; bound: Bound; classes: CountedClass[]; inner?: number[]; isShare?: boolean; covered: number[] }>([
   { rule: 'larger tasks come first', bound: cpus(5), classes: [sized(9, 1), sized(9, 2)], covered: [1, 2] },
@@ -36,6 +43,10 @@ test.each<{ rule: string; bound: Bound; classes: CountedClass[]; inner?: number[
   { rule: 'or not at all', bound: cpus(5), classes: GANG, covered: [0, 0] },
   { rule: 'an exempt task uses up a share', bound: cpus(5), classes: [graded(sized(1, 6), 'exempt', 1), sized(9, 1)], isShare: true, covered: [0, 0] },
   { rule: 'it uses up no guarantee', bound: cpus(5), classes: [graded(sized(1, 6), 'exempt', 1), sized(9, 1)], covered: [0, 5] },
+  { rule: 'a gang counts with the size of its minimum', bound: cpus(4), classes: [sized(1, 2), sized(3, 1, { gang: { minCount: 3 } })], covered: [0, 3] },
+  { rule: 'a part without a minimum is covered on its own', bound: cpus(1), classes: partsOf([2, cpus(2)], [0, cpus(1)]), covered: [0, 1] },
+  { rule: 'so is the launcher of workers with devices', bound: cpus(1), classes: partsOf([2, WITH_GPU.resources], [1, cpus(1)]), covered: [0, 1] },
+  { rule: 'exempt production counts once', bound: cpus(5), classes: [graded(sized(2, 1, { tier: 'production' }), 'exempt', 1), sized(9, 1)], isShare: true, covered: [2, 3] },
 ])('in filling a bound, $rule', ({ bound, classes, inner, isShare = false, covered }) => {
   const filling = fill(bound, classes, inner && new Map(classes.map(({ key }, at) => [key, inner[at] ?? 0])), { isShare });
   expect(classes.map(({ key }) => filling.get(key))).toEqual(covered);

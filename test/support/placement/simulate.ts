@@ -47,7 +47,8 @@ export function useOf(setting: SmallSetting): QuotaUse {
     promises.map((promise) => ({ ...entry, limit, ...promise })),
   );
   const allocations = tasks.map(taskAllocation);
-  return quotaUseOf({ agents, roles, allocations, frameworks: [], filters: [] }, kept);
+  // The copy keeps one test from answering the next from the caches that are keyed by the roles.
+  return quotaUseOf({ agents, roles: [...roles], allocations, frameworks: [], filters: [] }, kept);
 }
 
 /** Simulates the cluster for role `web`, which may use all reservations. */

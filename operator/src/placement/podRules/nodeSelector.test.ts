@@ -19,6 +19,12 @@ test.each<[string, readonly NodeSelectorTerm[], boolean]>([
   ['a number below', [label('cores', 'Lt', '4')], false],
   ['a number it lacks', [label('ports', 'Gt', '-1')], false],
   ['a number that is none', [label('disks', 'Lt', '9')], false],
+  ['a number that is not above', [label('cores', 'Gt', '8')], false],
+  ['a number that is not below', [label('cores', 'Lt', '8')], false],
+  ['a bound with a sign', [label('cores', 'Lt', '+10')], true],
+  ['a bound with a unit', [label('cores', 'Gt', '4k')], false],
+  ['a bound with a prefix', [label('cores', 'Gt', 'v4')], false],
+  ['a comparison without a bound', [label('cores', 'Gt')], false],
   ['a term without conditions', [{}], false],
   [
     'its name',

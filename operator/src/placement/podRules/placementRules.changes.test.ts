@@ -197,3 +197,59 @@ test('a Pod looks for the Pods that avoid it by its namespace and labels, or by 
     lookups: [{ index: 'avoids', values: ['shop app=web', 'shop *', '* app=web', '* *'] }],
   });
 });
+
+const inZone = (zone: string): PodRules['affinity'] => ({
+  nodeAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: {
+      nodeSelectorTerms: [{ matchExpressions: [{ key: 'zone', operator: 'In', values: [zone] }] }],
+    },
+  },
+});
+const BY_ZONE = { ...term('web'), maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' } as const;
+
+// One such Pod runs on node a, and none on node b.
+// biome-ignore format: a table
+test.each<{ when: string; spec: PodRules; fault?: string }>([
+  { when: 'its node affinity excludes b', spec: { affinity: inZone('a'), topologySpreadConstraints: [BY_ZONE] } },
+  { when: 'the constraint ignores that', spec: { affinity: inZone('a'), topologySpreadConstraints: [{ ...BY_ZONE, nodeAffinityPolicy: 'Ignore' }] }, fault: 'TopologySpread:zone' },
+  { when: 'b lacks the key of another constraint', spec: spread('DoNotSchedule', term('web'), term('web', 'rack')) },
+  { when: 'its selector is empty', spec: { topologySpreadConstraints: [{ ...BY_ZONE, labelSelector: {} }] } },
+])('the veto for a second spread Pod on a node if $when: $fault', ({ spec, fault }) => {
+  expect(faultOn(rulesOf(spec, [{ on: 'a', labels: WEB }]), 'a')).toBe(fault);
+});
+
+test('a Pod with affinity to itself may be the first again once the others have gone', () => {
+  const pod = { on: 'b', labels: WEB };
+  const rules = rulesOf(near(term('web')), [pod]);
+  expect(faultOn(rules, 'a')).toBe('PodAffinity:zone');
+  rules.change(seenOf(pod), -1);
+  expect(faultOn(rules, 'a')).toBeUndefined();
+});
+
+test('the removal of a Pod that was never counted takes no port', () => {
+  const rules = rulesOf(ports(80));
+  rules.change(seenOf({ on: 'a', spec: ports(80) }), -1);
+  expect(faultOn(rules, 'a')).toBeUndefined();
+});
+
+test('each kind of rule looks its Pods up by the index that finds them', () => {
+  const cluster = handCluster(NODES, []);
+  const asked: string[] = [];
+  const countPods: typeof cluster.countPods = (counter) => {
+    asked.push(counter.lookups.map(({ index, values }) => `${index}: ${values.join()}`).join('; '));
+    return cluster.countPods(counter);
+  };
+  const spec = {
+    ...near(term('db')),
+    topologySpreadConstraints: [BY_ZONE, { ...BY_ZONE, labelSelector: {} }],
+  };
+  expect(
+    new PlacementRules(readPlacement({ spec }, 'shop'), { ...cluster, countPods }).dependOnPods,
+  ).toBe(true);
+  expect(asked).toEqual([
+    'label app: web; namespace: shop',
+    'namespace: ',
+    'label app: db; namespace: shop',
+    'avoids: shop *,* *',
+  ]);
+});
