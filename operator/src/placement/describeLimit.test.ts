@@ -55,6 +55,7 @@ test.each<Row>([
   { when: "the promise counts in its tier's limit", roles: [roleWith('web', { tierLimits: { production: { cpus: 4000 } } })], promised: { 'Job/apps/a': 3 }, summary: /limits tier production .*; role web has 3 cpus .* for Job a$/ },
   { when: 'its Quota was refused', roles: [roleWith('web', { limits: ONE, fault: { kind: 'refused' } as never })], summary: /; the Quota of web was refused, so it evicts nothing/ },
   { when: 'it lists pools that are missing', group: { constraints: [inPools(['spt', 'gpu/a10'])] }, summary: /; pool spt does not exist: .*spot.*; pool gpu\/a10 has no nodes \(the nearest name is gpu\/a100\)$/ },
+  { when: 'its listed pools exist and are full', group: { constraints: [inPools(['spot', 'gpu/a100'])] }, full: 'AB', summary: /which lacks 2 cpus\)$/ },
   { when: 'another listed pool has room', group: { constraints: [inPools(['spt', 'spot'])] }, summary: /^(?!.*does not exist)/, fits: true },
   { when: 'a pool is too small for its gang', agents: [poolAgent('A', 5, 'spot'), poolAgent('B', 6, 'gpu/a100')], full: 'AB', group: { gang: { minCount: 3, choosesPool: true } }, summary: /nearest: B/, heldBack: ['Insufficient:cpus', 'Insufficient:cpus PoolTooSmall'] },
   { when: 'a budget keeps it from borrowing', roles: GUARANTEE, group: { tier: 'preemptible', protectedBy: 'pdb' }, summary: /lent only to tasks that can be evicted at any time, and PodDisruptionBudget pdb protects these; remove the budget, or give role web a guarantee$/ },

@@ -45,6 +45,8 @@ test.each<{ when: string; agent?: Partial<AllocatorAgent>; group?: Partial<TaskG
   { when: 'the framework sees them', agent: { hasGpus: true, onlyForJobs: ['gpus'] }, group: offered({ seesGpus: true }) },
   { when: 'its devices need a claim', agent: { onlyForJobs: ['gpus'] }, group: { ...offered(), resources: { gpus: 1 } }, veto: 'NotOffered devices that need a ResourceClaim', isNotSelected: true },
   { when: 'the framework needs huge pages', agent: { onlyForJobs: ['hugepages-2Mi'] }, group: { ...offered(), resources: { 'hugepages-2Mi': 1 } }, veto: 'NotOffered huge pages', isNotSelected: true },
+  { when: 'a framework wants another attribute', group: offered({ constraints: { groups: [[{ selector: { attribute: 'disk' }, predicate: { kind: 'exists' } }]] } }), veto: 'NotOffered its offer constraints', isNotSelected: true },
+  { when: 'it has the attribute', group: offered({ constraints: { groups: [[{ selector: { attribute: 'zone' }, predicate: { kind: 'exists' } }]] } }) },
 ])('the veto of an agent if $when: $veto', ({ agent: more, group: terms, podsLeft = 1, veto, isNotSelected = false }) => {
   const [agent, group] = [cpuAgent('A', 1, { zone: 'x' }, more), waitingGroup({ cpus: 1000 }, terms)];
   const host = { agent, role: group.role, resources: agent.total, revocable: {} };

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { waitingGroup } from '../../../test/support/preemptionState.ts';
 import { type Hold, PURPOSES } from '../capacity/hold.ts';
-import { withoutWaitingGangs } from './gangStarts.ts';
+import { isPinned, withoutWaitingGangs } from './gangStarts.ts';
 
 const IN_ZONE = { gang: { minCount: 2, topologyKey: 'zone' } };
 const pinnedTo = (attribute: string, ofGang = true) =>
@@ -29,4 +29,13 @@ test.each<{ when: string; holds: Hold['state'][]; hasBegun?: boolean; group?: Pa
   const holds = states.map((state, instance) => ({ jobKey: group.jobKey, instance, state, purpose: PURPOSES.startingGang }) as Hold);
   const single = { ...pending[1], group: waitingGroup({}, { jobKey: 'other' }), instance: 9 } as PendingTask;
   expect(withoutWaitingGangs({ pending: [...pending, single], holds, hasStayingTask: () => hasBegun }).map(({ instance }) => instance)).toEqual([...start, 9]);
+});
+
+test('a gang is pinned by the rule for its topology key, whatever other rules it has', () => {
+  const constraints = [...pinnedTo('rack').constraints, ...pinnedTo('zone').constraints];
+  expect(
+    [constraints, []].map((rules) =>
+      isPinned(waitingGroup({}, { ...IN_ZONE, constraints: rules })),
+    ),
+  ).toEqual([true, false]);
 });

@@ -80,15 +80,18 @@ const EMPTY = [poolAgent('A', 0, 'a', 1), ...POOLS.slice(1)];
 const MOVING = { movesFor: { jobKey: 'Job/apps/x', instance: 0 } };
 const STARTING = { purpose: PURPOSES.startingGang, state: 'waiting', resources: cpus(2) } as const;
 
-function matcherFor(
-  { agents = [A, B], roles = [], promises = [], holds = [], ...more }: Row,
-  tasks: readonly PendingTask[],
-) {
-  const allocator = new IncrementalAllocator({
+const newAllocator = () =>
+  new IncrementalAllocator({
     minAllocatable: [],
     mode: 'mezzo',
     fairnessExclude: [],
   });
+
+function matcherFor(
+  { agents = [A, B], roles = [], promises = [], holds = [], ...more }: Row,
+  tasks: readonly PendingTask[],
+  allocator = newAllocator(),
+) {
   allocator.setRoles(roles);
   for (const agent of agents) {
     const here = holds.filter((each) => each.agent === agent.id);
@@ -109,10 +112,13 @@ function matcherFor(
       .map((own) => [task, own] as const),
   );
   const input: MatchInput = {
-    rooms: allocator.rooms([WEB]),
+    rooms: allocator.rooms(new Set([WEB])),
     charge(placement) {
       const { agent, allocations } = allocator.factsOf(placement.agent) as AgentFacts;
-      allocator.setAgent(agent.id, { agent, allocations: withPlacement(allocations, placement) });
+      allocator.setAgent(placement.agent, {
+        agent,
+        allocations: withPlacement(allocations, placement),
+      });
     },
     holds,
     holders: new Map(holders),
@@ -184,6 +190,8 @@ test.each<Row>([
   { when: 'its move has begun, and the room is not ready', holds: [hold('A', { ...MOVING, state: 'waiting' })], outcomes: ['missed'] },
   { when: 'a retry needs more than its hold, and its role is at its limit', holds: [hold('B', { resources: cpus(0.5) })], roles: limited(1), ...failed({ B: 1 }), outcomes: ['B held'], marked: [1, 0] },
   { when: 'only a holder that may never start would keep it spread', cluster: handCluster(LABELLED, [{ on: 'A', namespace: 'apps', labels: { app: 'vip' } }]), group: spreadOver('hostname'), holds: [hold('A'), hold('B', { instance: 1, state: 'waiting', resources: cpus(3) })], outcomes: ['missed recheck A', 'missed rule'], marked: [1, 1] },
+  { when: 'its gang has failed as often on the other agent', group: { gang: { minCount: 1 } }, holds: [hold('B')], ...failed({ A: 1, B: 1 }), outcomes: ['B held'], marked: [1, 0] },
+  { when: 'a gang member has a hold, and another job is promised the rest', group: { gang: { minCount: 1 } }, holds: [hold('B')], roles: limited(1), promises: [{ promised: cpus(1), instance: 0 }], outcomes: ['B held'], marked: [1, 0] },
 ])('the outcomes for a job if $when', (row) => {
   const { outcomes, turnIn, marked = [0, 0] } = row;
   const group = waitingGroup(cpus(1), row.group);
@@ -191,4 +199,45 @@ test.each<Row>([
   const matcher = matcherFor(row, tasks);
   expect(tasks.map((task) => wordsOf(matcher.place(task, { count: tasks.length, turnIn })))).toEqual(outcomes);
   expect([matcher.served.size, matcher.early.size]).toEqual(marked);
+});
+
+test('the tasks of a group share one search, but take no room that has gone since', () => {
+  const group = waitingGroup(cpus(0.5));
+  const tasks = [0, 1, 2].map((instance) => ({
+    group,
+    instance,
+    generation: 0,
+    podName: `p${instance}`,
+    sinceMs: 0,
+  }));
+  const allocator = newAllocator();
+  const matcher = matcherFor({ when: '', outcomes: [] }, tasks, allocator);
+  const outcomes = tasks.map((task) => {
+    if (task.instance === 2)
+      allocator.setAgent(A.id, { agent: { ...A, total: {} }, allocations: [] });
+    return [wordsOf(matcher.place(task, { count: 3 })), matcher.scanned];
+  });
+  // The first task reads both agents. A later one reads the best again, and the next if that is full.
+  expect(outcomes).toEqual([
+    ['A', 2],
+    ['A', 3],
+    ['B', 5],
+  ]);
+});
+
+test('a search that is limited to some agents reads no others, even for a reservation', () => {
+  const task = {
+    group: waitingGroup(cpus(1)),
+    instance: 0,
+    generation: 0,
+    podName: 'p',
+    sinceMs: 0,
+  };
+  const matcher = matcherFor({ when: '', agents: [A, reservedAgent('B', 3, 1)], outcomes: [] }, [
+    task,
+  ]);
+  expect([wordsOf(matcher.place(task, { count: 1, among: [A.id] })), matcher.scanned]).toEqual([
+    'A',
+    0,
+  ]);
 });

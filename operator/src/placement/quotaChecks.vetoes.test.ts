@@ -172,7 +172,7 @@ test('a task without an agent takes untainted room, unless its pool has none', (
     agents: [IN_A, taintedAgent(poolAgent('T', 4, 'a')), taintedAgent(IN_B)],
     roles: [DB, inPool('x', 'a', 1), inPool('y', 'b', 1)],
   });
-  const after = withTask(use, request(), 1, ['a', 'b']);
+  const after = withTask(use, waitingGroup(cpus(2)), 1, ['a', 'b']);
   const free = [after, useIn(after, 'a'), useIn(after, 'b')].map((scope) => [
     scope?.free,
     scope?.tainted?.free,

@@ -1,6 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
-import { EVICTION_RULES, isForShare, isReclaim, needsReclaim, type Rank, ruleFor } from './rank.ts';
+import {
+  EVICTION_RULES,
+  isForShare,
+  isReclaim,
+  nameRules,
+  needsReclaim,
+  type Rank,
+  ruleFor,
+} from './rank.ts';
 
 const SPARE: Rank = { role: rolePath('a'), tier: 'preemptible', priority: 0 };
 const [PRODUCTION, REVOCABLE] = [{ tier: 'production' }, { tier: 'revocable' }] as const;
@@ -35,4 +43,10 @@ test('a task needs reclaim unless it is revocable or preempts by its tier', () =
     false,
     false,
   ]);
+});
+
+test('a message names each rule by its title', () => {
+  expect(nameRules([EVICTION_RULES.higherTier, EVICTION_RULES.guarantee])).toBe(
+    'eviction rule "higher tier" or "guarantee"',
+  );
 });

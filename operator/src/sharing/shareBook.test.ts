@@ -79,7 +79,7 @@ const essential = (count: number, more = {}) => graded(tasksOf('a', count, more)
 
 // Of 12 CPUs, role p runs 8 as production. Role a is entitled to 2, and to 4 if tiers did not count.
 // biome-ignore format: a table
-test.each<{ when: string; own: CountedClass[]; tier?: 'preemptible'; exceeds: boolean; isCrowdedOut: boolean }>([
+test.each<{ when: string; own: CountedClass[]; hasProduction?: boolean; exceeds: boolean; isCrowdedOut: boolean }>([
   { when: 'it is within its entitlement', own: [essential(2)], exceeds: false, isCrowdedOut: false },
   { when: 'it is within the share without tiers', own: [essential(4)], exceeds: false, isCrowdedOut: true },
   { when: 'it is beyond both', own: [essential(5)], exceeds: true, isCrowdedOut: false },
@@ -91,9 +91,9 @@ test.each<{ when: string; own: CountedClass[]; tier?: 'preemptible'; exceeds: bo
   { when: 'its own production does', own: [essential(3), tasksOf('a', 2, PRODUCTION)], exceeds: true, isCrowdedOut: false },
   { when: 'the lost member of its gang does', own: [essential(4, { gang: { minCount: 5 } })], exceeds: true, isCrowdedOut: false },
   { when: 'its whole gang fits', own: [essential(3, { gang: { minCount: 4 } })], exceeds: false, isCrowdedOut: true },
-  { when: 'nobody runs production', own: [tasksOf('a', 5)], tier: 'preemptible', exceeds: false, isCrowdedOut: false },
-])('if $when, a class exceeds its share despite tiers: $exceeds', ({ own, tier = 'production', exceeds, isCrowdedOut }) => {
-  const running = [...own, tasksOf('p', 8, { tier })];
+  { when: 'nobody runs production', own: [tasksOf('a', 5)], hasProduction: false, exceeds: false, isCrowdedOut: false },
+])('if $when, a class exceeds its share despite tiers: $exceeds', ({ own, hasProduction = true, exceeds, isCrowdedOut }) => {
+  const running = [...own, tasksOf('p', 8, { tier: hasProduction ? 'production' : 'preemptible' })];
   const book = bookOf({ capacity: { cpus: 12_000, mem: 100 }, running, waiting: [ALL_B, tasksOf('a', 12, { priority: -1 })] });
   const asked = own[0] as CountedClass;
   expect([book.exceedsDespiteTiers(asked), book.isCrowdedOut(asked)]).toEqual([exceeds, isCrowdedOut]);

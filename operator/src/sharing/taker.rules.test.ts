@@ -103,6 +103,7 @@ test.each<BookSetting & { when: string; taker: CountedClass; takerIs?: keyof typ
   { when: 'that peer is essential indeed', ...ESSENTIAL, victimIs: 'essential', outranks: false },
   { when: 'that peer is in a gang', ...ESSENTIAL, running: essential({ gang: { minCount: 2 } }), outranks: false },
   { when: 'the taker is spare too', ...ESSENTIAL, takerIs: 'spare', outranks: false },
+  { when: 'the spare peer is booked as spare, and comes first', ...ESSENTIAL, takerIs: 'spare', running: [tasksOf('a', 6)], outranks: false },
 ])('within a role, a task outranks another if $when: $outranks', ({ taker, takerIs = 'spare', victimIs = 'spare', running = [], outranks, ...setting }) => {
   const book = bookOf({ ...setting, running, waiting: [taker, ALL_B] });
   const victim = inGrade(first(running), GRADE[victimIs]);

@@ -253,3 +253,18 @@ test('each kind of rule looks its Pods up by the index that finds them', () => {
     'avoids: shop *,* *',
   ]);
 });
+
+test('the emptiest domain is counted again after a change, without the nodes whose taints count', () => {
+  const nodes = [
+    ...NODES,
+    { name: 'c', labels: { zone: 'c' }, taints: [{ key: 'k', effect: 'NoSchedule' as const }] },
+  ];
+  const spec = { topologySpreadConstraints: [{ ...BY_ZONE, nodeTaintsPolicy: 'Honor' as const }] };
+  const rules = new PlacementRules(
+    readPlacement({ metadata: { labels: WEB }, spec }, 'shop'),
+    handCluster(nodes, [{ on: 'a', labels: WEB }]),
+  );
+  expect(faultOn(rules, 'a')).toBe('TopologySpread:zone');
+  rules.change(seenOf({ on: 'b', labels: WEB }), 1);
+  expect(faultOn(rules, 'a')).toBeUndefined();
+});
