@@ -37,8 +37,14 @@ test.each([
   { pod: 'a database that names its priority', object: database({ guest: { classPriority: 5 } }), has: { isRankedByDefault: undefined } },
   { pod: 'a Pod that never preempts', object: gated({ spec: { preemptionPolicy: 'Never' } }), has: { neverPreempts: expect.stringContaining('preemptionPolicy Never') } },
   { pod: 'a pause Pod', object: gated(running('pause', -1)), has: { neverPreempts: expect.stringContaining('pause Pod') } },
+  { pod: 'a bare preemptible Pod', object: gated({ owner: '' }), has: { isRankedByDefault: undefined, onlyReclaims: undefined, controller: undefined } },
+  { pod: 'a replica of production', object: gated({ guest: PRODUCTION }), has: { isRankedByDefault: true, onlyReclaims: undefined } },
+  { pod: 'a database that was released with a priority', object: { ...guestPod('a', 'released', { admittedAs: { priority: 5 } }), protectedBy: NAMESPACE_PROTECT_STATEFUL }, has: { isRankedByDefault: undefined } },
+  { pod: 'a replica with a budget and a named tier', object: { ...gated(NAMED), budget: { name: 'pdb', desiredHealthy: 1 } }, has: { isTierNamed: true, budget: { name: 'pdb', desiredHealthy: 1 } } },
+  { pod: "a Job's Pod with a budget", object: { ...gated({ owner: 'Job/a' }), budget: { name: 'pdb', desiredHealthy: 1 } }, has: { budget: undefined } },
 ])('the task group of $pod', ({ object, has }) => {
-  const { group } = needsOf(object);
+  // The copy avoids the cache of `needsOf`.
+  const { group } = needsOf({ ...object });
   expect(Object.fromEntries(Object.keys(has).map((key) => [key, Reflect.get(group, key)]))).toEqual(has);
 });
 

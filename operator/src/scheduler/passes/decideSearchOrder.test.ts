@@ -1,8 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { rankOfWaiting } from '../../sharing/rank.ts';
 import { queuesOf } from '../queuesOf.ts';
-import { type Contender, decideSearchOrder } from './decideSearchOrder.ts';
+import {
+  type Contender,
+  decideSearchOrder,
+  headsFirst,
+  membersOf,
+  sortPeers,
+  withEssentials,
+} from './decideSearchOrder.ts';
 
 function contender(job: string, more: Partial<TaskGroup> = {}): Contender {
   const group: TaskGroup = {
@@ -64,4 +72,61 @@ test('jobs that were last evaluated in the same pass are evaluated in order of u
     ['high', 'low'],
     ['high', 'low'],
   ]);
+});
+
+const namesOf = (order: readonly Contender[]) =>
+  order.map(({ tasks }) => tasks[0].group.jobKey).join(' ');
+const successor = (job: string, more: Partial<TaskGroup> = {}) => ({
+  ...contender(job, more),
+  isSuccessor: true,
+});
+
+function withTasks(count: number, { tasks: [first], ...rest }: Contender): Contender {
+  return { ...rest, tasks: [first, ...Array.from({ length: count - 1 }, () => first)] };
+}
+
+test('successors go before more urgent groups, and keep their order', () => {
+  const all = [contender('a', { priority: 9 }), successor('b'), successor('c', { priority: 1 })];
+  expect(namesOf(decideSearchOrder(all, new Map()))).toBe('c b a');
+  expect(decideSearchOrder([], new Map())).toEqual([]);
+});
+
+test('peers change places only with each other: successors first, then essential tasks', () => {
+  const essential = (each: Contender) => ({ ...each, rank: rankOfWaiting(each.tasks[0].group, 1) });
+  const order = [
+    contender('a'),
+    contender('other', { priority: 1 }),
+    essential(contender('b')),
+    successor('c'),
+    essential(successor('d')),
+    contender('e'),
+  ];
+  expect(namesOf(sortPeers(order, undefined))).toBe('c other d b a e');
+});
+
+// biome-ignore format: a table
+test.each<{ when: string; service?: Contender; rival?: Partial<TaskGroup>; lacked?: number; asks: number; isEssential: boolean }>([
+  { when: 'a peer competes', asks: 2, isEssential: true },
+  { when: 'it lacks no essential task', lacked: 0, asks: 4, isEssential: false },
+  { when: 'the other has another priority', rival: { priority: 1 }, asks: 4, isEssential: false },
+  { when: 'it is a gang', service: contender('s', { gang: { minCount: 4 } }), asks: 4, isEssential: true },
+  { when: 'it has a successor', service: successor('s'), asks: 4, isEssential: true },
+])('a service with 4 waiting tasks asks for $asks if $when', ({ service = contender('s'), rival, lacked = 2, asks, isEssential }) => {
+  const [found] = withEssentials([withTasks(4, service), contender('r', rival)], () => lacked);
+  expect([found?.tasks.length, found?.rank !== undefined]).toEqual([asks, isEssential]);
+});
+
+test('the members of a backlog take its places in the order of their urgency', () => {
+  const queue = {};
+  const order = ['q3', 'b', 'q1', 'a', 'q2'].map((job) => contender(job));
+  expect(namesOf(headsFirst(order, (key) => (key.startsWith('q') ? queue : undefined)))).toBe(
+    'q1 b q2 a q3',
+  );
+});
+
+test('the summary of a gang changes with the number and the needs of its members', () => {
+  const gang = (count: number, cpus: number) =>
+    withTasks(count, contender('g', { gang: { minCount: 2 }, resources: { cpus } }));
+  expect(new Set([gang(2, 1), gang(2, 1), gang(3, 1), gang(2, 2)].map(membersOf)).size).toBe(3);
+  expect(membersOf(contender('a'))).toBeUndefined();
 });

@@ -27,6 +27,9 @@ test.each<{ when: string; nodes: Node[]; counts?: number[]; group?: Partial<Task
   { when: 'no agent could take the task', nodes: [[3, 0]], hasNoAgent: true, raised: [1] },
   { when: 'a zone with room has its task already', nodes: [[3, 3], [0, 0]], group: onePer('zone'), hasNoAgent: true, raised: [1], excluded: ['z0'] },
   { when: 'a node has its task already', nodes: [[3, 3]], group: onePer('hostname'), raised: [1] },
+  { when: 'a zone without room has its task already', nodes: [[3, 0], [3, 3]], group: onePer('zone'), raised: [1], excluded: ['z1'] },
+  { when: 'a zone with room is closed', nodes: [[3, 3, closed('NodeCordoned')]], group: onePer('zone'), raised: [1] },
+  { when: 'another constraint excludes it first', nodes: [[3, 3]], group: { constraints: [{ attribute: 'disk', operator: 'Exists' }, ...onePer('zone').constraints] }, raised: [1] },
 ])('if $when, tasks of 1 CPU get $raised of 10 placeholders', ({ nodes, counts = [1], group: more, hasNoAgent = false, raised, excluded }) => {
   const group = waitingGroup({ cpus: 1000 }, more);
   const hosts = nodes.map(([free, usable, rest], at) => ({

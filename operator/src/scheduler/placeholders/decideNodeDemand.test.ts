@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { inPools, POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import { poolChoice } from '../../../../test/support/poolChoice.ts';
@@ -47,6 +48,11 @@ test.each<{ when: string; applicants: Applicant[]; role?: Partial<RoleSpec>; cho
   { when: 'the task lists a pool', applicants: [wants('a', 3, { constraints: [inPools(['x'])] })], demand: '3 a in x' },
   { when: 'a pool has a limit', applicants: [wants('a', 1), wants('b', 3)], choices: [[X, Y]], role: inX(2), demand: '1 a, 1 b, 2 b in y' },
   { when: 'it is too low for a gang', applicants: [wants('a', 3, gang(3))], choices: [[X], [Y]], role: inX(2), demand: '3 a in y' },
+  { when: 'eleven workloads wait', applicants: 'abcdefghijk'.split('').map((key) => wants(key, key === 'k' ? 1 : 2)), demand: '1 a, 1 b, 1 c, 1 d, 1 e, 1 f, 1 g, 1 h, 1 i, 1 j' },
+  { when: 'a workload has two sizes', applicants: [{ ...wants('a', 7), demands: [...wants('a', 7).demands, ...wants('b', 7).demands] }], demand: '7 a, 3 b' },
+  { when: 'a gang needs just all of them', applicants: [wants('a', 10, gang(10))], demand: '10 a' },
+  { when: 'a pool allows the minimum of a larger gang', applicants: [wants('a', 3, gang(2))], role: inX(2), demand: '2 a' },
+  { when: 'another role is below its guarantee', applicants: [wants('a', 3, { role: rolePath('other') })], role: { guarantees: { cpus: 9000 } }, demand: '3 a' },
 ])('if $when, 10 placeholders are used as: $demand', ({ applicants, role, choices = [[X]], demand }) => {
   const quota = quotaUseOf({ agents: [], roles: [roleWith('web', role)], allocations: [], frameworks: [], filters: [] }, []);
   const found = decideNodeDemand(applicants, { quota, maxPods: 10, nowMs: 0, choicesOf: () => choices });

@@ -76,3 +76,25 @@ test.each(ROWS)('a preemption in any open phase $sentence', ({ facts, next, evic
   for (const phase of ['Intended', 'Evicting', 'Held'] as const)
     expect(decideStep({ ...RECORD, phase }, { ...usual, ...facts })).toMatchObject({ next, evict });
 });
+
+const START_MS = Date.parse(RECORD.startedAt);
+const LATE = { nowMs: HOLD_END_MS + 1_000 };
+const OFFERED_AGAIN = 'the capacity is offered to all roles again';
+
+// biome-ignore format: a table
+test.each<Partial<StepFacts<typeof RUNNING>> & { when: string; preemptor?: string; message?: string }>([
+  { when: 'a framework leaves the offer unused', preemptor: 'Framework/apps/f', isUnused: true, message: `a task of the framework was not launched on the offer for node-1; ${OFFERED_AGAIN}` },
+  { when: 'its hold has ended', preemptor: 'PodSet/apps/s', hasHoldEnded: true, message: 'a Pod has used or lost its held room' },
+  { when: 'the cause of that is known', hasHoldEnded: true, whyHoldEnded: 'was too slow', message: 'instance 0 was too slow' },
+  { when: 'its update has changed', isWithdrawn: true, message: 'instance 0 keeps running, because its update was stopped or changed' },
+  { when: 'a new leader finds it after 3 s', isInherited: true, nowMs: START_MS + 3_000 },
+  { when: 'it finds it later', isInherited: true, nowMs: START_MS + 3_001, message: 'instance 0 is considered again, because the leader changed before any eviction' },
+  { when: 'its time is over', ...LATE, message: `instance 0 was not placed within 180 s after the victims' grace period; ${OFFERED_AGAIN}` },
+  { when: 'one victim is still terminating then', ...LATE, victims: [RUNNING, TERMINATING] },
+  { when: 'its old task is', ...LATE, isOldStopping: true },
+  { when: 'it has waited for another preemption', ...LATE, othersFreeAtMs: START_MS + 31_000 },
+])('why a preemption is abandoned if $when: $message', ({ preemptor = RECORD.preemptor, message, ...facts }) => {
+  const usual = { nowMs: HOLD_END_MS, placedOn: undefined, isNeeded: true, victims: [RUNNING], isDue: () => true };
+  const { next } = decideStep({ ...RECORD, preemptor }, { ...usual, ...facts });
+  expect([next.phase, next.message]).toEqual([message ? 'Abandoned' : 'Evicting', message]);
+});

@@ -4,7 +4,13 @@ import { STAND_IN_GATE } from '../../../../common/model/standIn.ts';
 import { guestPod } from '../../../../test/support/guestPod.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
-import { decideStandIns, type StandInFacts, standInPod, standsFor } from './decideStandIns.ts';
+import {
+  decideStandIns,
+  needsClaims,
+  type StandInFacts,
+  standInPod,
+  standsFor,
+} from './decideStandIns.ts';
 
 const hold = (jobKey: string, instance: number, more: Partial<HoldRequest> = {}): HoldRequest => ({
   purpose: PURPOSES.preemption,
@@ -70,4 +76,15 @@ test('a stand-in has the size of its hold, and a gate that keeps it from running
       containers: [{ name: 'stand-in', image: 'pause', resources: { requests: { cpu: '1' } } }],
     },
   });
+});
+
+test('a Pod needs kube-scheduler for a volume claim, or for what the node does not advertise', () => {
+  const node = {
+    metadata: { name: 'A' },
+    status: { allocatable: { cpu: '2' }, capacity: { cpu: '2' } },
+  };
+  const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'c' } }];
+  const containers = [{ name: 'c', image: 'c', resources: { requests: { 'a.io/nic': '1' } } }];
+  const pods = [{}, { volumes }, { containers }].map((spec) => guestPod('p', 'released', { spec }));
+  expect(pods.map((pod) => needsClaims(pod, node))).toEqual([false, true, true]);
 });
