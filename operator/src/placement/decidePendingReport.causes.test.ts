@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { cpus, guaranteed } from '../../../test/support/handBooks.ts';
 import { handCluster } from '../../../test/support/placement/handCluster.ts';
 import {
@@ -97,6 +98,8 @@ test.each<Row>([
   { when: 'a reservation avoids one of two limits', agents: [A, reservedAgent('B', 4, 2)], roles: [roleWith('web', { limits: cpus(2), tierLimits: { production: cpus(2) } })], tasks: [cpuTask('t', 1, 'A', { role: 'web', tier: 'production' })], says: ['the quota of role web limits tier production of role web to cpus 2: its tasks hold 1 and one more needs 2', 'raise spec.tierLimits or stop other tasks of the tier'] },
   { when: 'no agent that is large enough would lend so much', agents: [{ ...A, mostLentCpu: 400 }, { ...cpuAgent('B', 1), mostLentCpu: 0 }], group: { revocable: cpus(1) }, says: ['no agent may lend 1 cpus even when idle, so waiting does not help', 'the most is 400m', 'ask for less, raise spec.overcommit.maxRevocableCpuPercent of an Agent, or use another tier'] },
   { when: 'its selector allows only a small agent, and its role is at its limit', agents: [A, cpuAgent('B', 1)], cluster: handCluster([{ name: 'A' }, { name: 'B', labels: { disk: 'ssd' } }], []), roles: [roleWith('web', { limits: cpus(1) })], group: withRules({ nodeSelector: { disk: 'ssd' } }), says: ['none of 2 agents fits', '1 agent is not selected by nodeSelector or nodeAffinity of the template', '1 agent is too small'] },
+  { when: 'its pool is at its limit, and has a closed agent and a reservation', agents: [poolAgent('A', 4, 'a'), closedAgent(poolAgent('C', 4, 'a')), { ...reservedAgent('R', 1, 1), pool: { ...DEFAULT_POOL, name: 'a' } }, reservedAgent('X', 1, 1)], roles: [roleWith('web', { pools: [{ name: 'a', guarantees: {}, limits: cpus(1) }] })], says: ['role web is at its limit in pool a: cpus limit 1, consumed 1, one instance needs 2', 'raise the Quota or stop other work of the role in that pool', 'Reservations (r-R) keep 1 cpus in pool a for role web and its sub-roles, which counts as consumed even when idle, so shrink those that it does not need'], heldBack: [{ check: 'PoolLimit:a', agents: 2 }, { check: 'Insufficient:cpus', agents: 1, nearestAgent: 'X', shortfall: { cpus: '1' } }, { check: 'NodeCordoned', agents: 1 }] },
+  { when: 'two guarantees need its own agent', agents: [poolAgent('A', 4, 'a')], roles: [guaranteed('db', 3), inPoolA('ops', 3)], group: only('In', 'A', true), says: ['the agent has free capacity that is guaranteed to role db', 'free capacity is also guaranteed to role ops in pool a'] },
 ])('the report on a task if $when', ({ group, notes, says, fits = false, heldBack = expect.any(Array), ...setting }) => {
   expect(decidePendingReport(simulate(setting), waitingGroup(cpus(2), group), notes)).toEqual({ summary: says.join('; '), fits, heldBack });
 });

@@ -69,6 +69,7 @@ test.each<Row>([
   { when: 'quota is owed, and it changes its pool', agents: POOLS, old: 'A', size: 1, owed: 1, group: { constraints: [inPools(['b'])] }, roles: [{ ...roleWith('web'), ...limitedIn('b', 9)[0], limits: cpus(1) }], on: '', unplaced: 'A', held: OWED },
   { when: 'quota is owed, and it changes its role', old: 'A', size: 1, owed: 1, group: { role: rolePath('web/x') }, roles: LIMITED, on: '', unplaced: 'A', held: OWED },
   { when: 'a leaving task makes room for its own successor', agents: [A, cpuAgent('B', 1)], old: 'B', size: 1.5, tasks: [LEAVING], leaving: [LEAVING], roles: [roleWith('web', { limits: cpus(3) })], on: '', unplaced: 'B', held: /nearest: A, which lacks 1 cpus/ },
+  { when: 'quota is owed, and only the second stays in its pool', agents: [closedAgent(poolAgent('A', 1, 'a')), poolAgent('B', 2, 'b')], old: 'AB', size: 1, owed: 1, roles: [roleWith('web', { limits: cpus(2), pools: [{ name: 'b', guarantees: {}, limits: cpus(9) }] })], on: 'B', unplaced: 'A', held: OWED },
 ])('successors start on "$on" if $when', ({ old, size = 2, group, on, unplaced, held, agents = [A, B], tasks = [], roles = [], gone, ...wish }) => {
   const candidates = old.split('').map((agent) => oldOn(agent));
   const simulation = simulate({ agents, roles, gone, tasks: [...tasks, ...candidates] });

@@ -53,6 +53,7 @@ test.each<SmallSetting & { when: string; asks?: Request; holder?: string; veto?:
   { when: 'another job is promised half of the limit', roles: LIMIT, promises: [{ promised: cpus(2) }] },
   { when: 'it is promised more', roles: LIMIT, promises: [THREE], veto: 'RoleLimit' },
   { when: "that counts in the tier's limit", roles: TIER_LIMIT, promises: [THREE], veto: 'TierLimit' },
+  { when: 'that counts in the limit of its pool', agents: [IN_A], roles: [roleWith('web', { pools: [{ name: 'a', guarantees: {}, limits: cpus(4) }] })], promises: [THREE], asks: { pool: 'a' }, veto: 'RoleLimit a' },
   { when: 'the promise is to its own job', roles: LIMIT, promises: [{ ...THREE, jobKey: 'Job/apps/vip' }] },
   { when: 'its own held room fills the limit', roles: LIMIT, tasks: own(3), promises: [{ held: cpus(2), jobKey: 'Job/apps/vip' }], holder: 'Job/apps/vip' },
   { when: "another job's held room does", roles: LIMIT, tasks: own(3), promises: [{ held: cpus(2) }], holder: 'Job/apps/vip', veto: 'RoleLimit' },
@@ -182,4 +183,12 @@ test('a task without an agent takes untainted room, unless its pool has none', (
     [cpus(2), cpus(4)],
     [{}, cpus(2)],
   ]);
+});
+
+test("a job's task uses up its rollback quota when it starts, but not when it ends", () => {
+  const use = useOf({ roles: LIMIT, promises: [{ ...ROLLBACK, jobKey: 'Job/apps/vip' }] });
+  const promised = ([1, -1] as const).map(
+    (by) => withTask(use, waitingGroup(cpus(2)), by).kept[0]?.promised,
+  );
+  expect(promised).toEqual([cpus(1), cpus(3)]);
 });

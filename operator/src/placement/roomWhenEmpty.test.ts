@@ -143,3 +143,8 @@ test.each([
     );
   },
 );
+
+test('each of two crossing limits holds on its own', () => {
+  const agents = ['a1', 'a2', 'b1', 'b2'].map(([zone = '', power = '']) => ({ zone, power }));
+  expect(countOn(agents, atMost({ zone: 3, power: 1 }))).toBe(2);
+});

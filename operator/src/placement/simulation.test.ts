@@ -13,6 +13,7 @@ import {
 } from '../../../test/support/placement/smallCluster.ts';
 import { agentWith, roleWith, waitingGroup } from '../../../test/support/preemptionState.ts';
 import { chargedNow } from './chargedNow.ts';
+import { decideStarts } from './decideStarts.ts';
 import type { AgentHost } from './fitChecks.ts';
 import { useIn } from './quotaUse.ts';
 import type { Simulation } from './simulation.ts';
@@ -152,4 +153,21 @@ test('a task has no reserved room that another task would take over', () => {
   const task = { ...own('A', 2), reserved: cpus(2) };
   const other = { ...task, resources: cpus(1), kind: 'task' } as const;
   expect(chargedNow(task, reservedAgent('A', 4, 2), () => [other]).reserved).toEqual(cpus(1));
+});
+
+test('a prediction ends at the first task that does not fit', () => {
+  const pending = [0, 1, 2].map((instance) => ({
+    group: GROUP,
+    instance,
+    generation: 0,
+    podName: '',
+    sinceMs: 0,
+  }));
+  expect([pending, []].map((tasks) => decideStarts(simulate({}), tasks))).toEqual([[A, A], []]);
+});
+
+test('a placed task takes its whole size from an agent with a deficit', () => {
+  const simulation = simulate({ deficitOn: () => ({ resources: cpus(1), revocable: cpus(1) }) });
+  simulation.place(GROUP, hostA(simulation));
+  expect(hostA(simulation).resources).toEqual(cpus(2));
 });

@@ -10,7 +10,7 @@ import {
   graded,
   guaranteed,
 } from '../../../test/support/handBooks.ts';
-import { roleWith } from '../../../test/support/preemptionState.ts';
+import { roleWith, waitingGroup } from '../../../test/support/preemptionState.ts';
 import { tasksOf } from '../../../test/support/shareBooks.ts';
 import type { Cover } from './decideEntitlements.ts';
 import { ShareBook } from './shareBook.ts';
@@ -178,5 +178,6 @@ test('a cluster without Pools has one book', () => {
     waitingIn: () => [],
   });
   expect(books.asOneCluster()).toBe(books.in());
+  expect(books.poolsOf(waitingGroup({}))).toEqual(['default']);
   expect([books.entitlementOf('a'), books.idleOf('a', [])]).toEqual([6, 1].map(cpus));
 });

@@ -26,6 +26,7 @@ test.each<{ when: string; holds?: number; wanted?: number; ended?: CountedClass[
   { when: 'production of a third role ends', ended: [production('c', 8)], returns: true },
   { when: 'production of another role stays', holds: 5, ended: [production('c', 4)], staying: [production('d', 4)], returns: false },
   { when: 'a quota has cut it from the demand', wanted: 2, returns: true },
+  { when: 'its role wants another class too, and nothing ends', staying: [tasksOf('a', 1, { priority: -1 })], holds: 4, returns: false },
 ])('a victim would return if $when: $returns', ({ holds = 6, wanted = holds, ended = [], staying = [], rule = 'fairShare', returns }) => {
   const victim = tasksOf('a', holds);
   const entitlements = divided({ roles: [FAIR], running: [tasksOf('a', wanted), ...ended, ...staying], waiting: [ALL_B] });
