@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { GRADE, withGraded } from '../../../common/model/grade.ts';
 import { RECLAIM_POLICIES } from '../../../common/model/sharing.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
@@ -92,6 +93,23 @@ test.each<Situation & { readonly name: string; readonly rule?: PreemptionRule }>
 ])('$name', ({ rule, ...situation }) => {
   const { taker, victim } = situationOf(situation);
   expect(taker.ruleFor(victim)?.recordedAs).toBe(rule);
+});
+
+test.each([
+  { name: 'is borrowed if its service can spare it', surpluses: 1, rule: 'ReclaimFairShare' },
+  { name: 'stays if its service has no spare replica in another pool', surpluses: 0 },
+  { name: 'stays if it has become the last one', surpluses: 1, grade: GRADE.exempt },
+  { name: 'stays if the share also covers it as a spare task', surpluses: 1, others: 1 },
+])('a replica that is booked as essential $name', ({ surpluses, grade, others = 2, rule }) => {
+  const exempt = (tasks: CountedClass) => ({
+    ...tasks,
+    graded: withGraded(undefined, GRADE.exempt, tasks.count),
+  });
+  // The share of role a is 6 CPUs, and the role holds more in every case.
+  const replica = exempt(tasksOf('a', 1, { resources: { cpus: 4000 } }));
+  const lastReplicas = exempt(tasksOf('a', others, { resources: { cpus: 2000 } }));
+  const { taker } = situationOf({ running: [replica, lastReplicas, tasksOf('a', 4)] });
+  expect(taker.ruleFor({ ...replica, surpluses, grade })?.recordedAs).toBe(rule);
 });
 
 test.each([

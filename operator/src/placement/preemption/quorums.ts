@@ -16,6 +16,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 export interface GradedClass extends TaskClass {
   readonly id: string;
   graded?: GradeCounts | undefined;
+  surpluses?: number | undefined;
 }
 
 /** A set of tasks, with the counts that a quorum needs. */
@@ -40,6 +41,8 @@ class QuorumMembers extends Members {
   readonly services = new Map<string, number>();
   /** What the quorum has added to the counts of those classes. */
   allotted: readonly (readonly [GradedClass, Grade, count: number])[] = [];
+  /** The classes to whose `surpluses` it has added. */
+  sparing: readonly GradedClass[] = [];
 }
 
 export const NO_MEMBERS = new Members();
@@ -128,6 +131,8 @@ export class Quorums {
             [running, GRADE.essential, count - exempt],
           ] as const;
         });
+      const classes = members.tasks.size > quorum.wanted ? [...members.byClass.keys()] : [];
+      members.sparing = classes.some(({ pool }) => pool !== classes[0]?.pool) ? classes : [];
       book(members, 1);
       if (members.tasks.size === 0) this.#members.delete(key);
     }
@@ -147,12 +152,16 @@ export class Quorums {
         addCount(left, running, -twice);
         return [running, grade, -twice] as const;
       });
-    book({ allotted }, 1);
+    book({ allotted, sparing: [] }, 1);
     budget.allotted = [...budget.allotted, ...allotted];
   }
 }
 
-function book({ allotted }: Pick<QuorumMembers, 'allotted'>, by: 1 | -1): void {
+function book(
+  { allotted, sparing }: Pick<QuorumMembers, 'allotted' | 'sparing'>,
+  by: 1 | -1,
+): void {
+  for (const running of sparing) running.surpluses = (running.surpluses ?? 0) + by;
   for (const [running, grade, count] of allotted)
     running.graded = withGraded(running.graded, grade, by * count);
 }
