@@ -1,3 +1,5 @@
+import { isPodSetKey } from '../../../common/model/guest.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 
@@ -13,6 +15,12 @@ export function preemptsFromMs(
   const { enabled = true, delaySeconds = 0 } = role?.spec.preemption ?? {};
   return enabled ? sinceMs + Math.max(minDelayMs, delaySeconds * 1000) : undefined;
 }
+
+/**
+ * Whether a successor skips the delays of preemption and reclaim, because its update has waited for
+ * them before it stopped the old task. The owner of a guest stops old Pods without asking Mezzo.
+ */
+export const waitsInUpdate = ({ jobKey }: TaskGroup): boolean => !isPodSetKey(jobKey);
 
 /**
  * Returns a message that names the Role setting which forbids an instance to preempt now. Returns
