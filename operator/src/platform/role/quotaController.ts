@@ -7,6 +7,7 @@ import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
 import { quotasOver, roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares, type ShareSources } from '../../reservations/reservedShares.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { agentsInMaintenance } from '../maintenance/windows.ts';
@@ -22,6 +23,13 @@ interface QuotaControllerOptions extends RefreshOptions, Pick<ShareSources, 'sus
   readonly ledger: () => QuotaLedger;
 }
 
+/** Whether amounts that were in effect have changed or gone, so that a refused Quota may fit now. */
+const changesAmounts = (event: CacheEvent<QuotaObject>): boolean =>
+  event.kind === 'modified'
+    ? event.previous.status?.inEffect !== undefined &&
+      event.previous.status.inEffect.generation !== event.object.status?.inEffect?.generation
+    : event.kind !== 'added';
+
 /** Judges Quotas and updates their status. An edit takes effect only once it is judged. */
 export function createQuotaController(options: QuotaControllerOptions): Controller {
   const { world } = options;
@@ -29,12 +37,15 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
   const accepted = new WeakSet<QuotaObject>();
   const withPools = () =>
     world.quotas.list().flatMap(({ metadata, spec }) => (spec.pools ? metadata.name : []));
+  const undecided = () =>
+    world.quotas.list().flatMap((quota) => (isDecided(quota) ? [] : quota.metadata.name));
   const over = (role: string) => quotasOver(world, role).map(({ metadata }) => metadata.name);
   return {
     name: 'quota',
     ...edits,
     watches: [
       ...edits.watches,
+      watch(world.quotas, (event) => (changesAmounts(event) ? undecided() : [])),
       // A Role must be recorded before it can be deleted, so these do not wait for the next refresh.
       watch(world.roles, (event) => (isSpecChange(event) ? over(event.object.spec.path) : [])),
       watch(world.namespaces, (event) =>
