@@ -1,5 +1,6 @@
 import type { NodePool } from '../safety/facts/nodePools.ts';
 import { quotasIn } from '../safety/facts/quotaRules.ts';
+import { domainOf } from '../sharing/room.ts';
 import { quorum, type Scene, type SharedJob } from '../sharing/scene.ts';
 import { copies, sized } from '../sharing/taskClasses.ts';
 import { type Agent, isWithin, type LivePod, poolOf, sum } from '../untidy/cluster.ts';
@@ -23,15 +24,21 @@ export const agentsIn = (agents: readonly Agent[], pool: string): readonly Agent
 
 export const isProduction = ({ task }: LivePod): boolean => task?.tier === 'production';
 
-/** Counts the tasks of a job that would fit on the agents if they were empty. */
+const placesOnAgent = (agent: Agent, job: SharedJob): number =>
+  nodeFaults(job, agent).length > 0
+    ? 0
+    : copies(
+        job.amounts,
+        sized((name) => agent.allocatable[name] ?? 0),
+      );
+
+/** Counts the tasks of a job that would fit on the agents if they were empty. A gang uses one domain. */
 export const placesOn = (agents: readonly Agent[], job: SharedJob): number =>
-  sum(agents, (agent) =>
-    nodeFaults(job, agent).length > 0
-      ? 0
-      : copies(
-          job.amounts,
-          sized((name) => agent.allocatable[name] ?? 0),
-        ),
+  Math.max(
+    0,
+    ...Array.from(Map.groupBy(agents, (agent) => domainOf(job, agent)).values(), (domain) =>
+      sum(domain, (agent) => placesOnAgent(agent, job)),
+    ),
   );
 
 /** Returns the pools in which the job could run if it were alone, in the order in which it tries them. */
