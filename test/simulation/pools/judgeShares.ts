@@ -103,7 +103,8 @@ function* lowerBound(whole: Scene, pool: string, role: string, cases: Cases): Ge
     const waiting =
       isBackingOff(whole, job) || isHopeless(whole, job) || !hasKnownSize(whole, job)
         ? 0
-        : waitingCount(whole, job);
+        : // Without REQUEST, Mezzo assumes one more task. Source: docs/reference/framework-demand.md.
+          Math.min(waitingCount(whole, job), job.framework?.sendsNoRequest ? 1 : Infinity);
     const count = pods.filter(({ task }) => task?.job === job.name).length + waiting;
     const most = Math.min(
       placesOn(agents, job),
