@@ -76,7 +76,14 @@ export class StoryFramework extends PretendFramework {
           ...(gpus && { gpus }),
         },
       }),
-      templates: [{ name: 'main', podTemplate: buildPodTemplate(plan) }],
+      templates: [
+        {
+          name: 'main',
+          podTemplate: buildPodTemplate(plan),
+          // No REQUEST names the template, so only the default one tells where a task can run.
+          ...(plan.framework?.sendsNoRequest && { default: true }),
+        },
+      ],
     };
     const metadata = this.#want(plan.instances);
     const object = { apiVersion: API_VERSION, kind: FRAMEWORKS.kind, metadata, spec };
