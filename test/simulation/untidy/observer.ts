@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../../common/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
@@ -15,7 +15,15 @@ import { isActive, isEvicted, isOfService, isReleased } from '../guests/guestFac
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { heldRoomIn } from '../guests/rolloutFacts.ts';
 import { readRequests } from '../safety/facts/amounts.ts';
-import { type Amounts, type Cluster, type Job, perResource, readCluster, sum } from './cluster.ts';
+import {
+  type Amounts,
+  type Cluster,
+  type Job,
+  type LivePod,
+  perResource,
+  readCluster,
+  sum,
+} from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { Pauses } from './pauses.ts';
 import { QuotaLedger } from './quotas.ts';
@@ -187,13 +195,20 @@ export class Observer {
   /**
    * An update is over when all instances run in new Pods. It need not wait for instances without
    * room, so the job `reported` may also end it once all the Pods that it has are new and run.
+   * An instance may start with the former template during the update. That Pod is replaced too.
    */
   #endUpdates(reported?: string): void {
     const { jobs, pods } = readCluster(this.api);
     for (const [name, { old }] of this.#updates) {
       const own = pods.filter(({ task }) => task?.job === name);
-      const replaced = own.filter(({ state, uid }) => state === 'running' && !old.has(uid));
-      const all = jobs.find((job) => job.name === name)?.instances ?? 0;
+      const { instances: all = 0, status } = jobs.find((job) => job.name === name) ?? {};
+      const { targetHash, finishedAt } = (status as ServiceJobObject['status'])?.update ?? {};
+      const isNew = ({ uid, labels }: LivePod): boolean =>
+        !old.has(uid) &&
+        (targetHash === undefined ||
+          finishedAt !== undefined ||
+          labels[LABEL.templateHash] === targetHash);
+      const replaced = own.filter((pod) => pod.state === 'running' && isNew(pod));
       if (replaced.length >= (name === reported ? Math.min(all, own.length) : all))
         this.#updates.delete(name);
     }
