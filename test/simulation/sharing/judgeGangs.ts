@@ -1,12 +1,17 @@
 import { type SharingOracle, SLACK_SECONDS } from './oracle.ts';
+import { hasRoom } from './room.ts';
 import { activeTasks, heldPlaces, quorum } from './scene.ts';
 
 /** Judges the holds of gangs. `safety/gangs.ts` judges their Pods. */
 export const gangs: SharingOracle = {
-  *onLaunch({ scene, job }) {
-    const isFirst = activeTasks(scene, job).length === 0;
-    if (isFirst && quorum(job) > 1 && heldPlaces(job).length < quorum(job))
-      yield 'a gang starts without places for minCount';
+  *onLaunch({ scene, job, pod }) {
+    if (activeTasks(scene, job).length > 0 || quorum(job) === 1) return;
+    // No status lists the room that an update holds for the successors of Pods, so the nodes must show it.
+    const isReplacing = job.update?.held.cpus;
+    const hasPlaces =
+      heldPlaces(job).length >= quorum(job) ||
+      (isReplacing && hasRoom({ ...scene, quotas: [] }, { ...job, amounts: pod.amounts }));
+    if (!hasPlaces) yield 'a gang starts without places for minCount';
   },
 
   *onDecision({ scene, records }) {
