@@ -1,6 +1,6 @@
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { habitsOf, isSilent } from '../frameworkJobs.ts';
-import { isWithin, type Job, type LivePod } from '../untidy/cluster.ts';
+import { isWithin, type Job, type LivePod, poolOf } from '../untidy/cluster.ts';
 import { gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { activeTasks, leafOf, quorum, type Scene } from './scene.ts';
 
@@ -42,10 +42,16 @@ export const passesBursts = (scene: Scene, job: Job, owner?: Job): boolean =>
       return burst !== undefined && !holdsAgainst(burst, job.role);
     }));
 
+/** A burst of one task is for the share of one pool, so a task in another pool cannot stand for it. */
+function isInBurst({ agents }: Scene, job: Job, { node }: LivePod): boolean {
+  const { pool, tasks = 1 } = burstOf(job) ?? {};
+  return !pool || tasks > 1 || poolOf(agents.find(({ name }) => name === node)).name === pool;
+}
+
 /** Whether the victims include the minimum of a burst, which the taker's fair share must leave. */
 export const breaksBurst = (scene: Scene, victims: readonly LivePod[], taker: Job): boolean =>
   scene.jobs.filter(burstOf).some((job) => {
-    const tasks = activeTasks(scene, job);
+    const tasks = activeTasks(scene, job).filter((pod) => isInBurst(scene, job, pod));
     const left = tasks.filter((pod) => !victims.includes(pod));
     return left.length < Math.min(tasks.length, quorum(job)) && !passesBursts(scene, taker, job);
   });
