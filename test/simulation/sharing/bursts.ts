@@ -2,7 +2,7 @@ import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { habitsOf, isSilent } from '../frameworkJobs.ts';
 import { isWithin, type Job, type LivePod, poolOf } from '../untidy/cluster.ts';
 import { gradeOfNext, SPARE } from '../untidy/essential.ts';
-import { activeTasks, leafOf, quorum, type Scene } from './scene.ts';
+import { activeTasks, leafOf, quorum, type Scene, type SharedJob } from './scene.ts';
 
 // The references count with the bursts that statuses claim. `swarm/judges/judgeBursts.ts` judges the claims.
 
@@ -48,10 +48,15 @@ function isInBurst({ agents }: Scene, job: Job, { node }: LivePod): boolean {
   return !pool || tasks > 1 || poolOf(agents.find(({ name }) => name === node)).name === pool;
 }
 
+/** Whether the victims include the minimum of the job's burst. */
+export function endsBurst(scene: Scene, job: SharedJob, victims: readonly LivePod[]): boolean {
+  const tasks = activeTasks(scene, job).filter((pod) => isInBurst(scene, job, pod));
+  const left = tasks.filter((pod) => !victims.includes(pod));
+  return left.length < Math.min(tasks.length, quorum(job));
+}
+
 /** Whether the victims include the minimum of a burst, which the taker's fair share must leave. */
 export const breaksBurst = (scene: Scene, victims: readonly LivePod[], taker: Job): boolean =>
-  scene.jobs.filter(burstOf).some((job) => {
-    const tasks = activeTasks(scene, job).filter((pod) => isInBurst(scene, job, pod));
-    const left = tasks.filter((pod) => !victims.includes(pod));
-    return left.length < Math.min(tasks.length, quorum(job)) && !passesBursts(scene, taker, job);
-  });
+  scene.jobs
+    .filter(burstOf)
+    .some((job) => endsBurst(scene, job, victims) && !passesBursts(scene, taker, job));

@@ -1,7 +1,7 @@
 import { DEPLOYMENTS } from '../../../../common/schema/kubeKinds.ts';
 import type { DeploymentObject } from '../../guests/guestFacts.ts';
 import { NAMESPACE } from '../../jobs.ts';
-import { burstOf, passesBursts } from '../../sharing/bursts.ts';
+import { burstOf, endsBurst, passesBursts } from '../../sharing/bursts.ts';
 import { hasRoom } from '../../sharing/room.ts';
 import {
   activeTasks,
@@ -102,12 +102,7 @@ function burstProtection(rest: Rest, job: SharedJob): Protection {
   );
   return {
     name: 'a burst, against a role that was ahead',
-    forbids: (victims) =>
-      owners.some((owner) => {
-        const tasks = activeTasks(scene, owner);
-        const left = tasks.filter((pod) => !victims.includes(pod));
-        return left.length < Math.min(tasks.length, quorum(owner));
-      }),
+    forbids: (victims) => owners.some((owner) => endsBurst(scene, owner, victims)),
   };
 }
 
