@@ -1,11 +1,21 @@
-import { isAuxiliary, type MemberBatch, sizeOfBatches } from '../../../common/model/gang.ts';
+import {
+  isAuxiliary,
+  isInMainPart,
+  type MemberBatch,
+  sizeOfBatches,
+} from '../../../common/model/gang.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { attributesOf, isNodeReady, nodeCapacity } from '../capacity/agents.ts';
 import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
 import { gangDomainOf } from '../placement/gangStarts.ts';
-import { isPossibleNode, poolOfAgent, possiblePools } from '../placement/gather/possibleNodes.ts';
+import {
+  isPossibleNode,
+  poolOfAgent,
+  poolOfNode,
+  possiblePools,
+} from '../placement/gather/possibleNodes.ts';
 import type { World } from '../runtime/world.ts';
 import type { Vacancy } from '../scheduler/holds/vacancy.ts';
 import type { Gathering } from '../scheduler/workload.ts';
@@ -85,17 +95,19 @@ function shortageOf(
   // The pending report explains a part without nodes. Nodes do not show the devices of claims.
   if (nodes.some(({ length }) => length === 0) || batches.some(({ group }) => group.devices))
     return undefined;
-  const pools = new Set(
-    batches.map(({ group }) => [...possiblePools(world, group).keys()].sort().join()),
-  );
+  // The main part chooses the pool, and each other part must follow it if it can run there.
+  const pools = batches.map(({ group }) => possiblePools(world, group));
+  const chosen =
+    pools[batches.findIndex(({ group }) => isInMainPart(group.gang))] ?? pools[0] ?? new Map();
   const isInOnePool =
-    pools.size === 1 &&
+    pools.every((own) => [...chosen.keys()].every((pool) => own.has(pool))) &&
     batches.every(({ group: { gang } }) => gang?.choosesPool && !isAuxiliary(gang));
+  const usable = nodes.flat().filter((node) => !isInOnePool || chosen.has(poolOfNode(node)));
   const bounds = {
     topologyKey: batches[0]?.group.gang?.topologyKey,
     choosesPool: isInOnePool || undefined,
   };
-  const domains = Map.groupBy(new Set(nodes.flat()), (node) =>
+  const domains = Map.groupBy(new Set(usable), (node) =>
     gangDomainOf(bounds, attributesOf(node, world.agents.get(node.metadata))),
   );
   const totals: readonly Resources[] = Array.from(domains.values(), (some) =>
