@@ -1,16 +1,17 @@
-import { readAmounts } from '../safety/facts/amounts.ts';
+import { fitAll, readAmounts } from '../safety/facts/amounts.ts';
 import { accepted, capacityOf, guarantee, usableIn, used } from '../sharing/entitlements.ts';
 import {
   activeTasks,
   dropping,
   lineage,
+  quorum,
   ROOT,
   type Scene,
   type SharedJob,
 } from '../sharing/scene.ts';
 import { SHARED, type Size, sized } from '../sharing/taskClasses.ts';
 import { isWithin, onlyPool, type Resource, sum } from '../untidy/cluster.ts';
-import { isProduction, usablePools } from './poolScene.ts';
+import { agentsIn, isProduction, placesOn, usablePools } from './poolScene.ts';
 
 // The share of a pool as a user would work it out, or read it. A path is a role or a `leafOf`.
 
@@ -28,11 +29,31 @@ export const productionOf = (scene: Scene, path: string): Size =>
 export const childrenOf = ({ roles }: Scene, path: string): readonly string[] =>
   [...roles.keys()].filter((role) => role !== ROOT && (lineage(role).at(-3) ?? ROOT) === path);
 
+/** In a rollout, a gang starts with its smallest Pods, old or new. Source: docs/guide/pod-gangs.md. */
+function fitsWithOldPods(whole: Scene, job: SharedJob, pool: string): boolean {
+  const smallest = (job.gang ? (job.sizes ?? []) : [])
+    .toSorted((a, b) => (a.gpus ?? 0) - (b.gpus ?? 0) || (a.cpus ?? 0) - (b.cpus ?? 0))
+    .slice(0, quorum(job));
+  const [amounts] = smallest;
+  if (amounts === undefined || !usablePools(whole, { ...job, amounts }).includes(pool))
+    return false;
+  const agents = agentsIn(whole.agents, pool).filter(
+    (agent) => placesOn([agent], { ...job, amounts }) > 0,
+  );
+  return fitAll(
+    agents.map(({ allocatable }) => allocatable),
+    smallest,
+  );
+}
+
 /** Returns the jobs that run in the pool, or could. */
 export function rivalsIn(whole: Scene, pool: string): readonly SharedJob[] {
   const scene = onlyPool(whole, pool);
   return whole.jobs.filter(
-    (job) => usablePools(whole, job).includes(pool) || activeTasks(scene, job).length > 0,
+    (job) =>
+      usablePools(whole, job).includes(pool) ||
+      fitsWithOldPods(whole, job, pool) ||
+      activeTasks(scene, job).length > 0,
   );
 }
 
