@@ -97,11 +97,13 @@ const fallsForShare = (facts: Facts, victim: PodRecord): boolean =>
     .filter(isForShare)
     .some(({ victims }) => victims.some(({ uid }) => uid === victim.pod.metadata.uid));
 
-const hasReclaimed = (facts: Facts, { pod }: PodRecord): boolean =>
+/** An evicted task's replacement has the same name, so a record of an earlier life does not count. */
+const hasReclaimed = (facts: Facts, { pod: { metadata } }: PodRecord): boolean =>
   workloads(facts)
     .flatMap(({ status }) => status?.preemptions ?? [])
     .filter(({ rule }) => rule.startsWith('Reclaim'))
-    .some(({ id, phase }) => phase === 'Completed' && id.startsWith(`${pod.metadata.name}.`));
+    .filter(({ finishedAt = '' }) => finishedAt >= (metadata.creationTimestamp ?? ''))
+    .some(({ id, phase }) => phase === 'Completed' && id.startsWith(`${metadata.name}.`));
 
 /**
  * Returns the evictions of an instance since it has lost to fair shares and reclaimed in turn. Its last
