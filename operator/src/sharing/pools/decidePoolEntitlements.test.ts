@@ -125,6 +125,24 @@ test.each<{ name: string; roles?: RoleSpec[]; demand: PoolDemand[]; result: stri
     result: '16+16 0+0',
   },
   {
+    name: "a parent's guarantee claims no pool while the running tasks of another sub-role meet it",
+    roles: [guaranteed('a', 32)],
+    demand: [runs('a/b', 32, 't'), wants('a/c', 16, 'h'), runs('d', 16, 'h')],
+    result: '0+32 8+0 8+0',
+  },
+  {
+    name: 'it claims what those tasks leave',
+    roles: [guaranteed('a', 32)],
+    demand: [runs('a/b', 20, 't'), wants('a/c', 16, 'h'), runs('d', 16, 'h')],
+    result: '0+20 12+0 4+0',
+  },
+  {
+    name: "those tasks leave a sub-role's own guarantee whole",
+    roles: [guaranteed('a', 32), guaranteed('a/c', 12)],
+    demand: [runs('a/b', 32, 't'), wants('a/c', 16, 'h'), runs('d', 16, 'h')],
+    result: '0+32 12+0 4+0',
+  },
+  {
     name: 'a cluster guarantee claims no pool while running tasks in another one meet it',
     roles: [guaranteed('a', 16)],
     demand: [runs('a', 16, 'h'), runs('a', 16, 't'), wants('b', 16, 'h')],

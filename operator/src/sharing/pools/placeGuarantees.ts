@@ -10,10 +10,12 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import type { Entitlements } from '../decideEntitlements.ts';
-import { mapBound, sumOfTasks } from '../taskClasses.ts';
+import { boundAfter, countWithin, mapBound, sumOfTasks } from '../taskClasses.ts';
 import { sumsByRole, unlentRoom } from '../unlentRoom.ts';
 import { type Account, charge, countAllowed, limitAccounts } from './accounts.ts';
 import {
@@ -46,7 +48,7 @@ export interface Division {
  */
 export function placeGuarantees(input: PoolsInput, division: Division) {
   const { counts, guaranteed, entitled } = division;
-  const bounds = asOneCluster(input, counts).ofTasks.guaranteed;
+  const bounds = asOneCluster(input, claimants(input, counts)).ofTasks.guaranteed;
   const covered = (first: Counts, wanted: Counts) =>
     wholeTasks(bounds, input.demand, { first, wanted });
   const before = totalOf(guaranteed, counts);
@@ -83,6 +85,27 @@ export function placeGuarantees(input: PoolsInput, division: Division) {
   for (const [pool, places] of pools)
     places.raiseInTurns(places.classes, (demand) => wantedFor(more)(demand, pool));
   return { inPool, total: totalOf(inPool, more) };
+}
+
+/**
+ * Returns the tasks among which the guarantees are divided. Of a parent's guarantee, a waiting task gets
+ * only what the running tasks of the other sub-roles leave. Otherwise a guarantee that is met in one
+ * pool would cut the shares of other roles in a second one.
+ */
+function claimants({ roles, demand }: PoolsInput, counts: Counts): Counts {
+  const { specs } = guaranteedRoles(roles);
+  const held = sumsByRole(classesWith(demand, ({ running }) => running));
+  return (each) => {
+    if (each.running > 0 || each.tier === 'production') return counts(each);
+    const left = pathAndAncestors(each.role).flatMap((path) => {
+      const { guarantees = {} } = specs.get(path) ?? {};
+      const ofOthers = subtract(held.get(path) ?? {}, held.get(each.role) ?? {});
+      return isEmpty(guarantees)
+        ? []
+        : countWithin(each.resources, boundAfter(guarantees, ofOthers));
+    });
+    return Math.min(counts(each), Math.max(0, ...left));
+  };
 }
 
 /**
