@@ -7,7 +7,7 @@ import { type ClusterRoom, claimOf, type GuaranteeHold } from './guaranteeCheck.
 import { KeptGuarantees } from './keptGuarantees.ts';
 import { type PoolDues, poolDues } from './poolDues.ts';
 import type { Backing, RoleSpec } from './types.ts';
-import { guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
+import { guaranteedRoles, type UnmetResource } from './unmetGuarantees.ts';
 
 /** A task or an offer. Without `pool`, only the bounds that hold in every pool are found. */
 export interface Asker {
@@ -119,9 +119,10 @@ export class PoolGuarantees {
     const role = figures.written.holderIn(others[0]);
     const { claim, held: inTree } = walk(figures, asker);
     // What a pool has lent comes back in that pool, so no free room elsewhere stands in for it.
+    const unmet = others.reduce((sum, other) => sum + figures.written.of(other), 0);
     const held = Math.min(
       inTree,
-      others.reduce((sum, other) => sum + figures.written.of(other), figures.dues.idle),
+      figures.dues.idle + (asker.isPreemptible ? unlentTo(figures.inCluster, asker.role) : unmet),
     );
     const kept =
       backing === 'untainted'
@@ -138,7 +139,8 @@ export class PoolGuarantees {
       const rolesOf = purpose === 'limits' ? withPoolHolders : withUnlimitedHolders;
       const raised = { ...consumption, roles: rolesOf(consumption.roles) };
       const kept = new KeptGuarantees(raised, resource, dues.floorOf);
-      return { dues, kept, written: new UnmetResource(consumption, resource) };
+      const inCluster = new KeptGuarantees(consumption, resource);
+      return { dues, kept, inCluster, written: inCluster.unmet };
     });
   }
 }
@@ -147,8 +149,16 @@ interface Figures {
   readonly dues: PoolDues;
   /** The cluster's guarantees with the dues of the pools, and without them. */
   readonly kept: KeptGuarantees;
+  readonly inCluster: KeptGuarantees;
   readonly written: UnmetResource;
 }
+
+/** Returns the unmet guarantees of other branches that are not lent to the role's preemptible tasks. */
+const unlentTo = (kept: KeptGuarantees, role: string): number =>
+  pathAndAncestors(role).reduce(
+    (sum, path) => sum + kept.below(parentPath(path), path, true),
+    kept.below(role, undefined, true),
+  );
 
 /** Walks from the role to the top. Returns its claim, and what is kept from it up to each level. */
 function walk({ dues, kept, written }: Figures, { role, pool, isPreemptible }: Asker) {
