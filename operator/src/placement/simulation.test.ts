@@ -41,7 +41,7 @@ test('a placed task takes reserved room first, and undo restores everything', ()
   expect(state()).toEqual([cpus(2), {}, cpus(2), 4, 1]);
   simulation.nominate(GROUP, A, 1);
   expect(state()).toEqual([cpus(2), {}, cpus(2), 3, 2]);
-  simulation.nominate(GROUP, A, 1, GROUP);
+  simulation.nominate(GROUP, A, 1, { charged: GROUP });
   expect(state()).toEqual([cpus(2), {}, cpus(4), 2, 3]);
   for (let step = 0; step < 4; step++) simulation.undo();
   expect(state()).toEqual([cpus(4), cpus(1), cpus(1), 5, 0]);

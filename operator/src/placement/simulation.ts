@@ -65,6 +65,8 @@ interface Step {
   readonly restore: () => void;
 }
 
+type Nomination = Pick<SeenPod, 'isLocal'> & { readonly charged?: ChargedTask };
+
 /**
  * Models the cluster as it would be after some tasks were placed or removed. Each such change is a
  * *step*, which `undo` can revert. The simulation keeps the inputs of all fit and quota checks up
@@ -186,9 +188,10 @@ export class Simulation<H extends Host = AgentHost> {
    * with a hold there. The task counts for Pod slots, spreading and the placement rules. It does
    * not reduce the agent's free resources, and it uses quota only if `charged` is given.
    */
-  nominate(group: TaskGroup, agent: AgentId, by: 1 | -1, charged?: ChargedTask): void {
+  nominate(group: TaskGroup, agent: AgentId, by: 1 | -1, terms: Nomination = {}): void {
+    const { charged, isLocal = false } = terms;
     const placement = groupPlacement(group);
-    const pod = { node: agent, leaving: false, isNominated: true, placement };
+    const pod = { node: agent, leaving: false, isNominated: true, isLocal, placement };
     const task = charged ?? { ...group, resources: {}, revocable: {} };
     this.#apply(task, undefined, { by, agent, pod });
   }

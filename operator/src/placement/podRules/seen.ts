@@ -25,6 +25,8 @@ export interface SeenPod {
    * satisfies required Pod affinity only for tasks with the same labels and affinity.
    */
   readonly isNominated?: boolean;
+  /** True if the Pod counts only on its node, and in no larger topology domain. */
+  readonly isLocal?: boolean;
   readonly placement: PodPlacement;
 }
 

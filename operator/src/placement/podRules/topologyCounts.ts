@@ -1,4 +1,5 @@
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
+import { HOSTNAME_LABEL } from '../nodeTerms.ts';
 import type { DomainCounts, PodCounter, SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 /** Adds `by` to the count of the node's domain under each key. Skips a key that the node lacks. */
@@ -36,7 +37,8 @@ export class TopologyCounts {
   change(pod: SeenPod, by: 1 | -1): boolean {
     const node = this.#cluster.node(pod.node);
     if (node === undefined) return false;
-    const topologyKeys = this.#counter.topologyKeysOf(pod, node, this.#cluster);
+    const keys = this.#counter.topologyKeysOf(pod, node, this.#cluster);
+    const topologyKeys = pod.isLocal ? keys.filter((key) => key === HOSTNAME_LABEL) : keys;
     addToDomains(this.#counts, { topologyKeys, node }, by);
     return topologyKeys.length > 0;
   }
