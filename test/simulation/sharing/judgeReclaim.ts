@@ -98,8 +98,10 @@ export const reclaim: SharingOracle = {
             mayBorrow(view, { ...task, labels, isFragile }, quota.role),
         ),
     );
+    // In a rollout, a Pod of an older template may start.
+    const started = { ...job, amounts: pod.amounts };
     const isKept = [view, reclaimed].every((cluster) =>
-      faultsOn(cluster, job, agent).some((code) => code.startsWith('HeldForGuarantee')),
+      faultsOn(cluster, started, agent).some((code) => code.startsWith('HeldForGuarantee')),
     );
     if (isKept) yield `a ${job.tier} task gets a guarantee that cannot be taken back from it`;
   },
