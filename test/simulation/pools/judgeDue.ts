@@ -10,7 +10,7 @@ import {
   type Suspicion,
 } from '../sharing/oracle.ts';
 import { awaitsOtherGang, unheldAgents } from '../sharing/owedRoom.ts';
-import { hasGuarantee, hasRoom, withGatheredRoom } from '../sharing/room.ts';
+import { afterReclaims, hasGuarantee, hasRoom, withGatheredRoom } from '../sharing/room.ts';
 import {
   activeTasks,
   branch,
@@ -30,7 +30,7 @@ import {
 import { coversInForce, findVictims } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
-import { isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
+import { type Agent, isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
 import { hasExempt, reportsKeptVictim } from '../untidy/essential.ts';
 import { meetsRefusedLimit, outranks } from '../untidy/reference.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
@@ -156,7 +156,9 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
     places: other.isGuest ? heldPlaces(other) : other.places,
   }));
   const fitsIn = (after: Scene): boolean =>
-    hasRoom(withGatheredRoom({ ...after, jobs }, job), job, agents);
+    [after, ...afterReclaims(after, job)].every((each) =>
+      hasRoom(withGatheredRoom({ ...each, jobs }, job), job, agents),
+    );
   if (fitsIn(scene)) {
     yield {
       kind: 'a job does not get free room',
@@ -166,7 +168,9 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
     };
     return;
   }
-  if (agents.every((agent) => meetsRefusedLimit(onlyPool(scene, pool), job, agent))) return;
+  const isRefusedOn = (agent: Agent): boolean =>
+    [scene, onlyPool(scene, pool)].some((part) => meetsRefusedLimit(part, job, agent));
+  if (agents.every(isRefusedOn)) return;
   for (const [kind, right] of Object.entries(RIGHTS)) {
     const mayGo = right(waiting);
     const isShare = [byWeight, byStatus].includes(right);

@@ -71,6 +71,24 @@ const silentRoles = (scene: Scene): readonly string[] =>
     isSilent(job.framework) && waitingCount(scene, job) > 0 ? job.role : [],
   );
 
+/**
+ * A limit keeps room for the guarantee of a sub-role in a pool, also while a role outside the limit
+ * borrows that guarantee. Returns the scene without such borrowers, if there are any.
+ * Source: docs/concepts/pools.md.
+ */
+export function afterReclaims(scene: Scene, job: SharedJob): readonly Scene[] {
+  const [top = ''] = job.role.split('/');
+  const lenders = scene.quotas.filter(({ role, pools }) => pools && role.startsWith(`${top}/`));
+  if (lenders.length === 0) return [];
+  const borrowers = scene.pods.filter((pod) => {
+    const owner = ownerOf(scene, pod);
+    if (owner === undefined || isWithin(owner.role, top)) return false;
+    const pool = poolOf(scene.agents.find(({ name }) => name === pod.node)).name;
+    return lenders.some(({ role, pools }) => pools?.[pool] && mayBorrow(scene, owner, role));
+  });
+  return borrowers.length > 0 ? [dropping(scene, (pod) => borrowers.includes(pod))] : [];
+}
+
 /** Returns the gang's domains on these agents: the pool, and the value of its topology key. */
 export const domainsOf = (scene: Scene, job: SharedJob, agents: readonly string[]) =>
   new Set(

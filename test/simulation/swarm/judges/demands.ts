@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
-import { seenBy } from '../../sharing/room.ts';
+import { afterReclaims, seenBy } from '../../sharing/room.ts';
 import {
   activeTasks,
   dropping,
@@ -170,6 +170,12 @@ export function canStart(
   scene = rest.scene,
   isUsable = (_agent: Agent) => true,
 ): boolean {
+  return [scene, ...afterReclaims(scene, demand.job)].every((each) =>
+    fitsIn(rest, demand, each, isUsable),
+  );
+}
+
+function fitsIn(rest: Rest, demand: Demand, scene: Scene, isUsable: (agent: Agent) => boolean) {
   const { job, tasks, gang } = demand;
   const held = withHolds(rest, scene, demand);
   const seen = job.tier === 'revocable' ? forBorrowers(rest, held) : seenBy(held, job);
