@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { withGetters } from './memo.ts';
+import { memoizePair, withGetters } from './memo.ts';
 
 test('each object calls its own reader, only when the field is read or copied', () => {
   const read: string[] = [];
@@ -9,4 +9,11 @@ test('each object calls its own reader, only when the field is read or copied', 
   expect(second?.reads).toBe(1);
   expect({ ...first }).toEqual({ name: 'first', reads: 2 });
   expect(read).toEqual(['second', 'first']);
+});
+
+test('a function of two objects runs once for each pair', () => {
+  const pairOf = memoizePair((first: object, second: object) => [first, second]);
+  const [a, b] = [{ name: 'a' }, { name: 'b' }];
+  expect(pairOf(a, b)).toBe(pairOf(a, b));
+  expect([pairOf(a, b), pairOf(a, a), pairOf(b, b)].flat()).toEqual([a, b, a, a, b, b]);
 });

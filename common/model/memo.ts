@@ -18,6 +18,14 @@ export function memoize<Key extends object, Value extends object | string>(
   };
 }
 
+/** Like `memoize`, for a function of two immutable objects. Put the one that lives longer first. */
+export function memoizePair<First extends object, Second extends object, Value extends object>(
+  compute: (first: First, second: Second) => Value,
+): (first: First, second: Second) => Value {
+  const withFirst = memoize((first: First) => memoize((second: Second) => compute(first, second)));
+  return (first, second) => withFirst(first)(second);
+}
+
 /** Like `memoize`, but stores each result in its key. See `attached` for when to use it. */
 export function memoizeInKey<Key extends object, Value extends object | string>(
   compute: (key: Key) => Value,

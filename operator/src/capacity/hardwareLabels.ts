@@ -40,11 +40,9 @@ const NO_LABELS: Labels = {};
  * Source: https://kubernetes-sigs.github.io/node-feature-discovery/stable/usage/features.html
  */
 export const hardwareLabels = (hardware: Hardware | undefined): Labels =>
-  hardware === undefined ? NO_LABELS : cachedLabelsOf(hardware);
+  hardware === undefined ? NO_LABELS : labelsOf(hardware);
 
-const cachedLabelsOf = memoize(labelsOf);
-
-function labelsOf(hardware: Hardware): Labels {
+const labelsOf = memoize((hardware: Hardware): Labels => {
   const { cpu, memory, numaNodes = [], pciDevices = [], disks = [], kernel } = hardware;
   const [, major, minor, revision] = /^(\d+)\.(\d+)(?:\.(\d+))?/.exec(kernel?.release ?? '') ?? [];
   const features: { readonly [name: string]: string | boolean | undefined } = {
@@ -71,7 +69,7 @@ function labelsOf(hardware: Hardware): Labels {
         : [];
     }),
   );
-}
+});
 
 function cpuFeatures(cpu: Hardware['cpu']): {
   readonly [name: string]: string | boolean | undefined;

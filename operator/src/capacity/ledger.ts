@@ -1,6 +1,6 @@
-import { attached } from '../../../common/model/attached.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { memoizeInKey } from '../../../common/model/memo.ts';
 import { add, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../common/schema/podRequests.ts';
@@ -66,19 +66,11 @@ interface Entry {
 
 const UNCOUNTED: Entry = { agent: undefined, task: undefined, isLost: false };
 /** Cached, because all Pods of an agent are counted again whenever one of them changes. */
-const entries = attached<Pod, Entry>();
-
-function entryOf(pod: Pod): Entry {
-  let entry = entries.get(pod);
-  if (entry === undefined) entries.set(pod, (entry = readEntry(pod)));
-  return entry;
-}
-
-function readEntry(pod: Pod): Entry {
+const entryOf = memoizeInKey((pod: Pod): Entry => {
   const agent = agentOfPod(pod);
   if (!agent || hasEnded(pod)) return UNCOUNTED;
   return { agent: agentId(agent), task: chargedTaskOf(pod), isLost: isLostWithNode(pod) };
-}
+});
 
 /** Returns the agent on which a Pod takes room, whether or not a role pays for it. */
 export const occupiedAgentOf = (pod: Pod): AgentId | undefined => entryOf(pod).agent;

@@ -1,6 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { memoize, memoizePair } from '../../../common/model/memo.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
@@ -51,27 +51,22 @@ export function roleNotFound(path: string): ConditionValue {
 
 /**
  * Builds the role table. If two objects have the same path, the older object applies, and ties are
- * broken by name.
+ * broken by name. An object cache returns the same list until its contents change, so the lists are
+ * the keys.
  */
-export const roleTableOf = (
-  roles: readonly RoleObject[],
-  quotas: readonly QuotaObject[],
-): RoleTable => tablesOf(roles)(quotas);
+export const roleTableOf = memoizePair(
+  (roles: readonly RoleObject[], quotas: readonly QuotaObject[]) => {
+    const table = withNewStatuses(roles, quotas) ?? joinByPath(roles, quotas);
+    latest = { roles, quotas, table };
+    return table;
+  },
+);
 
 /** Returns the Role object of a path, but no stand-in. */
 export function storedRole({ roleOf }: RoleTable, path: string): RoleObject | undefined {
   const role = roleOf.get(rolePath(path));
   return isDeletedRole(role) ? undefined : role;
 }
-
-/** An object cache returns the same list until its contents change, so the lists are the keys. */
-const tablesOf = memoize((roles: readonly RoleObject[]) =>
-  memoize((quotas: readonly QuotaObject[]) => {
-    const table = withNewStatuses(roles, quotas) ?? joinByPath(roles, quotas);
-    latest = { roles, quotas, table };
-    return table;
-  }),
-);
 
 let latest:
   | {

@@ -1,7 +1,7 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { jobKeyOf, type TaskGroup } from '../../../common/model/job.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
 import {
@@ -48,9 +48,7 @@ type RollbackQuotaSources = Pick<World, 'serviceJobs' | 'pods' | 'nodes' | 'role
  * resources.
  */
 export function rollbackQuotasIn(world: RollbackQuotaSources): readonly RollbackQuota[] {
-  let book = books.get(world.serviceJobs);
-  if (book === undefined) books.set(world.serviceJobs, (book = new RollbackBook(world)));
-  return book.list();
+  return entryOf(books, world.serviceJobs, () => new RollbackBook(world)).list();
 }
 
 const books = new WeakMap<World['serviceJobs'], RollbackBook>();
@@ -88,8 +86,9 @@ class RollbackBook {
     });
     world.serviceJobs.track((before, after) => {
       const start = after && startOf(after);
-      if (start !== undefined) this.#begin(start);
-      else if (this.#updates.delete(before?.metadata.uid)) this.#listed = undefined;
+      if (start === undefined) {
+        if (this.#updates.delete(before?.metadata.uid)) this.#listed = undefined;
+      } else if (!equalJson(this.#updates.get(start.jobUid)?.start, start)) this.#count(start);
     });
   }
 
@@ -104,10 +103,6 @@ class RollbackBook {
     );
     this.#listed = { roles: specs, quotas: quotas.length === 0 ? NO_QUOTAS : quotas };
     return this.#listed.quotas;
-  }
-
-  #begin(start: RollbackQuota): void {
-    if (!equalJson(this.#updates.get(start.jobUid)?.start, start)) this.#count(start);
   }
 
   #count(start: RollbackQuota): void {

@@ -78,7 +78,8 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     tier,
     priority,
     ...stakeFields(settings, tier, facts),
-    ...ownerFields(pod, reading),
+    owner: ownerOf(pod, reading),
+    ...(reading && { reading }),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
     isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted)),
@@ -103,11 +104,6 @@ const isTakenOver = (pod: Pod, { admits, admitsSinceMs = -1 }: GuestFacts): bool
 
 const ownerOf = (pod: Pod, reading: Guest['reading']): Guest['owner'] =>
   reading?.member?.owner ?? guestOwnerOf(pod);
-
-const ownerFields = (pod: Pod, reading: Guest['reading']): Pick<Guest, 'owner' | 'reading'> => ({
-  owner: ownerOf(pod, reading),
-  ...(reading && { reading }),
-});
 
 const stakeFields = (
   settings: Settings,

@@ -1,6 +1,6 @@
 import { keyOf } from '../../../common/model/keys.ts';
 import { within } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Cache } from '../runtime/cache.ts';
@@ -71,10 +71,7 @@ async function readEvents(tools: Tools, namespace: string, pods: readonly Pod[])
     fieldSelector: 'regarding.kind=Pod,reportingController=mezzo.dev/operator',
     limit: MAX_EVENTS,
   };
-  const list = await tools.kube.list<PodEvent>(EVENTS, options).catch((error: unknown) => {
-    if (!isKubeError(error)) throw error;
-    return undefined;
-  });
+  const list = await tools.kube.list<PodEvent>(EVENTS, options).catch(ignoring());
   const byUid = new Map(pods.map((pod) => [pod.metadata.uid, pod]));
   for (const { reason = '', note = '', regarding, eventTime, series } of list?.items ?? []) {
     const pod = byUid.get(regarding?.uid);

@@ -127,7 +127,7 @@ export class StuckRollouts {
     const findFor = (wanted: typeof group) =>
       this.#findPredecessor(step.candidates, { group: wanted, sinceMs }, rollout);
     // The pools that `fallbackSeconds` leaves open come first.
-    const found = (wait && findFor(withPoolWait(group, wait))) ?? findFor(group);
+    const found = (wait && findFor(withPoolWait(group, wait.pools))) ?? findFor(group);
     if (found || !rollout.growsTo) return found && (await this.#evict(rollout, demand, found));
     return 'the rollout evicts no old Pod, because the larger new Pod would not fit in its place; free the rest on the node of an old Pod, add room, or request less';
   }

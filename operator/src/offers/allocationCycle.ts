@@ -160,6 +160,8 @@ export class AllocationCycle {
     if (outstanding.size === 0) return;
     const { mode } = options.allocate;
     const concerned = [...new Set([...changes.agents.keys(), ...rewindowed])];
+    const formerOf = (agent: AgentId) =>
+      changes.agents.has(agent) ? changes.agents.get(agent) : this.#factsOf(agent);
     for (let at = 0; at < concerned.length; at += AGENT_BATCH_SIZE) {
       const agents = concerned.slice(at, at + AGENT_BATCH_SIZE);
       const offers = agents.flatMap((agent) => [...outstanding.onAgent(agent)]);
@@ -171,7 +173,7 @@ export class AllocationCycle {
               // Their tolerations decide whether a tainted agent is closed.
               frameworks: this.#parts.members(new Set(offers.map((offer) => offer.framework))),
             },
-            before: this.#snapshotOf(agents.map((agent) => this.#formerOf(agent, changes))),
+            before: this.#snapshotOf(agents.map(formerOf)),
             offers,
             unavailable,
             mode,
@@ -222,10 +224,6 @@ export class AllocationCycle {
   #mayRescindAfter(formerSpecs: AllocatorSnapshot['roles']): boolean {
     const { allocator } = this.#parts.updater;
     return allocator.overLimits().length > 0 || mayShiftShares(formerSpecs, this.#parts.roles());
-  }
-
-  #formerOf(agent: AgentId, changes: LedgerChanges): AgentFacts | undefined {
-    return changes.agents.has(agent) ? changes.agents.get(agent) : this.#factsOf(agent);
   }
 
   #poolOf({ agent }: Pick<PlannedOffer, 'agent'>): Pool {

@@ -1,5 +1,5 @@
 import { type FrameworkId, frameworkId } from '../../../common/model/ids.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { memoize, memoizePair } from '../../../common/model/memo.ts';
 import { withUnlent } from '../allocator/keptGuarantees.ts';
 import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
 import { isUsable } from '../capacity/hold.ts';
@@ -48,9 +48,7 @@ export class CycleParts {
   readonly #roles = memoize((specs: readonly RoleSpec[]) =>
     withTopLevelSharing(specs, this.options.sharing),
   );
-  readonly #withUnlent = memoize((specs: readonly RoleSpec[]) =>
-    memoize((silentRoles: readonly string[]) => withUnlent(specs, silentRoles)),
-  );
+  readonly #withUnlent = memoizePair(withUnlent);
 
   constructor(options: SchedulingOptions, trigger: () => void) {
     const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher, metrics } = options;
@@ -109,7 +107,7 @@ export class CycleParts {
     const { roles, quotas } = this.options.world;
     const specs = this.#roles(roleTableOf(roles.list(), quotas.list()).specs);
     const silentRoles = this.options.demand?.silentRoles;
-    return this.pastUse.addTo(silentRoles ? this.#withUnlent(specs)(silentRoles) : specs);
+    return this.pastUse.addTo(silentRoles ? this.#withUnlent(specs, silentRoles) : specs);
   }
 
   snapshot(): GatheredSnapshot {

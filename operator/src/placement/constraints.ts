@@ -15,19 +15,16 @@ export function brokenConstraint(
   attributes: Attributes,
   sameJobPerValue: (attribute: string, value: string) => number = () => 0,
 ): PlacementConstraint | undefined {
-  for (const rule of constraints) if (!isMet(rule, attributes, sameJobPerValue)) return rule;
+  for (const rule of constraints) {
+    const fallback = rule.attribute === POOL_ATTRIBUTE ? DEFAULT_POOL.name : undefined;
+    const value = attributes[rule.attribute] ?? fallback;
+    const isMet =
+      rule.operator === 'MaxPerValue'
+        ? value !== undefined && sameJobPerValue(rule.attribute, value) < (rule.limit ?? 1)
+        : meets(value, rule.operator, rule.values ?? []);
+    if (!isMet) return rule;
+  }
   return undefined;
-}
-
-function isMet(
-  rule: PlacementConstraint,
-  attributes: Attributes,
-  sameJobPerValue: (attribute: string, value: string) => number,
-): boolean {
-  const fallback = rule.attribute === POOL_ATTRIBUTE ? DEFAULT_POOL.name : undefined;
-  const value = attributes[rule.attribute] ?? fallback;
-  if (rule.operator !== 'MaxPerValue') return meets(value, rule.operator, rule.values ?? []);
-  return value !== undefined && sameJobPerValue(rule.attribute, value) < (rule.limit ?? 1);
 }
 
 /** Counts the chosen tasks of one job, to decide whether its constraints allow another one. */

@@ -1,5 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { memoize } from '../../../common/model/memo.ts';
+import { memoizePair } from '../../../common/model/memo.ts';
 import { POOL_ATTRIBUTE, type Pool, poolsToTry } from '../../../common/model/pools.ts';
 import { brokenConstraint } from './constraints.ts';
 import { holds } from './podRules/nodeSelector.ts';
@@ -11,18 +11,15 @@ export type PoolStep = readonly Pool[];
 export const stepRank = (pool: Pool, { constraints }: TaskGroup): number =>
   constraints.find(({ isPoolList }) => isPoolList)?.values?.indexOf(pool.name) ?? pool.order;
 
-const stepsAmong = memoize((pools: readonly Pool[]) =>
-  memoize((group: TaskGroup): readonly PoolStep[] => {
+/** Returns the steps in which a task tries the pools that its constraints allow by name. */
+export const poolSteps = memoizePair(
+  (pools: readonly Pool[], group: TaskGroup): readonly PoolStep[] => {
     const allowed = [...new Set(poolsToTry(pools, group.constraints))].filter(({ name }) =>
       mayHave(group, { [POOL_ATTRIBUTE]: name }),
     );
     return [...Map.groupBy(allowed, (pool) => stepRank(pool, group)).values()];
-  }),
+  },
 );
-
-/** Returns the steps in which a task tries the pools that its constraints allow by name. */
-export const poolSteps = (pools: readonly Pool[], group: TaskGroup): readonly PoolStep[] =>
-  stepsAmong(pools)(group);
 
 /**
  * False if the task's rules exclude the labels that all nodes of the pool have.

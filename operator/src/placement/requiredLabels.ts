@@ -1,4 +1,4 @@
-import { memoize } from '../../../common/model/memo.ts';
+import { memoize, memoizePair } from '../../../common/model/memo.ts';
 import type { NodeRequirement } from '../../../common/model/podPlacement.ts';
 import { MAX_POOLS, type Pool } from '../../../common/model/pools.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -36,28 +36,26 @@ const allowedValues = (rules: readonly NodeRequirement[]): readonly string[] =>
     .slice(0, MAX_TRIED)
     .filter((value) => rules.every((rule) => holds(rule, value)));
 
-const requiredAmong = memoize((keys: ReadonlySet<string>) =>
-  memoize((pod: Pod): readonly Labels[] => {
-    const selected = selectedBy(pod, keys);
-    return termsOf(pod)
-      .flatMap(({ matchExpressions: rules = [] }) => {
-        const allowed = [...Map.groupBy(rules, ({ key }) => key)].flatMap(([key, ofKey]) =>
-          keys.has(key) ? allowedValues(ofKey).map((value) => [key, value] as const) : [],
-        );
-        const one = Object.fromEntries(allowed);
-        return [one, ...allowed.map(([key, value]) => ({ ...one, [key]: value }))];
-      })
-      .slice(0, 2 * MAX_TRIED)
-      .map((labels) => ({ ...labels, ...selected }));
-  }),
-);
+const requiredAmong = memoizePair((keys: ReadonlySet<string>, pod: Pod): readonly Labels[] => {
+  const selected = selectedBy(pod, keys);
+  return termsOf(pod)
+    .flatMap(({ matchExpressions: rules = [] }) => {
+      const allowed = [...Map.groupBy(rules, ({ key }) => key)].flatMap(([key, ofKey]) =>
+        keys.has(key) ? allowedValues(ofKey).map((value) => [key, value] as const) : [],
+      );
+      const one = Object.fromEntries(allowed);
+      return [one, ...allowed.map(([key, value]) => ({ ...one, [key]: value }))];
+    })
+    .slice(0, 2 * MAX_TRIED)
+    .map((labels) => ({ ...labels, ...selected }));
+});
 
 /**
  * Returns the labels of nodes that have only what the Pod requires, as far as the pools read them.
  * Each allowed value is on one of them.
  */
 export const requiredLabelsOf = (pod: Pod, objects: readonly PoolObject[]): readonly Labels[] =>
-  requiredAmong(poolKeysOf(objects))(pod);
+  requiredAmong(poolKeysOf(objects), pod);
 
 /** Returns the labels of nodes, present or not, that have those of `selector` and that the Pod may use. */
 export function labelsWithin(

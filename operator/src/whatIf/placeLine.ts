@@ -40,7 +40,7 @@ export function placeLine(
   const own = line.tasks[0].group;
   const { gang: _gang, ...group } = withPoolWait(
     own,
-    preemption.poolWaits.waitOf(own, clock.nowMs()),
+    preemption.poolWaits.waitOf(own, clock.nowMs())?.pools,
   );
   const batches =
     line.together > 0
@@ -82,7 +82,7 @@ function placeGang(
     const due = sorted.filter((task) => (task.isElastic ?? false) === isElastic);
     for (const [own, alike] of Map.groupBy(due, ({ group }) => group)) {
       const { gang: _gang, ...group } = confine(
-        withPoolWait(own, preemption.poolWaits.waitOf(own, clock.nowMs())),
+        withPoolWait(own, preemption.poolWaits.waitOf(own, clock.nowMs())?.pools),
       );
       batches.push(startBatch(simulation, { world, group, tasks: alike, claims }));
     }

@@ -1,23 +1,20 @@
 import { NO_INSTANCE, podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId } from '../../../../common/model/ids.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { daemonNodeOf, daemonSetOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { REPLACEMENT_MS } from '../../capacity/daemonBook.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import type { PromisedStart, QuotaLedger } from '../../capacity/quotaLedger.ts';
 import type { Cache } from '../../runtime/cache.ts';
-import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isEvicted } from '../../tasks/endCause.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { namespaceSettingsOf, UNBOUND_DAEMONS } from '../guestBook.ts';
+import type { GuestTools } from '../guestTools.ts';
 import { isHeldToLimits } from '../rules/unchecked.ts';
 
-export interface DaemonQuotaOptions {
-  readonly world: World;
-  readonly clock: Clock;
+export interface DaemonQuotaOptions extends Pick<GuestTools, 'world' | 'clock'> {
   readonly revisePod: Cache<Pod>['revise'];
   /** Called when promised quota has become free. */
   readonly onRelease: () => void;

@@ -80,13 +80,10 @@ const GUEST_CHECKS: readonly ((input: CheckInput) => Fault | undefined)[] = [
       : undefined,
 ];
 
-export function decideGuestFault(input: CheckInput): Fault | undefined {
-  for (const check of GUEST_CHECKS) {
-    const fault = check(input);
-    if (fault !== undefined) return fault;
-  }
-  return undefined;
-}
+export const decideGuestFault = (input: CheckInput): Fault | undefined =>
+  GUEST_CHECKS.values()
+    .map((check) => check(input))
+    .find(Boolean);
 
 const invalid = (error: string): Fault => ({
   reason: 'InvalidSetting',

@@ -31,8 +31,6 @@ interface Needs {
   readonly group: TaskGroup;
 }
 
-export const needsOf = memoize(readNeeds);
-
 /** True for a Pod that never ends by itself. */
 export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Always') === 'Always';
 
@@ -47,7 +45,7 @@ const isPausePod = ({ spec: { priority = 0, containers } }: Pod): boolean =>
 export const givesWay = (pod: Pod): boolean =>
   isPausePod(pod) || (pod.guest?.isOnlyCounted === true && (pod.spec.priority ?? 0) < 0);
 
-function readNeeds(pod: GuestPod): Needs {
+export const needsOf = memoize((pod: GuestPod): Needs => {
   const { namespace = '' } = pod.metadata;
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
   const service = serviceOfGuest(pod);
@@ -88,7 +86,7 @@ function readNeeds(pod: GuestPod): Needs {
       placement,
     },
   };
-}
+});
 
 /**
  * A Pod without a controller is production by default only because nothing would replace it, so it

@@ -67,6 +67,7 @@ export class AgentCache {
   holds: ReadonlyMap<string, readonly Hold[]> = new Map();
   readonly #sources: AgentCacheSources;
   readonly #records = new Map<AgentId, AgentRecord>();
+  readonly records: ReadonlyMap<AgentId, AgentRecord> = this.#records;
   readonly #invalid = new Set<AgentId>();
   readonly #onlyOffers = new Set<AgentId>();
   #changed = new Set<AgentId>();
@@ -210,10 +211,6 @@ export class AgentCache {
     const pods = this.#sources.launcher.assumed(agent).filter((pod) => !this.#isCached(pod));
     if (pods.some((pod) => !this.#assumed.has(pod))) this.#compareAssumed();
     return this.freshRecord(agent);
-  }
-
-  get records(): ReadonlyMap<AgentId, AgentRecord> {
-    return this.#records;
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
 import {
   min,
   NO_RESOURCES,
@@ -69,7 +70,7 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
         resourcesOf(taken.filter(matches));
       // Compute the held amount as total minus used minus free. Summing the holds would give too
       // much, because a hold includes room that its victims still use until they have stopped.
-      const used = sumWhere((allocation) => !isHold(allocation));
+      const used = sumWhere(({ kind }) => kind !== 'hold');
       const all = subtract(subtract(agent.total, used), free);
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);
       return { own: min(own, all), all };
@@ -83,11 +84,8 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       );
       return occupantsOf(stuck.get(agent.id) ?? []);
     },
-    foreignRequestsOn(agent) {
-      const known = foreignRequests.get(agent) ?? resourcesOf(foreignOn(agent));
-      foreignRequests.set(agent, known);
-      return known;
-    },
+    foreignRequestsOn: (agent) =>
+      entryOf(foreignRequests, agent, () => resourcesOf(foreignOn(agent))),
     foreignOn,
     countedOn: ({ id }) => occupantsOf(world.pods.byIndex('node', id).filter(runsCounted)),
   };
@@ -95,8 +93,6 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
 
 /** The index by node also has the Pods that only wait for it, such as those of a DaemonSet. */
 const runsCounted = (pod: Pod): boolean => pod.guest?.isOnlyCounted === true && hasNode(pod);
-
-const isHold = (allocation: Allocation): boolean => allocation.kind === 'hold';
 
 const occupantsOf = (pods: readonly Pod[]): readonly Occupant[] =>
   pods

@@ -80,7 +80,7 @@ export class PodCounts {
   put(pod: Pod): void {
     for (const { valuesOf, pods, tallies } of this.#indexes.values())
       for (const value of valuesOf(pod)) {
-        addTo(pods, value, pod);
+        entryOf(pods, value, () => new Set()).add(pod);
         for (const tally of tallies.get(value) ?? []) this.#count(tally, pod);
       }
     this.#trim(MAX_TALLIES);
@@ -121,7 +121,8 @@ export class PodCounts {
     return entryOf(this.#indexes, name, () => {
       const index: Index = { valuesOf: indexerOf(name), pods: new Map(), tallies: new Map() };
       for (const pod of this.#sources.allPods())
-        for (const value of index.valuesOf(pod)) addTo(index.pods, value, pod);
+        for (const value of index.valuesOf(pod))
+          entryOf(index.pods, value, () => new Set()).add(pod);
       return index;
     });
   }
@@ -130,7 +131,7 @@ export class PodCounts {
     const tally: Tally = { counter, lookup, counts: new Map(), members: new Map() };
     const { pods, tallies } = this.#index(lookup.index);
     for (const value of lookup.values) {
-      addTo(tallies, value, tally);
+      entryOf(tallies, value, () => new Set()).add(tally);
       for (const pod of pods.get(value) ?? []) this.#count(tally, pod);
     }
     return tally;
@@ -184,8 +185,4 @@ function indexerOf(name: PodLookup['index']): Index['valuesOf'] {
     const value = ownValue(metadata.labels, key);
     return value === undefined ? [] : [value];
   };
-}
-
-function addTo<T>(sets: Map<string, Set<T>>, value: string, member: T): void {
-  entryOf(sets, value, () => new Set()).add(member);
 }

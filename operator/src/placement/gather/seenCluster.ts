@@ -162,11 +162,8 @@ interface SharedCounts {
 const MAX_TOPOLOGIES = 10_000;
 const sharedCounts = new WeakMap<Caches['pods'], SharedCounts>();
 
-export function sharedCountsOf(world: Caches): SharedCounts {
-  let shared = sharedCounts.get(world.pods);
-  if (shared === undefined) sharedCounts.set(world.pods, (shared = followCaches(world)));
-  return shared;
-}
+export const sharedCountsOf = (world: Caches): SharedCounts =>
+  entryOf(sharedCounts, world.pods, () => followCaches(world));
 
 function followCaches(world: Caches): SharedCounts {
   const cluster = new CachedCluster(world, () => []);

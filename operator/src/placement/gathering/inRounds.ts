@@ -11,7 +11,7 @@ export function inRounds<Item>(
   tryPlace: (item: Item, round: number) => boolean,
 ): void {
   let left = items;
-  for (let round = 0; left.length > 0; round += 1) {
+  for (let round = 0; ; round += 1) {
     const failed = left.filter((item) => !tryPlace(item, round));
     if (failed.length === left.length || !(placement?.spread.length || gang?.parts)) return;
     left = failed;

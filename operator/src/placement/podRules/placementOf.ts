@@ -146,8 +146,7 @@ function withKeys(
   selector: LabelSelector | undefined,
   added: readonly LabelRequirement[],
 ): LabelSelector | undefined {
-  if (selector === undefined) return undefined;
-  if (added.length === 0) return selector;
+  if (selector === undefined || added.length === 0) return selector;
   return { ...selector, matchExpressions: [...(selector.matchExpressions ?? []), ...added] };
 }
 

@@ -144,7 +144,6 @@ function contestedQuota(
   group: TaskGroup,
   plans: readonly Pick<PreemptionPlan, 'agent' | 'awaitsQuota'>[],
 ): string | undefined {
-  if (plans.length === 0) return undefined;
   const pools = new Set(plans.map(({ agent }) => poolOf(agent).name));
   const isTight =
     plans.some(({ awaitsQuota }) => awaitsQuota) ||

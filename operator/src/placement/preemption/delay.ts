@@ -79,8 +79,15 @@ function offersUnderQuota(
   if (forecast.quota === undefined || !forecast.hasOffers) return [];
   const offers = forecast.offers().filter(({ id }) => !rescinded.includes(id));
   const poolOfOffer = (offer: RescindableOffer) => poolOf(forecast.agents.get(offer.agent)).name;
+  // The quota checks accept only tasks. An offer has no tier, so `revocable` serves as a dummy
+  // value. The value is harmless: the checks read only the limit of the preempting task's tier,
+  // and that tier is never `revocable`.
   const charged = (offer: RescindableOffer, resources: Resources): ChargedTask => ({
-    ...chargeOf(offer.role, resources),
+    role: offer.role,
+    tier: 'revocable',
+    resources,
+    revocable: {},
+    jobUid: undefined,
     pool: poolOfOffer(offer),
   });
   const alike = Map.groupBy(offers, (offer) => `${offer.role} ${poolOfOffer(offer)}`);
@@ -102,16 +109,3 @@ function offersUnderQuota(
   }
   return rescind;
 }
-
-/**
- * Describes an offer as a task, because the quota checks accept only tasks. An offer has no tier,
- * so `revocable` serves as a dummy value. The value is harmless: the checks read only the limit of
- * the preempting task's tier, and that tier is never `revocable`.
- */
-const chargeOf = (role: string, resources: Resources): ChargedTask => ({
-  role,
-  tier: 'revocable',
-  resources,
-  revocable: {},
-  jobUid: undefined,
-});

@@ -5,10 +5,9 @@ import { blameOn } from '../failures.ts';
 import { leftOver } from '../jobPlaces.ts';
 import { stepRank } from '../poolSteps.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
-import { sortAgents } from './damage.ts';
+import { compareDamage, sortAgents } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import type { Draft } from './spareVictims.ts';
-import { compareDamage } from './victimOrder.ts';
 
 export type Domain = readonly AllocatorAgent[];
 

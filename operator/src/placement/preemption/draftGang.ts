@@ -8,6 +8,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import { inPool, quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { countedSentence } from '../vetoes.ts';
+import { compareDamage } from './damage.ts';
 import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
 import { type Drafted, joinDrafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
@@ -16,7 +17,6 @@ import { inSharedPools, mustJoin } from './partDomains.ts';
 import { PartSearch } from './partSearch.ts';
 import type { NoPlan } from './searchAgents.ts';
 import type { PreemptionState } from './state.ts';
-import { compareDamage } from './victimOrder.ts';
 
 /** The search stops once it has found this many topology domains that fit the whole gang. */
 const MAX_DOMAINS_COMPARED = 4;

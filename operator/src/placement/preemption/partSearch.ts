@@ -4,6 +4,7 @@ import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, resourcesOf } from '../../../../common/model/resources.ts';
 import { isReclaim } from '../../sharing/rank.ts';
 import { closestSites, levelsOf, type Site } from './closestSites.ts';
+import { compareDamage } from './damage.ts';
 import { type Domain, draftFreeRoom, type FreeRoomDrafts, preferenceFor } from './draftFreeRoom.ts';
 import { draftMembers } from './draftMembers.ts';
 import { type Drafted, joinDrafted, NOTHING_DRAFTED, undraft, type Wanted } from './draftRoom.ts';
@@ -12,7 +13,6 @@ import { domainsBeside } from './partDomains.ts';
 import { Rights } from './rights.ts';
 import type { Draft } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
-import { compareDamage } from './victimOrder.ts';
 
 /** The number of orders in which the batches are tried at one site. */
 const MAX_ORDERS = 3;

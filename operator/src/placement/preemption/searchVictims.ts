@@ -6,8 +6,8 @@ import { stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type AgentObstacle, mayBeCausedByVictims } from './agentObstacle.ts';
 import type { EvictionLimit } from './budgets.ts';
+import { compareDamage, type Damage } from './damage.ts';
 import type { Forecast } from './forecast.ts';
-import { compareDamage, type Damage } from './victimOrder.ts';
 
 /** Maximum number of victims for one instance. It exceeds a kubelet's default limit of 110 Pods. */
 export const MAX_VICTIMS = 128;

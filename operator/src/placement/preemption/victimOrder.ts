@@ -10,7 +10,7 @@ import { isStore } from '../../tasks/essential.ts';
 import { hasLostFirstStart, timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
-import { compareDamage, type Damage } from './damage.ts';
+import type { Damage } from './damage.ts';
 import { Essentials } from './essentials.ts';
 import type { Forecast } from './forecast.ts';
 import { RoleShares } from './roleShares.ts';
@@ -21,8 +21,6 @@ import { lowestGradeIn, type RunningClass, type Standing } from './taskIndex.ts'
  * tasks if it can find room elsewhere.
  */
 export const MAX_WAIT_MS = 120_000;
-
-export { compareDamage, type Damage };
 
 /** Ranks possible victims by the damage that their eviction causes. */
 export class VictimOrder {

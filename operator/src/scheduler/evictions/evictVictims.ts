@@ -164,11 +164,7 @@ export class Evictions {
     const [tools, preemptor, { id, rule, instance }] = [this.#tools, this.#preemptor, order.record];
     const title = preemptor.titleOf?.(instance) ?? preemptor.key;
     const what = `preempted by ${title} (${rule}, record ${id})`;
-    const rules = rulesAgainst(
-      tools.workloads,
-      { ...order.record, preemptor: preemptor.key },
-      task,
-    );
+    const rules = rulesAgainst(order.record, tools.workloads.get(preemptor.key), task);
     return {
       order,
       task,

@@ -65,6 +65,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   readonly #options: Options;
   /** Only a leader has entries. */
   readonly #demands = new Map<FrameworkId, FrameworkDemand>();
+  readonly demands: ReadonlyMap<FrameworkId, FrameworkDemand> = this.#demands;
   readonly #views = new WeakMap<FrameworkObject, Workload>();
   /** The frameworks of which a task has finished by itself. */
   readonly #finishing = new Set<FrameworkId>();
@@ -182,10 +183,6 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   waiting(): readonly PendingTask[] {
     return [...this.#demands.values()].flatMap(({ pending }) => pending.map(({ task }) => task));
-  }
-
-  get demands(): ReadonlyMap<FrameworkId, FrameworkDemand> {
-    return this.#demands;
   }
 
   /** Handles a REQUEST call. The call has no response, so an event reports an invalid entry. */

@@ -88,13 +88,9 @@ export class OfferUse {
   /** Counts the offers that the framework has not answered in time as unused. */
   noteOverdue(): void {
     const { allocation, clock } = this.#sources;
-    const overdue = [
-      ...allocation().offersOf(subscriberId(this.#owner.subscriber().object)),
-    ].filter(
-      (offer) =>
-        clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS && !this.#overdue.has(offer),
-    );
-    for (const offer of overdue) {
+    for (const offer of allocation().offersOf(subscriberId(this.#owner.subscriber().object))) {
+      const isDue = clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS;
+      if (!isDue || this.#overdue.has(offer)) continue;
       this.#overdue.add(offer);
       this.noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
     }

@@ -1,7 +1,7 @@
 import { podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId } from '../../../../common/model/ids.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { subtract, sumOf } from '../../../../common/model/resources.ts';
+import { resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { hasOtherScheduler } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Hold } from '../../capacity/hold.ts';
@@ -77,7 +77,7 @@ function freeAgents({ world, allocation, holds }: Sources): readonly FreeAgent[]
     const id = agentId(node.metadata.name);
     const { agent, ledger } = allocation.agent(node);
     const taken = [...ledger.tasks, ...agent.reservations, ...(heldOn.get(id) ?? [])];
-    const free = subtract(agent.total, sumOf(taken.map(({ resources }) => resources)));
+    const free = subtract(agent.total, resourcesOf(taken));
     return { id, node: seenNodeOf(node), pool: poolOf(agent).name, free };
   });
 }

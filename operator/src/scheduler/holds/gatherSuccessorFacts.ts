@@ -1,7 +1,6 @@
 import { isPausedFor } from '../../../../common/model/devicePause.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
@@ -22,12 +21,11 @@ import { agentTakingSuccessors } from './agentTakingSuccessors.ts';
 import type { SuccessorFacts } from './decideSuccessorHold.ts';
 import type { HoldRequest } from './holdBook.ts';
 import { CAUSES, type Replacement } from './replacement.ts';
+import type { ReplacementSources } from './replacements.ts';
 import type { ReplacementTable } from './replacementTable.ts';
 import { revisionOf } from './storedReplacements.ts';
 
-export interface FactSources {
-  readonly world: World;
-  readonly clock: Clock;
+export interface FactSources extends ReplacementSources {
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
   readonly all: ReplacementTable;
 }

@@ -1,4 +1,4 @@
-import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { entryOf, memoizePair } from '../../../../common/model/memo.ts';
 import { min } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
@@ -79,7 +79,7 @@ export class GatheredHolds implements HoldSource {
       const workload = workloads.get(jobKey);
       const record = this.#assumed.get(jobKey) ?? workload?.records.gathering;
       if (workload === undefined || record === undefined) return [];
-      return { workload, record, places: keptRequestsOf(workload)(record) };
+      return { workload, record, places: keptRequestsOf(workload, record) };
     });
     const unspent = new Set(allocation().unspent(gatherers.flatMap(({ places }) => places)));
     return gatherers
@@ -136,9 +136,7 @@ export class GatheredHolds implements HoldSource {
   }
 }
 
-const keptRequestsOf = memoize((workload: Workload) =>
-  memoize((record: Gathering) => requestsOf(workload, record)),
-);
+const keptRequestsOf = memoizePair(requestsOf);
 
 function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest[] {
   const { key: jobKey, tier, framework } = workload;

@@ -4,6 +4,7 @@ import {
   isEmpty,
   NO_RESOURCES,
   type Resources,
+  resourcesOf,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
@@ -153,10 +154,7 @@ function holdOf(
 ): Hold {
   const { victims, id: _id, needs = request.resources, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
-  const used = subtract(
-    sumOf(here.map(({ resources }) => resources)),
-    reservedForOthers(here, request),
-  );
+  const used = subtract(resourcesOf(here), reservedForOthers(here, request));
   const borrowed = here.map(({ revocable }) => revocable);
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';

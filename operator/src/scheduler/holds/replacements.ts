@@ -59,11 +59,7 @@ export class Replacements {
   constructor(sources: ReplacementSources, all: ReplacementTable) {
     this.all = all;
     this.#sources = sources;
-  }
-
-  /** Reads the cached Pods, and follows their changes. */
-  watch(): void {
-    this.#sources.world.pods.subscribe((event) => {
+    sources.world.pods.subscribe((event) => {
       if (isNews(event)) this.see(event.object, event.kind === 'modified');
     });
   }

@@ -49,8 +49,7 @@ export class ChangeLog<T> {
 
   /** Returns the largest amount of each resource on the agents that `since` yields. */
   largestSince(version: number, roomOf: RoomOf<T>): Resources {
-    const byVersion = this.#largest.get(roomOf) ?? new Map<number, Resources>();
-    this.#largest.set(roomOf, byVersion);
+    const byVersion = entryOf(this.#largest, roomOf, () => new Map());
     return entryOf(byVersion, version, () =>
       [...this.since(version)].reduce((most, { value }) => max(most, roomOf(value)), NO_RESOURCES),
     );

@@ -68,7 +68,7 @@ export class FixedTasks {
     const roomOf = stopsLower ? this.#besideProduction : this.#besideAll;
     const withSpare = this.#kindsWithSpare(group);
     const isPeer = (kind: TaskKind): boolean =>
-      isOutranked(kind, group) || withSpare.includes(kind);
+      ruleFor(group, kind.rank) === EVICTION_RULES.higherPriority || withSpare.includes(kind);
     const hasPeers = this.#kindsIn(group.role).some(isPeer);
     const roomOn = (here: WithStock) =>
       hasPeers ? add(roomOf(here), this.#sumOn(here.stock, isPeer)) : roomOf(here);
@@ -115,9 +115,6 @@ export class FixedTasks {
     return sumOf(staying.map(({ running }) => running.resources));
   }
 }
-
-const isOutranked = ({ rank }: TaskKind, group: TaskGroup): boolean =>
-  ruleFor(group, rank) === EVICTION_RULES.higherPriority;
 
 /** True if the task may stop tasks below the tier `production` in other roles. */
 const stopsLowerTiers = ({ group, sources }: Subject): boolean =>

@@ -63,10 +63,8 @@ async function refusalsAmong(
 ): Promise<ReadonlyMap<TaskView, string>> {
   const refusals = new Map<TaskView, string>();
   let isLate = false;
-  function* inTime() {
-    for (const victim of victims) if (!isLate) yield victim;
-  }
-  const asking = dryRunEvictions(kube, inTime(), (victim, answer) => {
+  const inTime = victims.values().filter(() => !isLate);
+  const asking = dryRunEvictions(kube, inTime, (victim, answer) => {
     if (answer === undefined) return;
     refusedEvictions.add(victim, answer);
     refusals.set(victim, refusalCause(victim.pod, answer));

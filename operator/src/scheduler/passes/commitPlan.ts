@@ -5,13 +5,12 @@ import { type PlannedRoom, roomOfSuccessor } from '../holds/assumedHolds.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { destinationOf } from '../holds/moveHolds.ts';
-import { recordPlaces } from '../records/gatheringRecords.ts';
+import { encodePlaces, placesOf, recordPlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, withRecords } from '../records/preemptionRecords.ts';
 import { taskShareOf } from '../shares/taskShare.ts';
 import type { Gathering, Workload } from '../workload.ts';
 import { askServer } from './askServer.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
-import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import { newRecord } from './newRecord.ts';
 import type { Pass } from './pass.ts';
@@ -72,9 +71,26 @@ async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
   if (!isWhole) holdComingRoom(tools, unrecorded);
   tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
   tools.nudge(workload.role);
-  const agents = new Set(agreed.map((entry) => entry.plan.agent.id));
-  if (isWhole) await dropTakenPlaces(tools, state, { jobKey, agents });
+  if (isWhole) await dropTakenPlaces(tools, plan, jobKey);
   return { stored: agreed, refusal };
+}
+
+/**
+ * Removes the places of expected members from their records, if the gang `jobKey` has just taken
+ * that room. The older record would otherwise get the room back as soon as its Pods exist.
+ * Assumes: the forecast contains the members of the gang.
+ */
+async function dropTakenPlaces(tools: PlanTools, { planned, state }: Plan, jobKey: string) {
+  const agents = new Set(planned.map(({ plan }) => plan.agent.id));
+  for (const [key, taken] of Map.groupBy(state.gathered.takenOn(agents), (hold) => hold.jobKey)) {
+    const workload = tools.workloads.get(key);
+    const former = workload?.records.gathering;
+    if (key === jobKey || workload === undefined || former === undefined) continue;
+    const instances = new Set(taken.map(({ instance }) => instance));
+    const places = encodePlaces(placesOf(former).filter((place) => !instances.has(place.instance)));
+    const gathering = places.length > 0 ? { ...former, places } : undefined;
+    await tools.holds.gathered.save(workload, { gathering });
+  }
 }
 
 /** Holds room that needs no victims. It is not stored. */

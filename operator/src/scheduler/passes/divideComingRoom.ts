@@ -1,6 +1,6 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { add, sumOf } from '../../../../common/model/resources.ts';
+import { add, resourcesOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
@@ -93,7 +93,7 @@ function divideIn(
     stopsNothing: true,
     ...(forecast.pools.length > 1 && { agents: new Set(inPool()) }),
   };
-  const order = new RoleOrder(shares, sumOf(leaving.map(({ resources }) => resources)));
+  const order = new RoleOrder(shares, resourcesOf(leaving));
   for (const { role, resources, revocable } of leaving)
     order.credit(role, add(resources, revocable));
   const queues = new Set(waiting.filter(({ length }) => length > 0));

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
-import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { isEmpty, min, resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { countsPreemptible, hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
@@ -149,7 +149,7 @@ function besideHolds(offer: Offer, requests: readonly HoldRequest[]): Rescindabl
   const own = requests.filter(
     ({ framework, agent }) => framework === offer.framework && agent === offer.agent,
   );
-  const held = min(offer.fromHold, sumOf(own.map(({ resources }) => resources)));
+  const held = min(offer.fromHold, resourcesOf(own));
   return {
     ...offer,
     kind: 'offer',

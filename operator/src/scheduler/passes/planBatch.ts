@@ -36,14 +36,10 @@ export class PlanBatch {
     return this.#entries.length;
   }
 
-  get isEmpty(): boolean {
-    return this.#entries.length === 0;
-  }
-
   /** Whether the plans can join. They cannot if they change more than a hold shows to later searches. */
   takes({ due, isWhole, hasChangedState }: RoomPlan): boolean {
     if (isWhole || hasChangedState || this.#entries.length >= MAX_WORKLOADS) return false;
-    if (this.isEmpty && due.every(({ plan }) => plan.victims.length === 0)) return false;
+    if (this.size === 0 && due.every(({ plan }) => plan.victims.length === 0)) return false;
     return due.every(
       ({ task: { group }, plan }) =>
         plan.rescind.length === 0 &&
@@ -55,7 +51,7 @@ export class PlanBatch {
 
   /** Notes a search that has counted on the plans so far. */
   noteSearch(contender: Contender): void {
-    if (!this.isEmpty) this.#dependents.add(contender);
+    if (this.size > 0) this.#dependents.add(contender);
   }
 
   /** Like `commitPlan`. The dry runs begin now, and the write waits for the earlier plans. */

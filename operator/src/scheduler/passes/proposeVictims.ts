@@ -16,8 +16,12 @@ import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { decidePause } from '../records/decidePause.ts';
+import { isOpen } from '../records/preemptionRecords.ts';
+import { successorIn, type Workload } from '../workload.ts';
+import { commitPlan } from './commitPlan.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
+import type { Pass } from './pass.ts';
 import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
 import type { PlanTools } from './planTools.ts';
 import { searchWithYielding } from './yieldingHolds.ts';
@@ -77,7 +81,7 @@ export function proposeVictims(
   return { ...(mustWait ? NO_VICTIMS : { plans, ending, yielding }), whyNotMore: why };
 }
 
-export function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
+function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
   const { group, candidates, count, sinceMs } = question;
   const replaces = candidates.slice(0, count);
   const imagined = { group, tasks: replaces.length, replaces };
@@ -188,4 +192,30 @@ function wouldFitLater(state: GatheredState, failures: readonly Failure[]): bool
     for (const task of ending) expectVacancy(state, task, -1);
   }
   return false;
+}
+
+/** True if an update asks for preemptions, and none of them has begun. */
+export const asksToPreempt = ({ scheduler, clock }: PlanTools, workload: Workload): boolean =>
+  !workload.records.preemptions.some((open) => isOpen(open) && successorIn(workload, open)) &&
+  (scheduler.rejectionOf(workload.key)?.retryAtMs ?? 0) <= clock.nowMs();
+
+/** Stores a preemption for each successor of an update's next batch. */
+export async function preemptForUpdate(
+  tools: PlanTools,
+  pass: Pass,
+  workload: Workload,
+): Promise<void> {
+  const tasks = new Map(workload.successors?.map(({ old, task }) => [old, task]));
+  const [first] = tasks.values();
+  if (first === undefined) return;
+  const taskOf = (old: TaskView) => tasks.get(old) ?? first;
+  const groupOf = (old: TaskView) => taskOf(old).group;
+  const question = { ...first, groupOf, candidates: [...tasks.keys()], count: tasks.size };
+  const search = searchForUpdate(tools, question);
+  const { plans } = proposeVictims(tools, question, search);
+  const planned = Array.from(plans, ([old, plan]) => ({ task: taskOf(old), plan, old }));
+  const { stored } = await commitPlan(tools, pass, { planned, state: search.state });
+  if (stored.length === 0) workload.requestReport();
+  else if (search.displace)
+    await pass.call(search.displace(stored.map(({ plan }) => plan.agent.id)));
 }

@@ -6,9 +6,7 @@ import {
   type Resources,
   resourcesOf,
   subtract,
-  sumOf,
 } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AllocatorSnapshot } from '../../allocator/types.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { perAgentJobs, perAgentVersion } from '../../capacity/perAgentJobs.ts';
@@ -52,9 +50,6 @@ export class PerAgentRoom {
   }
 }
 
-const heldBy = (pods: readonly Pod[]): Resources =>
-  sumOf(pods.map((pod) => taskViewOf(pod).resources));
-
 function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
   const pods = perAgentJobs(world)
     .flatMap(({ metadata }) => world.pods.byIndex('jobUid', metadata.uid ?? ''))
@@ -72,8 +67,8 @@ function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
     return {
       node: seenNodeOf(node),
       attributes: agent.attributes,
-      room: subtract(resourcesOf(parts), heldBy(daemons)),
-      perAgent: heldBy(own),
+      room: subtract(resourcesOf(parts), resourcesOf(daemons.map(taskViewOf))),
+      perAgent: resourcesOf(own.map(taskViewOf)),
     };
   });
   const bySize = Map.groupBy(agents, ({ room, perAgent }) => JSON.stringify([room, perAgent]));

@@ -23,10 +23,8 @@ export interface ResourceQuota extends KubeObject {
 }
 
 /** The number of further Pods that fit, and the ResourceQuota entry that sets this limit. */
-export interface QuotaRoom {
+export interface QuotaRoom extends Pick<QuotaCharge, 'quota' | 'entry'> {
   readonly pods: number;
-  readonly quota: string;
-  readonly entry: string;
 }
 
 /** Returns how many more Pods with these charges fit, or undefined if nothing restricts them. */

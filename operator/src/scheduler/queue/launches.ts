@@ -58,6 +58,8 @@ interface Backlog {
 export class Launches {
   readonly #options: LaunchOptions;
   readonly #inFlight = new Map<string, Launch>();
+  /** The launches in flight, by `taskKey`. */
+  readonly inFlight: ReadonlyMap<string, Launch> = this.#inFlight;
   readonly #backlogs = new Map<string, Backlog>();
   /** The namespaces in which the API server has refused a Pod because it sets `nodeName`. */
   readonly #refusingNodeNames: ExpiringCache<true>;
@@ -68,11 +70,6 @@ export class Launches {
   constructor(options: LaunchOptions) {
     this.#options = options;
     this.#refusingNodeNames = new ExpiringCache(options.clock, MAX_NAMESPACES);
-  }
-
-  /** The launches in flight, by `taskKey`. */
-  get inFlight(): ReadonlyMap<string, Launch> {
-    return this.#inFlight;
   }
 
   /** The number of further launches that may begin now. */

@@ -65,6 +65,8 @@ export class Lines {
   /** The pools that the unfinished sweep has visited; see `PoolQueues`. */
   readonly visited = new Set<string>();
   readonly #byWorkload = new Map<string, readonly Line[]>();
+  /** The lines of each workload, by its key. */
+  readonly byWorkload: ReadonlyMap<string, readonly Line[]> = this.#byWorkload;
   readonly #byNeed = new Map<string, Peers>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
@@ -103,11 +105,6 @@ export class Lines {
 
   of(key: string): readonly Line[] {
     return this.#byWorkload.get(key) ?? [];
-  }
-
-  /** The lines of each workload, by its key. */
-  get byWorkload(): ReadonlyMap<string, readonly Line[]> {
-    return this.#byWorkload;
   }
 
   all(): readonly Line[] {

@@ -1,6 +1,5 @@
 import type { JobFault, PendingTask } from '../../../../common/model/job.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
-import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
@@ -82,12 +81,6 @@ export class PendingQueue {
     return true;
   }
 
-  /** Moves the tasks whose open pools have changed to other lines. */
-  reviewPoolWaits(holds: LedgerNews['holds']): void {
-    const { poolWaits } = this.#options;
-    for (const key of poolWaits.review(holds)) this.requeue(key);
-  }
-
   /** Finds the lines and the backlog of a workload again. */
   requeue(key: string): void {
     const workload = this.get(key);
@@ -97,12 +90,6 @@ export class PendingQueue {
 
   requeueRole(path: string): void {
     for (const { key, role } of this.#workloads.values()) if (role === path) this.requeue(key);
-  }
-
-  /** Checks the front of each backlog, and asks the workloads with a new position for a report. */
-  reviewBacklogs(): void {
-    this.backlogs.review();
-    for (const key of this.positions.outdated()) this.get(key)?.requestReport();
   }
 
   #enqueue(key: string, pending: readonly Demand[]): void {

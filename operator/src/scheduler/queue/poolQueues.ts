@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { addCount, entryOf, memoize } from '../../../../common/model/memo.ts';
+import { addCount, entryOf, memoizePair } from '../../../../common/model/memo.ts';
 import { DEFAULT_POOL, type Pool } from '../../../../common/model/pools.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
@@ -25,12 +25,10 @@ export interface Cursor extends Turn {
 }
 
 /** The names of the pools, step by step, in which a task is likely to start. */
-const likelySteps = memoize((pools: readonly Pool[]) =>
-  memoize((group: TaskGroup) =>
-    poolSteps(pools, group)
-      .map((step) => step.filter((pool) => maySelect(group, pool)).map(({ name }) => name))
-      .filter((step) => step.length > 0),
-  ),
+const likelySteps = memoizePair((pools: readonly Pool[], group: TaskGroup) =>
+  poolSteps(pools, group)
+    .map((step) => step.filter((pool) => maySelect(group, pool)).map(({ name }) => name))
+    .filter((step) => step.length > 0),
 );
 
 /**
@@ -60,7 +58,7 @@ export class PoolQueues {
     if (this.#pools.length === 1 || lines.some(({ among }) => among === undefined)) return;
     const changed = rooms.poolsOf(new Set(lines.flatMap(({ among = [] }) => [...among])));
     for (const line of lines)
-      for (const step of likelySteps(this.#pools)(line.group))
+      for (const step of likelySteps(this.#pools, line.group))
         line.pool ??= step.find((name) => changed.has(name));
   }
 
@@ -150,13 +148,13 @@ export class PoolQueues {
     const [first = DEFAULT_POOL, second] = this.#pools;
     if (second === undefined) return first.name;
     const known = this.#pools.find(({ name }) => name === pool);
-    return known?.name ?? likelySteps(this.#pools)(group)[0]?.[0] ?? first.name;
+    return known?.name ?? likelySteps(this.#pools, group)[0]?.[0] ?? first.name;
   }
 
   /** Returns the other pools of the line's present step, and the pools of its later steps. */
   #aheadOf(line: Line): readonly string[] {
     if (this.#pools.length === 1) return [];
-    const [own, steps] = [this.#poolOf(line), likelySteps(this.#pools)(line.group)];
+    const [own, steps] = [this.#poolOf(line), likelySteps(this.#pools, line.group)];
     const at = steps.findIndex((step) => step.includes(own));
     return steps.slice(Math.max(0, at)).flatMap((step) => step.filter((name) => name !== own));
   }

@@ -72,10 +72,7 @@ export class PoolWaits {
     const waitOf = new Map([...waits].flatMap(([own, wait]) => own.map((each) => [each, wait])));
     const inOpenPools = pending.map((demand) => ({
       ...demand,
-      task: {
-        ...demand.task,
-        group: withPoolWait(demand.task.group, { pools: waitOf.get(demand) }),
-      },
+      task: { ...demand.task, group: withPoolWait(demand.task.group, waitOf.get(demand)) },
     }));
     return this.#retries.apply(key, inOpenPools);
   }
@@ -201,11 +198,7 @@ function byHolds(demands: readonly Demand[], holds: readonly Hold[]) {
 const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
 
 /** Adds the constraint of a wait. Tasks with the same closed pools share a group, and so a line. */
-export function withPoolWait(
-  group: TaskGroup,
-  waits: Pick<TaskWaits, 'pools'> | undefined,
-): TaskGroup {
-  const wait = waits?.pools;
+export function withPoolWait(group: TaskGroup, wait: PoolWait | undefined): TaskGroup {
   if (wait === undefined) return group;
   const rule = { attribute: POOL_ATTRIBUTE, operator: 'NotIn', isPoolWait: true } as const;
   return entryOf(narrowed(group), wait.closed.join(), () => ({

@@ -81,7 +81,6 @@ export class Rejections {
   }
 
   #probeOf(key: string): readonly [string, Rejection] | undefined {
-    for (const entry of this.#byTask) if (entry[1].key === key) return entry;
-    return undefined;
+    return this.#byTask.entries().find(([, rejection]) => rejection.key === key);
   }
 }

@@ -150,7 +150,8 @@ export class WorkloadScheduler implements OwnScheduler {
 
   /** Brings the fronts and the positions of the backlogs up to date. Each pass calls it. */
   reviewBacklogs(): void {
-    this.#queue.reviewBacklogs();
+    this.backlogs.review();
+    for (const key of this.#queue.positions.outdated()) this.#queue.get(key)?.requestReport();
   }
 
   /** Like `waiting`, but leaves out the tasks behind the front of each backlog. */
@@ -231,7 +232,7 @@ export class WorkloadScheduler implements OwnScheduler {
   };
 
   wake(news: LedgerNews): void {
-    this.#queue.reviewPoolWaits(news.holds);
+    for (const key of this.poolWaits.review(news.holds)) this.#queue.requeue(key);
     for (const holds of news.holds.values())
       for (const { jobKey } of holds) this.backlogs.leave(jobKey);
     this.nextInLine.noteHolds(() => [...news.holds.values()].flat());

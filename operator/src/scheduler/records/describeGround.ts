@@ -7,7 +7,7 @@ import {
   ruleFor,
 } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { Preemption, Workloads } from '../workload.ts';
+import type { Preemption, Workload } from '../workload.ts';
 
 /**
  * Returns the rows of the table by which an open preemption evicts. Several rows share one value of
@@ -18,11 +18,11 @@ export const rulesOf = ({ message }: Pick<Preemption, 'message'>): readonly Evic
 
 /** Returns those rows of a preemption that may have decided about this victim. */
 export function rulesAgainst(
-  workloads: Workloads,
-  record: Pick<Preemption, 'message' | 'preemptor'>,
+  record: Pick<Preemption, 'message'>,
+  taker: Workload | undefined,
   victim: TaskView,
 ): readonly EvictionRule[] {
-  const [all, taker] = [rulesOf(record), workloads.get(record.preemptor)];
+  const all = rulesOf(record);
   if (all.length < 2 || taker === undefined) return all;
   const { role, tier, priority } = taker;
   const byRank = ruleFor(rankOfWaiting({ role, tier, priority }, 1), victim);

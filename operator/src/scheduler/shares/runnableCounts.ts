@@ -58,10 +58,8 @@ export class RunnableCounts {
       return isSufficient ? Math.min(wanted, known.count) : wanted;
     const cluster = this.#allocation.cluster();
     const context = contextAlone(group, cluster);
-    function* possibleAgents(): Generator<AllocatorAgent> {
-      for (const agent of agents) if (fitsWhenEmpty(agent, context)) yield agent;
-    }
-    const count = roomWhenEmpty(possibleAgents(), group, { cluster, enough: wanted });
+    const possible = agents.values().filter((agent) => fitsWhenEmpty(agent, context));
+    const count = roomWhenEmpty(possible, group, { cluster, enough: wanted });
     this.#budget.visits += count < wanted ? agents.length : Math.min(wanted, agents.length);
     if (this.#entries.size >= MAX_ENTRIES) this.#entries.clear();
     this.#entries.set(key, { agents, countedUpTo: wanted, count });

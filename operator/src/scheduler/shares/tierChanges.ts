@@ -1,5 +1,5 @@
 import type { Tier } from '../../../../common/model/job.ts';
-import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { entryOf, memoizePair } from '../../../../common/model/memo.ts';
 import { add, NO_RESOURCES, resourcesOf } from '../../../../common/model/resources.ts';
 import { decideAccess } from '../../../../common/schema/roleAccess.ts';
 import type { Charge } from '../../allocator/types.ts';
@@ -93,10 +93,10 @@ class TierChanges {
   }
 }
 
-const byWorld = memoize((world: World) =>
-  memoize((workloads: Workloads) => new TierChanges(world, workloads)),
+const byWorld = memoizePair(
+  (world: World, workloads: Workloads) => new TierChanges(world, workloads),
 );
 
 /** Returns the one instance of a leader. */
 export const tierChangesOf = ({ world, workloads }: WorkloadSources): TierChanges =>
-  byWorld(world)(workloads);
+  byWorld(world, workloads);

@@ -6,7 +6,7 @@ import {
   type RolePath,
 } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
-import { lazy, memoize } from '../../../../../common/model/memo.ts';
+import { lazy, memoizePair } from '../../../../../common/model/memo.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import {
   fits,
@@ -102,27 +102,25 @@ export function gatherAwaitedOffers(
 }
 
 /** Reads the offers once per forecast. */
-const offersBy = memoize(({ allocation, demands }: PlanTools) =>
-  memoize((forecast: Forecast) => {
-    const all = allocation.offers();
-    const byPool = Map.groupBy(all, ({ agent }) => poolOf(forecast.agents.get(agent)).name);
-    const pools = Array.from(byPool, ([name, offers]) => ({
-      name,
-      offered: Array.from(
-        Map.groupBy(offers, ({ role }) => role),
-        ([role, own]) => [role, resourcesOf(own)] as const,
-      ),
-      expected: offers.flatMap((offer): ExpectedUse[] => {
-        const size = demands.get(offer.framework)?.offers.taskSizeFor(offer);
-        return size ? [{ offer, size, total: times(size, copiesIn(offer.resources, size)) }] : [];
-      }),
-    }));
-    return { all, pools };
-  }),
-);
+const offersBy = memoizePair(({ allocation, demands }: PlanTools, forecast: Forecast) => {
+  const all = allocation.offers();
+  const byPool = Map.groupBy(all, ({ agent }) => poolOf(forecast.agents.get(agent)).name);
+  const pools = Array.from(byPool, ([name, offers]) => ({
+    name,
+    offered: Array.from(
+      Map.groupBy(offers, ({ role }) => role),
+      ([role, own]) => [role, resourcesOf(own)] as const,
+    ),
+    expected: offers.flatMap((offer): ExpectedUse[] => {
+      const size = demands.get(offer.framework)?.offers.taskSizeFor(offer);
+      return size ? [{ offer, size, total: times(size, copiesIn(offer.resources, size)) }] : [];
+    }),
+  }));
+  return { all, pools };
+});
 
 function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): readonly Offer[] {
-  const { all, pools } = offersBy(tools)(forecast);
+  const { all, pools } = offersBy(tools, forecast);
   const own = group.offer?.framework;
   if (own !== undefined && tools.demands.get(own)?.isLikelyToStart(group) !== true) return all;
   const possible = lazy(() => new Set(forecast.agentsFor(group).map(({ id }) => id)));

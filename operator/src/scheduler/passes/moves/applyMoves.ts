@@ -7,7 +7,6 @@ import { taskViewOf } from '../../../tasks/taskView.ts';
 import { graceMsOf } from '../../goneByMs.ts';
 import { FIRST_SUCCESSOR } from '../../holds/replacements.ts';
 import { subjectOf } from '../../records/decideStep.ts';
-import { describeMoves } from '../../records/roomBeingMade.ts';
 import type { TaskMove } from '../../workload.ts';
 import { commitPlan } from '../commitPlan.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
@@ -45,6 +44,8 @@ export async function applyMoves(
     const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to).rescind);
     rescind.push(...occupy(forecast, group, agent).rescind);
     const stored = moves.map((move) => storedMove(move, numberOf(move)));
+    const which = stored.map(({ pod, to }) => `${pod} to ${to}`).join(', ');
+    const message = `moves ${which} to make room on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`;
     const delay = { rescind, awaitsTasks: true, awaitsQuota: true };
     return {
       task,
@@ -58,11 +59,7 @@ export async function applyMoves(
         graceDeadline: isoTime(
           readyByMs + Math.max(0, ...victims.map(({ pod }) => graceMsOf(pod))),
         ),
-        message:
-          `moves ${describeMoves(stored)} to make room on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`.slice(
-            0,
-            1024,
-          ),
+        message: message.slice(0, 1024),
       },
     };
   });

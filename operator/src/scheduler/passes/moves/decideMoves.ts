@@ -6,7 +6,7 @@ import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.t
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { stepRank } from '../../../placement/poolSteps.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
-import { sortAgents } from '../../../placement/preemption/damage.ts';
+import { compareDamage, type Damage, sortAgents } from '../../../placement/preemption/damage.ts';
 import { domainsOf } from '../../../placement/preemption/draftGang.ts';
 import type { Whole } from '../../../placement/preemption/draftRoom.ts';
 import { Effort } from '../../../placement/preemption/effort.ts';
@@ -14,7 +14,6 @@ import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts
 import { domainsBeside } from '../../../placement/preemption/partDomains.ts';
 import { COUNT, isAllowed, searchVictims } from '../../../placement/preemption/searchVictims.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
-import { compareDamage, type Damage } from '../../../placement/preemption/victimOrder.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import {
   decideDestination,

@@ -16,28 +16,10 @@ const REPLACEMENT_MS = 60_000;
 type Tools = PlanTools & { readonly moves?: object | undefined };
 
 /**
- * Takes the next step of a move, and returns its record if that has changed. The steps are those of a preemption,
+ * Takes the next step of a move, and returns its record. The steps are those of a preemption,
  * except that only `reviewMoves` ends the phase Intended.
  */
 export async function stepMove(
-  tools: Tools,
-  waiter: Workload,
-  record: Preemption,
-  placedOn: string | undefined,
-): Promise<readonly Preemption[]> {
-  const next = tools.moves
-    ? await advance(tools, waiter, record, placedOn)
-    : finished(
-        record,
-        'Abandoned',
-        'gets no room by a move, because moves are off',
-        tools.clock.nowMs(),
-      );
-  // To store an unchanged record could undo a step that a pass has taken meanwhile.
-  return next.phase === record.phase ? [] : [next];
-}
-
-async function advance(
   tools: Tools,
   waiter: Workload,
   record: Preemption,
@@ -46,6 +28,8 @@ async function advance(
   const { world, clock } = tools;
   const { moves = [], phase } = record;
   const nowMs = clock.nowMs();
+  if (!tools.moves)
+    return finished(record, 'Abandoned', 'gets no room by a move, because moves are off', nowMs);
   const victims = liveVictims(world, record);
   if (placedOn !== undefined && phase === 'Intended')
     return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
