@@ -88,7 +88,7 @@ test.each<{ when: string; gone?: boolean; step?: (simulation: Simulation) => voi
   const context = simulation.contextOf(early);
   step?.(simulation);
   expect([context, simulation.contextOf(late)].map(({ rules }) => rules?.podFault('A')?.code)).toEqual([fault, fault]);
-  expect(simulation.lacksVictims).toBe(gone);
+  expect(simulation.isAfterEvictions).toBe(gone);
   expect(simulation.contextOf(early)).toBe(context);
   simulation.forget(early);
   expect(simulation.contextOf(early)).not.toBe(context);

@@ -202,7 +202,7 @@ export class Observer {
     for (const [name, { old }] of this.#updates) {
       const own = pods.filter(({ task }) => task?.job === name);
       const { instances: all = 0, status } = jobs.find((job) => job.name === name) ?? {};
-      const { targetHash, finishedAt } = (status as ServiceJobObject['status'])?.update ?? {};
+      const { targetHash, finishedAt } = status?.update ?? {};
       const isNew = ({ uid, labels }: LivePod): boolean =>
         !old.has(uid) &&
         (targetHash === undefined ||

@@ -45,11 +45,11 @@ import * as refusedEvictions from '../../../operator/src/scheduler/evictions/ref
 import * as frameworkDemand from '../../../operator/src/scheduler/frameworks/frameworkDemand.ts';
 import * as heldOffers from '../../../operator/src/scheduler/frameworks/heldOffers.ts';
 import * as decideReplacement from '../../../operator/src/scheduler/holds/decideReplacement.ts';
-import * as provenImages from '../../../operator/src/scheduler/ownPods/provenImages.ts';
 import * as evictionWarnings from '../../../operator/src/scheduler/passes/frameworks/evictionWarnings.ts';
 import * as decideReview from '../../../operator/src/scheduler/passes/gathering/decideReview.ts';
 import * as gatherMovers from '../../../operator/src/scheduler/passes/moves/gatherMovers.ts';
 import * as movePasses from '../../../operator/src/scheduler/passes/moves/movePasses.ts';
+import * as reviewMoves from '../../../operator/src/scheduler/passes/moves/reviewMoves.ts';
 import * as askingOrder from '../../../operator/src/scheduler/placeholders/askingOrder.ts';
 import * as decidePoolAsks from '../../../operator/src/scheduler/placeholders/decidePoolAsks.ts';
 import * as nextInLine from '../../../operator/src/scheduler/queue/nextInLine.ts';
@@ -118,7 +118,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
         'After the API server has refused to evict a Pod, that Pod is not chosen as a victim for this long.',
       ],
       [
-        provenImages.STEADY_MS,
+        reviewMoves.STEADY_MS,
         'In the migration of a ServiceJob, the new Pod must be ready for this long before Mezzo evicts the old Pod.',
       ],
       [gatherMovers.REST_MS, 'A Pod is migrated at most once in this time.'],

@@ -47,7 +47,7 @@ test.each<Partial<ClusterSetting> & { when: string; group?: Partial<TaskGroup>; 
 });
 
 const poolOfTwo = (name: string, ids: string, order = 0) =>
-  [...ids].map((id) => poolAgent(id, 2, name, order));
+  ids.split('').map((id) => poolAgent(id, 2, name, order));
 
 // biome-ignore format: a table
 test.each<Partial<ClusterSetting> & { when: string; order?: number; group?: Partial<TaskGroup>; first: string }>([

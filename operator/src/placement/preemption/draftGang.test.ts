@@ -103,7 +103,7 @@ const inRack = (agent: AllocatorAgent, rack: string) => ({
   ...agent,
   attributes: { ...agent.attributes, rack },
 });
-const FIVE = [...'ABCDE'];
+const FIVE = 'ABCDE'.split('');
 const GPU_POOLS = [
   poolAgent('A', 2, 'late', 2),
   { ...poolAgent('B', 3, 'early', 1), total: { ...WITH_GPU, cpus: 3000 } },
@@ -181,7 +181,7 @@ test.each<Row>([
   { when: "they exceed a pool's limit", agents: [poolAgent('A', 9, 'p')], roles: limitIn('p', 3), size: [[1, 2], [2, 1]], gang: BY_POOL, result: /too little cpus in pool p now$/ },
   { when: 'a part exceeds the limit of its own pool', agents: POOLS, roles: limitIn('late', 1), size: [[1, 2, only('early')], [2, 1, only('late')]], gang: BY_POOL, result: /too little cpus in pool late now$/ },
   { when: 'a budget protects the victims', agents: ZONES.slice(0, 1), tasks: [cpuTask('t', 2, 'A')], budgets: [NO_EVICTION], size: 2, result: /^blocked: .*2 instances; preemption is blocked by PodDisruptionBudget/ },
-  { when: 'agents have different obstacles', agents: [...'ABCD'].map((id) => cpuAgent(id, id === 'A' ? 1 : 2)), tasks: [...'BC'].map((id) => cpuTask(id, 0, id, { ...FIXED, job: 'foe' })).concat(cpuTask('D', 0, 'D', { ...FIXED, job: 'foe' })), size: 2, group: awayFrom('foe', 'hostname'), result: /fit, 3 agents have a Pod that podAntiAffinity forbids/ },
+  { when: 'agents have different obstacles', agents: 'ABCD'.split('').map((id) => cpuAgent(id, id === 'A' ? 1 : 2)), tasks: 'BC'.split('').map((id) => cpuTask(id, 0, id, { ...FIXED, job: 'foe' })).concat(cpuTask('D', 0, 'D', { ...FIXED, job: 'foe' })), size: 2, group: awayFrom('foe', 'hostname'), result: /fit, 3 agents have a Pod that podAntiAffinity forbids/ },
   { when: 'two obstacles are equally common', agents: ZONES.slice(0, 2), tasks: [cpuTask('foe', 0, 'A', FIXED)], size: 3, group: awayFrom('foe', 'hostname'), result: /fit, 1 agent has too little cpus free$/ },
   { when: 'a part fits on no agent', agents: ZONES, size: [[1, 2], [1, 3]], result: /room and quota for 2 instances$/ },
   { when: 'a part with two resources does not fit', agents: [{ ...cpuAgent('A', 3), total: { cpus: 3000, gpus: 4000 } }], size: [[2, 2, { resources: WITH_GPU }], [1, 2, { resources: WITH_GPU }]], result: /for a member of cpus 2, gpus 1$/ },

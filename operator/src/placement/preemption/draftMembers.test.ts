@@ -45,7 +45,7 @@ const MIXED = [
 /** A budget allows one eviction, so only the old task on Z makes room for both members. */
 const onlyOnZ = (agents: string, each: number) => ({
   tasks: [
-    ...[...agents].flatMap((id) => several(id, each, 2, id, { jobUid: 'k', createdAtMs: 9 })),
+    ...agents.split('').flatMap((id) => several(id, each, 2, id, { jobUid: 'k', createdAtMs: 9 })),
     task('z', 4, 'Z'),
   ],
   budgets: [{ ...budgetOf('k', 1), spec: { selector: {} } }],

@@ -159,7 +159,7 @@ test.each<[string, Partial<TaskGroup>, string, number[]]>([
   ['a service with GPUs on one agent', GPU_SERVICE, 'AA', [1, 0]],
   ['a service with GPUs on two', GPU_SERVICE, 'AAB', [0, 0]],
 ])('how much %s would rather avoid each agent', (_what, more, running, crowding) => {
-  const forecast = forecastOf({ tasks: [...running].map((agent, at) => task(`t${at}`, 1, agent, { job: 'vip' })) });
+  const forecast = forecastOf({ tasks: running.split('').map((agent, at) => task(`t${at}`, 1, agent, { job: 'vip' })) });
   expect([A, B].map(({ id }) => forecast.crowdingOn({ ...GROUP, ...more }, id))).toEqual(crowding);
 });
 

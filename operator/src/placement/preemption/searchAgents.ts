@@ -7,8 +7,8 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, vetoText } from '../vetoes.ts';
 import type { AgentObstacle, Failure } from './agentObstacle.ts';
 import type { Candidates } from './candidates.ts';
+import type { Damage } from './damage.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
-import type { Damage } from './victimOrder.ts';
 
 /** Why preemption has found no room for a task. */
 export interface NoPlan {

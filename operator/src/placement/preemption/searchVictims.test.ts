@@ -80,7 +80,7 @@ function search({ cpus, effort, wall, more, ...cluster }: Search) {
 }
 
 const ones = (names: string, more: Setting = {}) =>
-  [...names].map((name) => task(name, 1, 'A', more));
+  names.split('').map((name) => task(name, 1, 'A', more));
 const REVOCABLE = { tier: 'revocable' } as const;
 const SLOW = { spec: { terminationGracePeriodSeconds: 999 } };
 const YOUNG = { createdAtMs: 9 };

@@ -5,7 +5,7 @@ import { componentOf, releaseOf } from '../../capacity/chartPods.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 
 /** A container without a readiness probe is ready from its start, even if it crashes a moment later. */
-export const STEADY_MS = 10_000;
+const STEADY_MS = 10_000;
 const FORGET_MS = 600_000;
 const MAX_PODS = 100;
 

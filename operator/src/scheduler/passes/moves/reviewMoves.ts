@@ -8,7 +8,6 @@ import { readyAtMs, timeOf } from '../../../tasks/podTimes.ts';
 import { chargedTaskOf, isLeaving, type TaskView } from '../../../tasks/taskView.ts';
 import { dryRunEvictions } from '../../evictions/evictVictims.ts';
 import { moveKey } from '../../holds/moveHolds.ts';
-import { STEADY_MS } from '../../ownPods/provenImages.ts';
 import { newTaskOf, oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import {
   abandon,
@@ -21,6 +20,9 @@ import type { Pass } from '../pass.ts';
 import type { PlanTools } from '../planTools.ts';
 import { REPLACEMENT_FAILED } from './decideMovePause.ts';
 import { hasSpare, isReady, recentMovesOf, whyNoneMayStop } from './gatherMovers.ts';
+
+/** An extra instance must have been ready for this long, so that a crash at its start is seen. */
+export const STEADY_MS = 10_000;
 
 /** The ways in which a task ends that another replacement would probably repeat. */
 const OWN_FAILURES: ReadonlySet<EndCause | undefined> = new Set([
@@ -180,7 +182,6 @@ function isPrepared(tools: PlanTools, { startedAt }: Preemption, move: TaskMove)
   if (old === undefined || isLeaving(old)) return true;
   if (!maySafelyStop(tools, move)) return false;
   if (move.order !== 'StartFirst') return true;
-  // An extra instance must have been ready for a while, so that a crash at its start is seen.
   const readyMs = readyAtMs(newTaskOf(tools.world, move), tools.clock.nowMs());
   // The clock of the new task's node may be behind.
   return tools.clock.nowMs() - Math.max(readyMs, parseTime(startedAt)) >= STEADY_MS;
