@@ -28,6 +28,7 @@
  */
 
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { equal } from '../../../../common/model/resources.ts';
@@ -147,7 +148,7 @@ export class PlaceholderController implements Controller {
   }
 
   async #pass(): Promise<void> {
-    const { world, clock, settings, unplaced } = this.#options;
+    const { world, clock, settings, unplaced, frameworks } = this.#options;
     this.#outdated.clear();
     const all = this.#waiting();
     this.#rotateOwners(all);
@@ -174,7 +175,12 @@ export class PlaceholderController implements Controller {
     );
     const wanted = placeholderPods(demands, settings, world.pools.list());
     const names = new Set(wanted.map(({ metadata }) => metadata.name));
-    const surplus = this.#writer.list().filter(({ metadata }) => !names.has(metadata.name));
+    // A new leader leaves the placeholders of frameworks alone until it knows what these wait for.
+    const isUndecided = (pod: Pod): boolean =>
+      parseJobKey(ownerKeyOf(pod)).kind === 'Framework' && frameworks.awaitsDemand();
+    const surplus = this.#writer
+      .list()
+      .filter((pod) => !names.has(pod.metadata.name) && !isUndecided(pod));
     const unchecked = new Set(
       waiting
         .map(({ group }) => group.jobKey)
