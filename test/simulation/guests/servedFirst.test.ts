@@ -110,6 +110,53 @@ test('each drained member of a store returns', async () => {
   await world.until(() => store.running.length === 3, 30);
 });
 
+test('a service returns beside a backlog after a higher tier has evicted its only Pod', async () => {
+  const { world, services } = await start({ nodes: [3], sizes: [1, 1, 1], runSeconds: 10 });
+  world.run(BatchJob, 'data/urgent', 1, { tier: 'production', runSeconds: 10 });
+  await world.until(() => services.some(({ running }) => running.length === 0), 10);
+  await world.until(() => services.every(({ running }) => running.length === 1), 40);
+});
+
+test('a store that a higher tier has preempted once gets back only the member that it lost', async () => {
+  const { containers } = withRequests({ cpu: '1' });
+  const podSpec = { containers: containers.map((main) => ({ ...main, image: 'etcd:3' })) };
+  let store = undefined as unknown as StatefulSet;
+  const { world } = await start({
+    nodes: [4],
+    sizes: [],
+    runSeconds: 10,
+    before: async (each) => (store = await each.launch(StatefulSet, 'shop/db', 2, { podSpec })),
+  });
+  world.run(BatchJob, 'data/urgent', 1, { cpus: 3, tier: 'production', runSeconds: 10 });
+  await world.until(() => store.running.length === 1, 10);
+  store.scale(3);
+  await world.pass(60);
+  expect(store.running).toHaveLength(2);
+});
+
+test('a larger new Pod reads why it waits beside a backlog, and what would help', async () => {
+  const { world, first } = await start({ nodes: [4], sizes: [1], runSeconds: 10 });
+  first.rollOut(guestTemplate('web0', { cpus: 1.5 }));
+  await world.pass(30);
+  expect(summariesIn(world, 'shop')).toMatch(
+    /the new Pod is larger than an old one, .* a guarantee for its running Pods plus this one.*maxUnavailable/,
+  );
+});
+
+test('a Pod that is about to evict a lower priority is not told that this makes no room', async () => {
+  const { world } = await start({
+    nodes: [22],
+    sizes: [],
+    before: (each) => each.launch(BatchJob, 'shop/fill', 2),
+  });
+  const said = new Set<string>();
+  world.api.onCommit(({ change }) => said.add(JSON.stringify(change.object)));
+  world.network.webhook = { calls: /^evict/, delayMs: 1_900, fails: false };
+  const urgent = world.run(BatchJob, 'shop/urgent', 1, { priority: 5 });
+  await world.until(() => urgent.running.length === 1, 20);
+  expect([...said].join()).not.toContain('makes no room');
+});
+
 describe('if no Pod ever ends', () => {
   test.each(['rollout', 'drain'])('a %s evicts nothing, and reads the remedy', async (cause) => {
     const { world, first, backlog, lostPods } = await start({ nodes: [1, 2], sizes: [1] });

@@ -139,8 +139,10 @@ class Placing {
     this.#queues.add(cursor);
     if (preemptsByTier(line.group) && this.#input.precedence?.mayPreempt(task))
       this.#preempting.add(line);
-    const mayBeFirst = cursor.isDrained || isEssential(cursor.rank.grade);
-    if (mayBeFirst && this.#input.servedFirst?.().has(line.group)) this.#first.add(line);
+    const served = serviceOf(line.group) === undefined ? undefined : this.#input.servedFirst?.();
+    const mayBeFirst =
+      cursor.isDrained || isEssential(cursor.rank.grade) || served?.isPreempted(line.group);
+    if (mayBeFirst && served?.has(line.group)) this.#first.add(line);
   }
 
   /** A line is not served first behind a higher priority of its role, which could evict its task. */

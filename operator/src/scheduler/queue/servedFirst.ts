@@ -3,7 +3,7 @@
  * for as long as another role has a backlog, and no drain or rollout of its services could end. Two
  * kinds of waiting task are therefore *served first*, before the other preemptible tasks of all roles:
  *
- * - the replacement of an essential task that a drain has evicted;
+ * - the replacement of an essential task that a drain or a higher tier has evicted;
  * - the extra Pod of a rollout, while no other extra Pod of its role is younger than `minRunSeconds`.
  *
  * This is an order, and no right to evict. A fair share may take an extra Pod back after that time, so
@@ -17,6 +17,7 @@ import { entryOf } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
@@ -57,42 +58,66 @@ export class ServedFirst {
   has(group: TaskGroup): boolean {
     if (!isCandidate(group)) return false;
     const isFirst = () =>
-      this.#isDrained(group) || (this.#isExtraPod(group) && !this.#rolloutAhead(group));
+      this.#isDisplaced(group) || (this.#isExtraPod(group) && !this.#rolloutAhead(group));
     return entryOf(this.#known, group, isFirst);
   }
 
-  /** Tells a drained task or an extra Pod what it waits for, and how it can start sooner. */
+  /** Tells an evicted task or an extra Pod what it waits for, and how it can start sooner. */
   describe(group: TaskGroup): string | undefined {
-    const remedy = `to start sooner, give role ${group.role} a guarantee, or the Pod a higher priority`;
+    const remedy = `to start sooner, give role ${group.role} a guarantee for its running Pods plus this one`;
     if (this.has(group)) return `it gets the next capacity that comes free; ${remedy}`;
-    const ahead = isCandidate(group) && this.#isExtraPod(group) && this.#rolloutAhead(group);
+    if (!isCandidate(group) || !this.#isSurge(group)) return undefined;
+    if (!this.#fitsOldPod(group))
+      return `the new Pod is larger than an old one, so it waits for its role's turn; ${remedy}, or let an old Pod stop first (maxUnavailable of a Deployment)`;
+    const ahead = this.#isExtraPod(group) && this.#rolloutAhead(group);
     if (!ahead) return undefined;
     return `it gets capacity that comes free after the rollout of ${ahead.titleOf?.(0) ?? ahead.key} has had its extra Pod; ${remedy}`;
   }
 
-  #isDrained(group: TaskGroup): boolean {
+  #isDisplaced(group: TaskGroup): boolean {
     const { world, workloads, isDrained, lackedBy } = this.#sources;
     const isEssentialByItself = ({ podName: name }: PendingTask): boolean => {
       const pod = world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
       return pod !== undefined && isEssential(stakeOf(taskViewOf(pod)).grade);
     };
-    const drained = workloads.get(group.jobKey)?.pending.filter(({ task }) => isDrained?.(task));
+    const { pending = [] } = workloads.get(group.jobKey) ?? {};
     const placed = this.#countPlaced(serviceOf(group));
-    if (drained?.[placed] === undefined) return false;
-    return (lackedBy?.(group) ?? 0) > placed || isEssentialByItself(drained[placed].task);
+    const next = this.isPreempted(group)
+      ? pending[0]
+      : pending.filter(({ task }) => isDrained?.(task))[placed];
+    if (next === undefined) return false;
+    return (lackedBy?.(group) ?? 0) > placed || isEssentialByItself(next.task);
+  }
+
+  /** Whether a higher tier has evicted more of the service's tasks than have started since. */
+  isPreempted(group: TaskGroup): boolean {
+    const [{ world, workloads }, service] = [this.#sources, serviceOf(group)];
+    if (service === undefined) return false;
+    const startedSince = (at: string): number =>
+      liveTasksOf(world, service).filter((task) => task.createdAtMs >= parseTime(at)).length +
+      this.#countStarting(service);
+    return (workloads.get(group.jobKey)?.records.preempted ?? [])
+      .filter(({ rule }) => rule === 'TierAboveVictims')
+      .some(({ at }, index, all) => startedSince(at) < all.length - index);
   }
 
   /** An extra Pod is no larger than an old one, or a rollout would be a way to grow. */
   #isExtraPod(group: TaskGroup): boolean {
+    return this.#isSurge(group) && this.#fitsOldPod(group) && this.#minRunMsIn(group.role) > 0;
+  }
+
+  #fitsOldPod(group: TaskGroup): boolean {
+    const live = liveTasksOf(this.#sources.world, serviceOf(group) as string);
+    return live.some(({ resources }) => fits(group.resources, resources));
+  }
+
+  /** Whether the group's next task would be the one that a rollout starts beyond its replicas. */
+  #isSurge(group: TaskGroup): boolean {
     const { world, workloads, rollingOut } = this.#sources;
     if (!rollingOut.has(group.jobKey) || group.isOutdated) return false;
     const live = liveTasksOf(world, serviceOf(group) as string);
     const size = workloads.get(group.jobKey)?.rolloutSize?.();
-    return (
-      this.#minRunMsIn(group.role) > 0 &&
-      live.length + this.#countStarting(serviceOf(group)) + 1 === size &&
-      live.some(({ resources }) => fits(group.resources, resources))
-    );
+    return live.length + this.#countStarting(serviceOf(group)) + 1 === size;
   }
 
   /** Returns another rollout of the role whose extra Pod is young, is starting, or gathers room. */
