@@ -2,7 +2,7 @@ import { isSilent } from '../frameworkJobs.ts';
 import type { Cases } from '../safety/cases.ts';
 import { poolsNamedBy, quotasIn } from '../safety/facts/quotaRules.ts';
 import { breaksBurst } from '../sharing/bursts.ts';
-import { guarantee, used } from '../sharing/entitlements.ts';
+import { entitlements, guarantee, used } from '../sharing/entitlements.ts';
 import {
   type Moment,
   type SharingOracle,
@@ -10,6 +10,7 @@ import {
   type Suspicion,
 } from '../sharing/oracle.ts';
 import { awaitsOtherGang, unheldAgents } from '../sharing/owedRoom.ts';
+import { readingsOf } from '../sharing/readings.ts';
 import { afterReclaims, hasGuarantee, hasRoom, withGatheredRoom } from '../sharing/room.ts';
 import {
   activeTasks,
@@ -27,11 +28,11 @@ import {
   type SharedJob,
   waitingJobs,
 } from '../sharing/scene.ts';
-import { coversInForce, findVictims } from '../sharing/standings.ts';
+import { coversInForce, findVictims, isKeptFromTier } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
 import { type Agent, isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
-import { hasExempt, reportsKeptVictim } from '../untidy/essential.ts';
+import { hasExempt, isKeptWithinShare, reportsKeptVictim } from '../untidy/essential.ts';
 import { meetsRefusedLimit, outranks } from '../untidy/reference.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from './weightedShares.ts';
@@ -147,6 +148,15 @@ const RIGHTS: { readonly [kind: string]: Right } = {
   'waits below the entitlement that its Role shows': byStatus,
 };
 
+/** The status of a framework does not say why its tasks wait, so only the reference can tell. */
+const isKeptByShare = ({ scene, job, pool }: Waiting, victims: readonly LivePod[]): boolean =>
+  job.framework
+    ? victims.some((pod) => isKeptWithinShare(scene, job, pod, victims)) &&
+      readingsOf(scene, pool).some(({ scene: part, demand }) =>
+        isKeptFromTier({ scene: part, entitled: entitlements(part, demand) }, job, victims, 'must'),
+      )
+    : reportsKeptVictim(scene, job, victims);
+
 function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   const { scene, job, pool } = waiting;
   const agents = agentsIn(unheldAgents(scene, job), pool);
@@ -181,7 +191,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
         isCandidate: ({ node }) => poolAt(scene, node).name === pool,
         mayGoTogether: (set) =>
           !(isShare && (hasExempt(scene, set) || breaksBurst(scene, set, job))) &&
-          !reportsKeptVictim(scene, job, set) &&
+          !isKeptByShare(waiting, set) &&
           set.every((pod, at) => mayGo(ownerOf(scene, pod) ?? job, set.slice(0, at))),
         hasRoom: fitsIn,
       });
