@@ -460,10 +460,10 @@ function describeRow({ nearest: { veto, host, lacks }, agents }: Row): string {
  */
 function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
   const agents = simulation.hosts.map(({ agent }) => agent);
-  const isSmallEnough = agents.some((agent) => fits(group.resources, capacityOf(agent)));
-  return isSmallEnough
-    ? moreThanEverLent(agents, group.revocable)
-    : largerThanAll(agents.map(capacityOf), group.resources);
+  return (
+    largerThanAll(agents.map(capacityOf), group.resources) ??
+    moreThanEverLent(agents, group.revocable)
+  );
 }
 
 /**

@@ -89,7 +89,7 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   const fitsWithout = (pods: readonly Occupant[]): boolean =>
     !isShort(add(room, resourcesOf(pods)));
-  if (stuck.length > 0 && fitsWithout(stuck))
+  if (fitsWithout(stuck))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
   const describeCounted = (): string | undefined => {
     const pods = occupancy.countedOn(agent);

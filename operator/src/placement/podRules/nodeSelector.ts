@@ -57,5 +57,5 @@ function compare(
 ): boolean {
   if (value === undefined || bound === undefined) return false;
   if (!WHOLE_NUMBER.test(value) || !WHOLE_NUMBER.test(bound)) return false;
-  return isMet(BigInt(value.replace('+', '')), BigInt(bound.replace('+', '')));
+  return isMet(BigInt(value), BigInt(bound));
 }
