@@ -13,12 +13,11 @@ import type { Demand } from '../workload.ts';
  */
 const REJECTION_MAX_MS = 120_000;
 
-interface Rejection extends JobFault {
+interface Rejection {
   /** The key of the workload. */
   readonly key: string;
-  readonly templateHash: string;
   readonly count: number;
-  readonly untilMs: number;
+  readonly fault: JobFault;
 }
 
 /**
@@ -30,15 +29,12 @@ export class Rejections {
 
   /** Returns the fault of a workload: why the API server refused the Pod of its probe task. */
   faultOf(key: string): JobFault | undefined {
-    const found = this.#probeOf(key)?.[1];
-    if (found === undefined) return undefined;
-    const { reason, message, untilMs, templateHash } = found;
-    return { reason, message, retryAtMs: untilMs, templateHash };
+    return this.#probeOf(key)?.[1].fault;
   }
 
   /** Returns the earliest time at which the task may be launched. */
   dueMs({ task, notBeforeMs = 0 }: Demand): number {
-    return Math.max(notBeforeMs, this.#byTask.get(taskKey(task))?.untilMs ?? 0);
+    return Math.max(notBeforeMs, this.#byTask.get(taskKey(task))?.fault.retryAtMs ?? 0);
   }
 
   add({ task: pending, templateHash }: Demand, failure: LaunchFailure, nowMs: number): JobFault {
@@ -47,12 +43,13 @@ export class Rejections {
     const isProbe = (this.#probeOf(key)?.[0] ?? task) === task;
     const retry = POD_RETRY[failure.reason === 'Unavailable' ? 'unavailable' : 'refused'];
     const longestMs = isProbe ? retry.longestMs : REJECTION_MAX_MS;
-    const untilMs = nowMs + backOffMs({ ...retry, longestMs }, count);
     const fault = {
       reason: POD_FAULTS[failure.reason],
       message: podRefusal(failure.message, tier),
+      retryAtMs: nowMs + backOffMs({ ...retry, longestMs }, count),
+      templateHash,
     };
-    this.#byTask.set(task, { key, templateHash, count, untilMs, ...fault });
+    this.#byTask.set(task, { key, count, fault });
     return fault;
   }
 
@@ -76,7 +73,7 @@ export class Rejections {
     if (this.#byTask.size === 0) return;
     const hashes = new Map(demand.map(({ task, templateHash }) => [taskKey(task), templateHash]));
     for (const [task, rejection] of this.#byTask)
-      if (rejection.key === key && hashes.get(task) !== rejection.templateHash)
+      if (rejection.key === key && hashes.get(task) !== rejection.fault.templateHash)
         this.#byTask.delete(task);
   }
 
