@@ -16,24 +16,24 @@ import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
 import type { Source } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 import { isQuotaChange } from './changes.ts';
-import { type RoleTable, roleTableOf, storedRole } from './roleTable.ts';
+import { gatherRoleTable, type RoleTable, storedRole } from './roleTable.ts';
 
 type Roles = RoleTable['roleOf'];
 
 export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 
 /** Reads the Role objects in effect, by path. */
-export const gatherRoles = ({ roles, quotas }: Pick<World, 'roles' | 'quotas'>): Roles =>
-  roleTableOf(roles.list(), quotas.list()).roleOf;
+export const gatherRoles = (world: Pick<World, 'roles' | 'quotas'>): Roles =>
+  gatherRoleTable(world).roleOf;
 
 /** The first Role objects of each policy. `specs` stays the same while only statuses are written. */
 const rolesOfPolicy = new WeakMap<RoleTable['specs'], Roles>();
 
 /** Does not: show the present statuses of the Roles, so that their writes cost nothing here. */
-export function gatherTenancy({ roles, quotas, namespaces }: RoleSources): Tenancy {
-  const { specs, roleOf } = roleTableOf(roles.list(), quotas.list());
+export function gatherTenancy(world: RoleSources): Tenancy {
+  const { specs, roleOf } = gatherRoleTable(world);
   const known = entryOf(rolesOfPolicy, specs, () => roleOf);
-  return tenancyOf(known, namespaces.list());
+  return tenancyOf(known, world.namespaces.list());
 }
 
 /** Returns the role that `*` stands for in a namespace. */
@@ -86,15 +86,14 @@ export const accessChanges = (world: RoleSources): Source<AccessChange> => ({
  * Reports the stand-ins for deleted Roles as if they were Role objects. They come and go with the
  * records in the statuses of Quotas, of which the cache of Roles reports nothing.
  */
-export const deletedRoleEvents = ({
-  roles,
-  quotas,
-}: Pick<World, 'roles' | 'quotas'>): Source<CacheEvent<RoleObject>> => ({
+export const deletedRoleEvents = (
+  world: Pick<World, 'roles' | 'quotas'>,
+): Source<CacheEvent<RoleObject>> => ({
   subscribe: (handler) =>
-    quotas.subscribe((event) => {
+    world.quotas.subscribe((event) => {
       const [before = [], after = []] = versionsIn(event).map((quota) => quota?.status?.roles);
       if (before.length + after.length === 0 || !isQuotaChange(event)) return;
-      const table = roleTableOf(roles.list(), quotas.list());
+      const table = gatherRoleTable(world);
       const standIns = (records: typeof before) =>
         records.filter(({ path }) => !storedRole(table, path)).map(deletedRole);
       for (const object of standIns(before))

@@ -282,9 +282,12 @@ export const reportsOverCommitted = ({ status }: QuotaObject): boolean =>
 
 type Policies = Pick<World, 'roles' | 'quotas'>;
 
+export const gatherRoleTable = ({ roles, quotas }: Policies): RoleTable =>
+  roleTableOf(roles.list(), quotas.list());
+
 /** Returns the Quotas in effect for a role and its ancestors. */
-export function quotasOver({ roles, quotas }: Policies, role: string): QuotaObject[] {
-  const { quotaOf } = roleTableOf(roles.list(), quotas.list());
+export function quotasOver(world: Policies, role: string): QuotaObject[] {
+  const { quotaOf } = gatherRoleTable(world);
   return pathAndAncestors(role).flatMap((path) => quotaOf.get(path as RolePath) ?? []);
 }
 

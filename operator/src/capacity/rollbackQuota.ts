@@ -24,7 +24,7 @@ import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { isInOtherPool, poolOfAgentOrDefault } from './poolBook.ts';
-import { roleTableOf } from './roleTable.ts';
+import { gatherRoleTable } from './roleTable.ts';
 
 /** The part of a role's quota that an update keeps free, so that the job can still roll back. */
 export interface RollbackQuota
@@ -96,7 +96,7 @@ class RollbackBook {
     if (this.#updates.size === 0) return NO_QUOTAS;
     if (this.#hasMoves) for (const { start } of this.#updates.values()) this.#count(start);
     this.#hasMoves = false;
-    const { specs } = roleTableOf(this.#world.roles.list(), this.#world.quotas.list());
+    const { specs } = gatherRoleTable(this.#world);
     if (this.#listed?.roles === specs) return this.#listed.quotas;
     const quotas = [...this.#updates.values()].flatMap(
       ({ quota }) => (quota && underQuotas(quota, specs)) ?? [],

@@ -4,7 +4,7 @@ import { withUnlent } from '../allocator/keptGuarantees.ts';
 import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
 import { isUsable } from '../capacity/hold.ts';
 import { PastUse } from '../capacity/pastUse.ts';
-import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
+import { gatherRoleTable, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { AgentCache } from './agents/agentCache.ts';
@@ -104,8 +104,7 @@ export class CycleParts {
 
   /** The policies of all roles. The list stays the same object until one of them changes. */
   roles(): readonly RoleSpec[] {
-    const { roles, quotas } = this.options.world;
-    const specs = this.#roles(roleTableOf(roles.list(), quotas.list()).specs);
+    const specs = this.#roles(gatherRoleTable(this.options.world).specs);
     const silentRoles = this.options.demand?.silentRoles;
     return this.pastUse.addTo(silentRoles ? this.#withUnlent(specs, silentRoles) : specs);
   }

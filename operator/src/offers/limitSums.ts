@@ -33,7 +33,7 @@ import {
 } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
-import { type RoleTable, reportsOverCommitted, roleTableOf } from '../capacity/roleTable.ts';
+import { gatherRoleTable, reportsOverCommitted } from '../capacity/roleTable.ts';
 import { inChargeOrder, taskAllocation } from '../capacity/snapshot.ts';
 import type { World } from '../runtime/world.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
@@ -75,7 +75,7 @@ export class LimitSums implements LimitUse {
   }
 
   get roles(): readonly RoleSpec[] {
-    return this.#table().specs;
+    return gatherRoleTable(this.#sources.world).specs;
   }
 
   used({ key }: Pick<Limit, 'key'>): Resources {
@@ -90,7 +90,7 @@ export class LimitSums implements LimitUse {
   }
 
   isOverCommitted({ role }: Limit): boolean {
-    const quota = this.#table().quotaOf.get(rolePath(role));
+    const quota = gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(role));
     return quota !== undefined && (quota.spec.force === true || reportsOverCommitted(quota));
   }
 
@@ -123,7 +123,7 @@ export class LimitSums implements LimitUse {
     const excess = { role: limit.role, tier: task.tier, resource, consumed, requested };
     const sentence = tierExcessSentence(
       { ...excess, limit: amountOf(limit.amounts, resource) },
-      this.#table().quotaOf.get(rolePath(limit.role))?.metadata.name,
+      gatherRoleTable(this.#sources.world).quotaOf.get(rolePath(limit.role))?.metadata.name,
     );
     if (promised === 0) return sentence;
     return `${sentence}; ${formatQuantity(resource, promised)} ${resource} of the limit is promised to other tasks`;
@@ -185,11 +185,6 @@ export class LimitSums implements LimitUse {
 
   #agentOf(id: AgentId): AllocatorAgent | undefined {
     return this.#sources.agentCache.record(id)?.facts.agent;
-  }
-
-  #table(): RoleTable {
-    const { roles, quotas } = this.#sources.world;
-    return roleTableOf(roles.list(), quotas.list());
   }
 }
 

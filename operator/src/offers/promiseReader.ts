@@ -9,7 +9,7 @@ import {
   type QuotaLedger,
   quotaLedgerOf,
 } from '../capacity/quotaLedger.ts';
-import { quotasOver, roleTableOf } from '../capacity/roleTable.ts';
+import { gatherRoleTable, quotasOver } from '../capacity/roleTable.ts';
 import { rollbackQuotasIn } from '../capacity/rollbackQuota.ts';
 import { holdAllocation, openHoldsNow, taskAllocation } from '../capacity/snapshot.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -68,9 +68,8 @@ export class PromiseReader {
   }
 
   #ledgerOf(holds: readonly Hold[], promises: Promises): QuotaLedger {
-    const { roles, quotas } = this.#options.world;
     const cluster = {
-      roles: roleTableOf(roles.list(), quotas.list()).specs,
+      roles: gatherRoleTable(this.#options.world).specs,
       holds: holds.map(holdAllocation),
       factsOf: (agent: AgentId) => this.#agentCache.record(agent)?.facts,
     };

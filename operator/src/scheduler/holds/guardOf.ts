@@ -2,7 +2,7 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { hasClusterQuota, specsByPath } from '../../allocator/quotaCheck.ts';
 import type { HoldTarget } from '../../capacity/hold.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { gatherRoleTable } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 
 /**
@@ -10,18 +10,18 @@ import type { World } from '../../runtime/world.ts';
  * quotas only in pools, no task in another pool can take that quota.
  */
 export function guardOf(
-  { roles, quotas, nodes }: Pick<World, 'roles' | 'quotas' | 'nodes'>,
+  world: Pick<World, 'roles' | 'quotas' | 'nodes'>,
   { role, priority }: { readonly role: string; readonly priority: number },
   { agent, quotaRole }: { readonly agent: string; readonly quotaRole?: string | undefined },
 ): HoldTarget['guard'] {
   if (quotaRole === undefined) return undefined;
-  const specs = specsByPath(roleTableOf(roles.list(), quotas.list()).specs);
+  const specs = specsByPath(gatherRoleTable(world).specs);
   const isEverywhere = pathAndAncestors(role)
     .flatMap((path) => specs.get(path) ?? [])
     .some(hasClusterQuota);
   return {
     role: quotaRole,
     priority,
-    ...(!isEverywhere && { pool: poolOfAgentOrDefault(nodes, agent) }),
+    ...(!isEverywhere && { pool: poolOfAgentOrDefault(world.nodes, agent) }),
   };
 }

@@ -9,7 +9,7 @@ import { inPrecedence, poolNamed } from '../../../../common/schema/poolTable.ts'
 import { poolsWithQuota } from '../../allocator/poolRoles.ts';
 import { nodeCapacity, nodeFault } from '../../capacity/agents.ts';
 import { isNodeChange, isQuotaChange } from '../../capacity/changes.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { gatherRoleTable } from '../../capacity/roleTable.ts';
 import { allowsNode } from '../../placement/gather/possibleNodes.ts';
 import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
 import { fitKeyOf } from '../../placement/preemption/possibleAgents.ts';
@@ -49,7 +49,7 @@ function readChoices(world: World): (group: TaskGroup) => PoolChoices {
   // Without Pools there is nothing to choose, so no node is read.
   const nodes = objects.length === 0 ? [] : world.nodes.list();
   const nodesIn = Map.groupBy(nodes, ({ status }) => poolOf(status).name);
-  const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+  const { specs } = gatherRoleTable(world);
   const known = [
     DEFAULT_POOL.name,
     ...objects.map(({ metadata }) => metadata.name),

@@ -7,7 +7,7 @@ import { liveTaskOf } from '../../capacity/ledger.ts';
 import { findOverrun, type LimitUse, totalChargeOf } from '../../capacity/limits.ts';
 import { gatherTenancy } from '../../capacity/namespaceRoles.ts';
 import { allowsTier } from '../../capacity/rolePermissions.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
+import { gatherRoleTable } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -70,8 +70,7 @@ class TierChanges {
   }
 
   #grant({ role, pod }: TaskView, tier: Tier, tasks: readonly TaskView[]): boolean {
-    const { roles, quotas, pods } = this.#world;
-    const { roleOf, specs } = roleTableOf(roles.list(), quotas.list());
+    const { roleOf, specs } = gatherRoleTable(this.#world);
     if (!allowsTier(roleOf.get(role), tier)) return false;
     if (tier !== 'production') return true;
     // An allowance covers no higher tier.
@@ -80,7 +79,7 @@ class TierChanges {
     const resources = resourcesOf(tasks);
     // Reserved resources count only in the limits of tiers, and no other use changes.
     const charge = { role, tier, resources, reserved: resources };
-    const { tiers } = taskTableOf(pods).sums;
+    const { tiers } = taskTableOf(this.#world.pods).sums;
     const use: LimitUse = {
       roles: specs,
       used: (limit) =>
