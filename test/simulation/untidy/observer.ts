@@ -201,7 +201,9 @@ export class Observer {
     const { jobs, pods } = readCluster(this.api);
     for (const [name, { old }] of this.#updates) {
       const own = pods.filter(({ task }) => task?.job === name);
-      const { instances: all = 0, status } = jobs.find((job) => job.name === name) ?? {};
+      const job = jobs.find((each) => each.name === name);
+      const all = job?.instances ?? 0;
+      const status: ServiceJobObject['status'] = job?.status;
       const { targetHash, finishedAt } = status?.update ?? {};
       const isNew = ({ uid, labels }: LivePod): boolean =>
         !old.has(uid) &&
