@@ -84,7 +84,6 @@
   text: (spec.taints ?? []).map(
   replacement: '[].map('
   scenario: untidy
-  seed: 57
   caughtBy: 'preemption: the victims do not suffice'
 
 - name: smallNodes
