@@ -6,7 +6,8 @@ actions:
   - {kind: node, name: node-1, cpus: 2}
   - {kind: create, of: role, name: a, spec: {path: a}}
   - {kind: create, of: role, name: b, spec: {path: b}}
-  - {kind: job, name: steps, role: a, instances: 2, cpus: 1, isAdhoc: true, isGuest: true, owner: Workflow}
+  - {kind: job, name: cart, role: a, instances: 1, cpus: 1, isGuest: true}
+  - {kind: job, name: login, role: a, instances: 1, cpus: 1, isGuest: true}
   - {kind: rest}
   - {kind: job, name: rival, role: b, instances: 1, cpus: 1}
   - {kind: rest}

@@ -1,0 +1,12 @@
+name: 'essential: a fair share or an unnamed tier takes an exempt task'
+seed: '1'
+policy: {reclaim: FairShare, afterSeconds: 2, minRunSeconds: 0}
+actions:
+  - {kind: node, name: node-1, cpus: 2}
+  - {kind: create, of: role, name: a, spec: {path: a}}
+  - {kind: create, of: role, name: b, spec: {path: b}}
+  - {kind: job, name: cart, role: a, instances: 1, cpus: 1}
+  - {kind: job, name: login, role: a, instances: 1, cpus: 1}
+  - {kind: wait, seconds: 8}
+  - {kind: job, name: rival, role: b, instances: 1, cpus: 1}
+  - {kind: wait, seconds: 10}
