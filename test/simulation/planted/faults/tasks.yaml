@@ -135,8 +135,8 @@
 - name: evictedServiceLosesRoom
   bug: the room of a replica that an autoscaler evicts goes to other work
   file: tasks/ownerKinds.ts
-  text: "isEvicted(pod))) && isReplica(pod)"
-  replacement: "isEvicted(pod))) && isReplica(pod) && !isEvicted(pod)"
+  text: "|| mayChangeOwner(guest))"
+  replacement: "|| mayChangeOwner(guest) || isEvicted(pod))"
   scenario: swarm
   caughtBy: essential
 
