@@ -206,11 +206,16 @@ export class MemoryApiServer {
     return () => store.watchers.delete(watcher);
   }
 
-  create(ref: ResourceRef, object: KubeObject, options: Sent = {}): KubeObject {
+  /** An object that is given its `uid` does not change the uids of later objects. */
+  create(
+    ref: ResourceRef,
+    object: KubeObject,
+    options: Sent & { readonly uid?: string } = {},
+  ): KubeObject {
     const store = this.#store(ref);
     const { name, namespace } = object.metadata;
     checkMetadata(ref.kind, object.metadata);
-    const uid = this.#nextUid(options.dryRun === true);
+    const uid = options.uid ?? this.#nextUid(options.dryRun === true);
     const admitted = this.#admit(object, { ...options, ref });
     const created = newObject(store.options, admitted, { uid, nowMs: this.clock.nowMs() });
     if (store.objects.has(keyOf(namespace, name))) {

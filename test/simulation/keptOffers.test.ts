@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../common/schema/kubeKinds.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { GATE } from './guests/guestFacts.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
@@ -62,6 +62,7 @@ test('it keeps no room from a guest', async () => {
     schedulingGates: [{ name: GATE }],
     containers: [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '2' } } }],
   };
+  world.api.create(NAMESPACES, { metadata: { name: 'apps' } });
   world.api.create(PODS, {
     metadata: { name: 'guest', namespace: 'apps', labels: { [LABEL.role]: 'b' } },
     spec,

@@ -2,7 +2,7 @@ import { PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Webhook } from '../../common/ports/webhook.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
 import type { NetworkConditions } from '../support/fakeApi/conditions.ts';
@@ -17,6 +17,7 @@ import { type ConfigChanges, createTestOperator } from '../support/testOperator.
 import { asJobCommit } from './frameworkJobs.ts';
 import { StoryGuests } from './guests/storyGuests.ts';
 import { History, type HistoryOptions } from './history.ts';
+import { NAMESPACE } from './jobs.ts';
 import { SeededKubelets } from './kubelet.ts';
 import { watchLease } from './leaseWatch.ts';
 import { Replica, type ReplicaOptions } from './replica.ts';
@@ -165,6 +166,9 @@ export class Stage {
       this.changedMs = this.clock.monotonicMs();
       if (!this.guests?.apply(change)) applyChange(this.api, this.kubelets, change);
     }
+    const metadata = { name: NAMESPACE };
+    if (this.guests && !this.api.peek(NAMESPACES, metadata))
+      this.api.create(NAMESPACES, { metadata }, { uid: NAMESPACE });
     while (this.#processes.length < (this.#options.hasStandby ? 2 : 1)) this.#startOperator();
   }
 

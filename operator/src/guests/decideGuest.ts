@@ -35,6 +35,8 @@ export interface GuestFacts extends ReadingFacts {
   readonly namespaceRole: string | undefined;
   /** True if new Pods of the namespace are gated. */
   readonly admits: boolean;
+  /** True if the watch of Pods is ahead of that of Namespaces, so that the role is not known yet. */
+  readonly awaitsNamespace?: boolean;
   /** If set, the Pods that are older are only counted. */
   readonly admitsSinceMs?: number | undefined;
   /** True if the namespace has the label that protects its databases. */
@@ -200,6 +202,12 @@ function decideTerms(pod: Pod, settings: Settings, facts: TermFacts): Decided {
   return { ...kept, ...uncovered, fault: { ...fault, message } };
 }
 
+/** A Pod keeps the role and tier of its release for life. */
+const UNREAD_NAMESPACE = {
+  reason: 'Pending',
+  message: 'waits until the operator has read its Namespace',
+} as const;
+
 function termsIn(
   pod: Pod,
   settings: Settings,
@@ -210,6 +218,7 @@ function termsIn(
   const object = facts.tenancy().roles.get(role);
   const tier = decideAskedTier(pod, settings, facts.isGated) ?? defaultTier(pod, object, facts);
   const fault =
+    (facts.isGated && facts.awaitsNamespace ? UNREAD_NAMESPACE : undefined) ??
     unreadFault(pod, facts.reading) ??
     roleFault ??
     decideGuestFault({ pod, settings, role: object, tier });

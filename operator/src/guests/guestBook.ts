@@ -177,6 +177,7 @@ function withTerms(
   const reading = (former ?? pod).guest?.reading;
   const decided = decideGuest(pod, {
     ...namespaceSettingsOf(world, pod),
+    awaitsNamespace: !supposed && !world.namespaces.get({ name: namespace }),
     tenancy: () => gatherTenancy(world),
     allowances: gatherAllowanceFacts(world, pod, former ?? pod),
     parent: parentOf(world, pod, reading),
@@ -289,7 +290,7 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
   });
   world.namespaces.subscribe((event) => {
     const before = event.kind === 'modified' ? event.previous : undefined;
-    if (!equalJson(settingsOf(before), settingsOf(event.object)))
+    if (!before || !equalJson(settingsOf(before), settingsOf(event.object)))
       revise('dependsOn', `Namespace/${event.object.metadata.name}`);
   });
   const followRole = (event: CacheEvent<RoleObject>): void => {

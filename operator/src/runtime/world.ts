@@ -34,7 +34,6 @@ export interface World {
   /** False until each cache has had its first list. A conclusion from before then may be wrong. */
   readonly hasSynced?: () => boolean;
   readonly nodes: CacheReader<Node>;
-  /** Empty if the operator lacks permission to read namespaces. */
   readonly namespaces: CacheReader<KubeObject>;
   /** Indexed by `userBudgets`. Empty if the operator lacks permission to read them. */
   readonly budgets: CacheReader<DisruptionBudget>;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment, SparkApplication } from './controllers.ts';
 import { GATE } from './guestFacts.ts';
 import { type GuestPlan, withRequests } from './guestPlan.ts';
@@ -143,6 +144,7 @@ describe('who may name which role and tier', () => {
     const world = await GuestWorld.start({ nodes: [4], roles });
     const podSpec = { schedulingGates: [{ name: GATE }] };
     world.namespace('lab', 'eng/ml', 'admitted');
+    world.namespace('plain', undefined, 'counted');
     await world.deploy('lab/labelled', 1, { role: 'eng/ml' });
     await world.deploy('plain/annotated', 1, {
       podSpec,
@@ -151,6 +153,26 @@ describe('who may name which role and tier', () => {
     await world.deploy('plain/roleless', 1, { podSpec });
     await world.untilAllocated('eng/ml', 2);
   });
+
+  test.each([
+    { role: 'eng/ml', payer: 'eng/ml' },
+    { role: undefined, payer: '*' },
+  ])(
+    'a Pod that is seen before its Namespace waits, and then runs in $payer',
+    async ({ role, payer }) => {
+      const world = await GuestWorld.start({ nodes: [4], roles });
+      const shop = world.run(Deployment, 'late/shop', 1, {
+        podSpec: { schedulingGates: [{ name: GATE }] },
+      });
+      await world.untilEvent(() => shop.gated[0], /until the operator has read its Namespace/);
+      const annotations = role === undefined ? {} : { 'mezzo.dev/role': role };
+      world.api.create(NAMESPACES, { metadata: { name: 'late', annotations } });
+      await world.until(() => shop.running.length === 1);
+      expect(shop.running[0]?.metadata.annotations?.['mezzo.dev/admitted-as']).toContain(
+        `"role":"${payer}"`,
+      );
+    },
+  );
 });
 
 describe('the tier revocable', () => {
