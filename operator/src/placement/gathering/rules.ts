@@ -134,7 +134,7 @@ function couldReclaim({ state, group, gatherer, pool }: Rivals): boolean {
   const rule =
     books &&
     ruleOnceStarted(books.in(pool), books.classOfWaiting(group), books.classOfWaiting(gatherer));
-  return rule !== undefined && !rule.isLastResort;
+  return rule !== undefined;
 }
 
 /**
