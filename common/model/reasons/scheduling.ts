@@ -98,7 +98,7 @@ export const SCHEDULING_REASONS = [
       OverLimit:
         'The Pod took its role above a quota limit, by bypassing the gate, by a resize or during an outage, so Mezzo stops it. Or the Pod gives up its quota for a protected database, an essential Pod or a DaemonSet of its role. Lower the requests, or raise the limit in the Quota.',
       Replaced:
-        'Mezzo evicts this old Pod, because the rollout of its Deployment needs the capacity for a new Pod.',
+        'Mezzo evicts this old Pod, because the rollout of its Deployment needs the capacity for a new Pod. Or Mezzo evicts this pending Pod, because only its pin to a pool keeps it from free capacity.',
       RolloutBlocked:
         'A rollout needs the capacity of an old Pod, but the eviction of that Pod was refused. Check the PodDisruptionBudgets, or free other capacity.',
       GangIncomplete:

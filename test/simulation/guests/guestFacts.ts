@@ -187,7 +187,7 @@ export const isOfService = ({ metadata, spec }: Pod): boolean =>
 
 const REPEATERS = /^(Job|ReplicaSet|StatefulSet|RayCluster|PyTorchJob|MPIJob)$/;
 
-const isRepeated = ({ metadata, spec }: Pod): boolean =>
+export const isRepeated = ({ metadata, spec }: Pod): boolean =>
   spec.restartPolicy === 'Always' ||
   REPEATERS.test(metadata.ownerReferences?.[0]?.kind ?? '') ||
   metadata.labels?.['spark-role'] === 'executor';

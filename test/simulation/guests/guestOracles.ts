@@ -1,5 +1,5 @@
 import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 import { withoutNarrowing } from '../../../sandbox/fakeApi/gatedSpec.ts';
@@ -7,6 +7,7 @@ import { equalJson } from '../../../sandbox/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';
+import { copiesIn, readAmounts, readRequests } from '../safety/facts/amounts.ts';
 import { isOperator } from '../safety/facts/podRecord.ts';
 import { hidesBehindBudget, isOverLimit } from '../safety/limits.ts';
 import type { Finding } from '../untidy/finding.ts';
@@ -20,6 +21,7 @@ import {
   isProtectedDatabase,
   isRelease,
   isReleased,
+  isRepeated,
   isStandIn,
   isTracked,
   isUnplaced,
@@ -113,6 +115,32 @@ const getsHeldRoom = ({ books, before, after }: Write): boolean =>
   before.spec.resourceClaims === undefined &&
   !before.spec.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral);
 
+/**
+ * Whether a Pod that its controller replaces waits without a place, and its pin excludes a node that
+ * is large enough. Source: docs/reference/kube-scheduler.md, "How Mezzo keeps a Pod in its pool".
+ */
+function isPinnedFromNode({ books: { facts }, before }: Write): boolean {
+  const { pin = [] } = JSON.parse(before.metadata.annotations?.[TERMS] ?? '{}') as {
+    readonly pin?: readonly { key: string; operator: string; values?: readonly string[] }[];
+  };
+  const isExcluded = ({ metadata: { labels = {} } }: Node): boolean =>
+    pin.some(
+      ({ key, operator, values }) =>
+        (key in labels && (values?.includes(labels[key] ?? '') ?? true)) !== (operator === 'In'),
+    );
+  const isLargeEnough = ({ status }: Node): boolean =>
+    copiesIn(readAmounts(status?.allocatable), readRequests(before.spec)) > 0;
+  const nodes = facts.nodeNames.flatMap((name) =>
+    facts.nodeVersions(name, facts.nowMs - facts.lagMs),
+  );
+  return (
+    isUnplaced(before) &&
+    before.metadata.ownerReferences !== undefined &&
+    isRepeated(before) &&
+    nodes.some((node) => isExcluded(node) && isLargeEnough(node))
+  );
+}
+
 const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => boolean])[] = [
   [
     'release',
@@ -161,7 +189,11 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
     'a Pod is bound that kube-scheduler should bind',
     (write) => write.before.spec.nodeName !== write.after.spec.nodeName && !getsHeldRoom(write),
   ],
-  ['eviction', 'a waiting Pod is deleted', ({ before, stops }) => stops && !before.spec.nodeName],
+  [
+    'eviction',
+    'a waiting Pod is deleted',
+    (write) => write.stops && !write.before.spec.nodeName && !isPinnedFromNode(write),
+  ],
   [
     'eviction',
     'a Pod is deleted instead of evicted',

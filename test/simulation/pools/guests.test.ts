@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { guestRulesOf } from '../../../operator/src/placement/guestRules.ts';
 import { provisionAndBind } from '../../support/pretendScheduler.ts';
-import { Buildbot, Deployment, StatefulSet } from '../guests/controllers.ts';
+import { BatchJob, Buildbot, Deployment, StatefulSet } from '../guests/controllers.ts';
 import { resize } from '../guests/resize.ts';
 import { ModelWorld } from './modelWorld.ts';
 
@@ -72,11 +72,11 @@ test('a pin does not take the domains that a spread rule needs', async () => {
   expect(isPinned).toEqual([true, false]);
 });
 
-test('a pinned guest that loses its node waits within its pin, also without the Pool', async () => {
+test('a pinned guest without a controller that loses its node waits within its pin, also without the Pool', async () => {
   const world = await ModelWorld.of({ t4: [1], h100: [4] });
   await world.limit('h100', 2);
   world.scheduler.isPaused = true;
-  const shop = world.run(Deployment, 'web/shop', 1);
+  const shop = world.run(Buildbot, 'web/shop', 1, { tier: 'preemptible' });
   await world.pass(2);
   world.apply({ kind: 'delete', of: 'node', name: 't4-1' });
   world.apply({ kind: 'delete', of: 'pool', name: 'h100' });
@@ -88,6 +88,27 @@ test('a pinned guest that loses its node waits within its pin, also without the 
   world.scheduler.isPaused = false;
   await world.untilOn('shop', 't4');
   expect(guestRulesOf(shop.pods[0] as Pod).placement.nodeAffinity).toBeUndefined();
+});
+
+describe('a pinned guest that has lost its node', () => {
+  const FAIL_JOB = { action: 'FailJob', onPodConditions: [{ type: 'DisruptionTarget' }] };
+
+  test.each([
+    { what: 'is replaced if only the pin holds it back', limit: 1, rules: [], created: 2 },
+    { what: 'stays if the other pool has no quota', limit: 0, rules: [], created: 1 },
+    { what: 'stays if an eviction would fail its Job', limit: 1, rules: [FAIL_JOB], created: 1 },
+  ])('$what', async ({ limit, rules, created }) => {
+    const world = await ModelWorld.of({ t4: [1], h100: [4] });
+    await world.limit('h100', limit);
+    world.scheduler.isPaused = true;
+    const report = world.run(BatchJob, 'web/report', 1);
+    report.podFailurePolicy = { rules };
+    await world.pass(2);
+    world.apply({ kind: 'delete', of: 'node', name: 't4-1' });
+    world.scheduler.isPaused = false;
+    await world.pass(30);
+    expect([report.created, world.models('report')]).toEqual([created, created > 1 ? 'h100' : '']);
+  });
 });
 
 const onModel = (...rules: readonly (readonly string[])[]) => ({

@@ -46,6 +46,8 @@ export const victims = (books: Books): Check => ({
     const { facts } = books;
     const victim = change.after;
     if (!isStop(change) || stopIntent(victim) !== 'preempt' || facts.moveOf(victim)) return;
+    // A guest without a place frees no room. `guestOracles.ts` judges its eviction.
+    if (victim.kind === 'guest' && victim.node === '' && !victim.pod.spec.nodeName) return;
     // A task that is lost with its node is deleted for that reason, and no budget counts it as healthy.
     const mayBeDeleted =
       hasOwnBudget(facts, victim) ||

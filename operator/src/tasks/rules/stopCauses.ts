@@ -43,6 +43,14 @@ const RULES = {
   revocation: { ...FOR_OTHERS, event: 'TaskRevoked', wording: 'was' },
   move: { intent: 'drain', event: 'TaskMoved', type: 'Normal', timing: 'before', wording: 'is' },
   rollout: { ...FOR_OTHERS, event: 'Replaced', type: 'Normal', wording: 'because' },
+  /** The Pod has never run, so its tier does not protect it. */
+  pinned: {
+    ...FOR_OTHERS,
+    event: 'Replaced',
+    type: 'Normal',
+    wording: 'because',
+    heeds: ['job', 'budget'],
+  },
   incompleteGang: {
     ...FOR_OTHERS,
     event: 'GangIncomplete',

@@ -1,5 +1,5 @@
 import { isSilent, onlyReclaims } from '../../frameworkJobs.ts';
-import { isGated } from '../../guests/guestFacts.ts';
+import { isGated, isProtectedDatabase, isUnplaced } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { namesIn } from '../../safety/facts/amounts.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
@@ -168,14 +168,27 @@ function kindOf({ job, gang }: Demand): string {
 }
 
 /** Kubernetes allows no change of the nodes that a released Pod may use. */
-export const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
-  facts.pods.some(
+const pinnedPods = ({ facts }: Rest, { name }: Demand): readonly PodRecord[] =>
+  facts.pods.filter(
     ({ pod, endedMs }) =>
       endedMs === undefined &&
       jobNameOf(pod)?.startsWith(name) &&
       !isGated(pod) &&
       !pod.spec.nodeName &&
       pod.spec.affinity?.nodeAffinity,
+  );
+
+export const isPinned = (rest: Rest, demand: Demand): boolean =>
+  pinnedPods(rest, demand).length > 0;
+
+/** For free room, Mezzo replaces a pinned Pod that has no place, unless it is in a gang or protected. */
+const staysPinned = (rest: Rest, demand: Demand, room: string | undefined): boolean =>
+  pinnedPods(rest, demand).some(
+    ({ pod }) =>
+      room !== 'free room' ||
+      demand.job.gang !== undefined ||
+      !isUnplaced(pod) ||
+      isProtectedDatabase(rest.facts.api, pod),
   );
 
 /** Returns the nodes for which two guests of the job were released, bound elsewhere, and evicted or rejected of late. */
@@ -215,7 +228,7 @@ export const judgeDue = (rest: Rest): readonly Verdict[] =>
     return {
       subject: `${name} ("${status?.pending?.summary ?? ''}")${helper ? `; ${helper.name} can move` : ''}`,
       fault: room && `a ${kindOf(demand)} does not get ${room}`,
-      excuse: isPinned(rest, demand)
+      excuse: staysPinned(rest, demand, plain)
         ? 'a released Pod is pinned'
         : isMissed && 'kube-scheduler passes over its only room',
     };
