@@ -5,6 +5,8 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import type { Hold } from '../capacity/hold.ts';
+import { ignoredAgentOf } from '../tasks/agentOfPod.ts';
 import { kubeletAnswerOf } from '../tasks/kubeletAnswer.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 
@@ -17,35 +19,46 @@ const MAX_AGENTS = 10_000;
  * is evicted, or where the kubelet rejects it. Its replacement would get the same agent again, whose
  * room would then serve nobody. One miss may be a race. After a second one the PodSet avoids that agent
  * for `MISS_MS`.
+ *
+ * A guest that is bound where room is gathered is not evicted, but it delays the gatherer by its whole
+ * run time. So the PodSet avoids the agent after one such miss, but only while room is gathered there.
  */
 export class MissedAgents {
   readonly #clock: Clock;
-  readonly #bySet: ExpiringCache<ExpiringCache<{ agent: string; isRepeated: boolean }>>;
+  readonly #bySet: ExpiringCache<ExpiringCache<{ agent: string; isAvoided: () => boolean }>>;
+  readonly #gathersOn: (agent: string) => boolean;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, holds: () => readonly Hold[]) {
     this.#clock = clock;
     this.#bySet = new ExpiringCache(clock, MAX_SETS);
+    this.#gathersOn = (agent) =>
+      holds().some((hold) => hold.agent === agent && hold.purpose.covers === 'growing');
   }
 
-  /** Input: the task as Mezzo had placed it. */
-  add({ jobKey = '', agent }: TaskView): void {
+  /** Input: the task as Mezzo had placed it, and the agent whose gathered room it took instead, if any. */
+  add({ jobKey = '', agent }: TaskView, gathering?: string): void {
     const misses = this.#bySet.get(jobKey) ?? new ExpiringCache(this.#clock, MAX_AGENTS);
-    misses.set(agent, { agent, isRepeated: misses.get(agent) !== undefined }, MISS_MS);
+    const isRepeated = misses.get(agent) !== undefined;
+    const isAvoided = () => (gathering === undefined ? isRepeated : this.#gathersOn(gathering));
+    misses.set(`${agent}${gathering ? `/${gathering}` : ''}`, { agent, isAvoided }, MISS_MS);
     this.#bySet.set(jobKey, misses, MISS_MS);
   }
 
-  /** Adds a miss if the kubelet of another agent than the chosen one has just rejected the guest. */
-  addIfRejected(previous: Pod, pod: Pod): void {
+  /** Adds a miss if another agent than the chosen one has just rejected the guest, or lost gathered room to it. */
+  addIfMissed(previous: Pod, pod: Pod): void {
     const chosen = pod.guest && pod.metadata.annotations?.[ANNOTATION.agent];
     if (!chosen || chosen === NO_AGENT || chosen === pod.spec.nodeName) return;
+    const placed = () => ({ ...taskViewOf(pod), agent: agentId(chosen) });
     if (kubeletAnswerOf(pod) === 'rejected' && kubeletAnswerOf(previous) !== 'rejected')
-      this.add({ ...taskViewOf(pod), agent: agentId(chosen) });
+      this.add(placed());
+    const bound = ignoredAgentOf(previous, pod) && pod.spec.nodeName;
+    if (bound && this.#gathersOn(bound)) this.add(placed(), bound);
   }
 
   /** Returns the rule that keeps a PodSet from the agents that it avoids, if there are any. */
   ruleFor(key: string): PlacementConstraint | undefined {
     const misses = this.#bySet.get(key)?.values() ?? [];
-    const values = misses.flatMap(({ agent, isRepeated }) => (isRepeated ? agent : []));
+    const values = misses.flatMap(({ agent, isAvoided }) => (isAvoided() ? agent : []));
     if (values.length === 0) return undefined;
     return { attribute: 'hostname', operator: 'NotIn', values, isMissed: true };
   }

@@ -206,7 +206,7 @@ export class TakeBackController implements Controller {
     if (event.kind !== 'modified')
       return kind === 'added' && avoidsGate(pod) ? this.#suspect({ pod, cause: OWN_NODE }) : [];
     const { previous } = event;
-    this.#options.missed.addIfRejected(previous, pod);
+    this.#options.missed.addIfMissed(previous, pod);
     if (hasAdmissionGate(previous) && pod.guest?.isUngated) this.#letThrough.add(pod.metadata.uid);
     return [
       ...(hasNode(previous) ? [] : this.#seeUnadmitted(pod)),

@@ -56,7 +56,7 @@ export function guestControllers(
   const consumption = () => ({ ledger: allocation.quotaLedger(), use: allocation.limits });
   const coming = () => launcher.assumed();
   const limits = { ...options, consumption, coming, termsOf: ownerTermsIn(workloads) };
-  const missed = new MissedAgents(options.clock);
+  const missed = new MissedAgents(options.clock, () => holds.list());
   const inMaintenance = () => agentsInMaintenance(options.world, options.clock.nowMs());
   const deadlines = new DeadlineController(options);
   return [

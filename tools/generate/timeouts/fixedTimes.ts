@@ -159,7 +159,7 @@ export const FIXED_TIMES: readonly TimeSection[] = [
       ],
       [
         missedAgents.MISS_MS,
-        "How long an owner's Pods avoid a node after kube-scheduler has twice bound them elsewhere, where they were rejected or exceeded a limit.",
+        "How long an owner's Pods avoid a node after kube-scheduler has twice bound them elsewhere, where they were rejected or exceeded a limit. After one Pod has taken the capacity that is reserved for a large Pod, they avoid the node for at most this time.",
       ],
       [
         stuckRollouts.PATIENCE_MS,

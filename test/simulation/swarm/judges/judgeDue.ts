@@ -191,9 +191,20 @@ const staysPinned = (rest: Rest, demand: Demand, room: string | undefined): bool
       isProtectedDatabase(rest.facts.api, pod),
   );
 
-/** Returns the nodes for which two guests of the job were released, bound elsewhere, and evicted or rejected of late. */
+/**
+ * Returns the nodes for which guests of the job were released of late, and bound elsewhere: two that
+ * were evicted or rejected there, or one on a node that has gathered room ever since.
+ */
 export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly string[] {
-  const missed = (job.isGuest ? historyOf(facts, job) : []).filter(
+  const guests = job.isGuest ? historyOf(facts, job) : [];
+  const tookGatheredRoom = ({ node, firstNode, placed }: PodRecord): boolean => {
+    const ageMs = facts.nowMs - (placed?.atMs ?? -Infinity);
+    const gathersSinceThen = ({ status: { gathering } }: Scene['jobs'][number]): boolean =>
+      gathering?.places.some(({ agent }) => agent === node) === true &&
+      Date.parse(gathering.since) <= scene.nowMs - ageMs;
+    return node !== firstNode && ageMs < 610_000 && scene.jobs.some(gathersSinceThen);
+  };
+  const missed = guests.filter(
     ({ pod, node, firstNode, stopped, endedMs = -Infinity }) =>
       node !== firstNode &&
       (stopped ? isOperator(stopped.by) : pod.status?.message?.startsWith('Pod was rejected')) &&
@@ -201,7 +212,11 @@ export function missedNodes({ facts, scene }: Rest, { job }: Demand): readonly s
   );
   return scene.agents
     .map(({ name }) => name)
-    .filter((name) => missed.filter(({ firstNode }) => firstNode === name).length > 1);
+    .filter(
+      (name) =>
+        missed.filter(({ firstNode }) => firstNode === name).length > 1 ||
+        guests.some((guest) => guest.firstNode === name && tookGatheredRoom(guest)),
+    );
 }
 
 /** The demand avoids those nodes. To cordon them would free the quota of their Reservations. */
