@@ -135,10 +135,11 @@ function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGro
 }
 
 /**
- * Whether stopping a victim can itself cause this obstacle, for example if the waiting task has an
- * affinity to that victim. A different choice of victims may then succeed.
+ * Whether another choice of victims may succeed, although no further victim helps. A victim may free only
+ * reserved room, and use up what its role borrows. Or the waiting task may have an affinity to it.
  */
 export const mayBeCausedByVictims = ({ veto: { code } }: AgentObstacle): boolean =>
+  code === 'Insufficient' ||
   ['PodAffinity', 'TopologySpread', 'HeldForGuarantee', 'BreaksNeededGang'].includes(code);
 
 /** The fields of an obstacle that are reported if no victims can remove the obstacle. */
