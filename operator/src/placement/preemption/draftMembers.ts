@@ -40,18 +40,16 @@ export function draftMembers(
   agents: readonly AllocatorAgent[],
 ): Drafted {
   const isSmall = wanted.tasks * agents.length <= MAX_EXACT;
-  if (isSmall) {
-    const exact = draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents);
-    if (exact.drafts.length === wanted.tasks || exact.drafts.length === 0) return exact;
-    undraft(state, exact.drafts);
-  }
+  const exact = isSmall && draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents);
+  if (exact && [0, wanted.tasks].includes(exact.drafts.length)) return exact;
+  if (exact) undraft(state, exact.drafts);
   // For a gang that spans pools, these rights only rank the agents. `draftRoom` judges each pool.
   const [only, other] = poolsAmong(agents);
   const pool = other === undefined ? only?.name : undefined;
   const rights = new Rights(state, group, { ...wanted, pool, isLastResort: true });
   const places = new Map(agents.map((agent) => [agent, mostPlaces(state, group, rights, agent)]));
   const { changesAtMs } = rights;
-  let drafted: Drafted = { ...NOTHING_DRAFTED, changesAtMs };
+  let drafted: Drafted = { ...(exact || NOTHING_DRAFTED), drafts: [], changesAtMs };
   if ([...places.values()].reduce((sum, count) => sum + count, 0) < wanted.tasks) return drafted;
   const candidates = new Candidates(state, group, { agents, rights, heedsBudgets: false });
   const ranked = [...candidates.promisingAgents()];
