@@ -1,11 +1,12 @@
 import { hasOtherScheduler, isGated } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
-import { matches, poolOf, readAgent, readJob } from '../untidy/cluster.ts';
+import { type Job, matches, poolOf, readAgent, readJob } from '../untidy/cluster.ts';
 import { nodeFaults } from '../untidy/reference.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { copiesIn, isWithin, namesIn } from './facts/amounts.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
+import { toShape } from './facts/needs.ts';
 import { listedPools } from './facts/nodePools.ts';
 import { instanceOf, isActive, type PodRecord, settingOf, stopIntent } from './facts/podRecord.ts';
 import { type Quota, quotasIn } from './facts/quotaRules.ts';
@@ -58,11 +59,8 @@ function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean
   return !leavesItsGang(facts, bound) && facts.poolsOf(bound.node).some(isOpen);
 }
 
-/** Whether a limit for each zone or rack spreads a job's gang over more of them than any one pool has. */
-function outgrowsEachPool(facts: Facts, { owner = '' }: PodRecord): boolean {
-  const object = facts.jobs.get(owner)?.latest;
-  if (object?.spec.gang === undefined) return false;
-  const [job, { minCount }] = [readJob(object, []), object.spec.gang];
+/** Whether a limit for each zone or rack spreads a gang over more of them than any one pool has. */
+function outgrowsEachPool(facts: Facts, job: Job, minCount: number): boolean {
   const agents = facts.nodes
     .map((node) => ({ ...readAgent(node, facts.pools.latest ?? []), isCordoned: false }))
     .filter((agent) => copiesIn(agent.allocatable, job.amounts) > 0)
@@ -83,8 +81,14 @@ function outgrowsEachPool(facts: Facts, { owner = '' }: PodRecord): boolean {
 /** Whether a gang has members that may need the nodes of another pool. */
 function hasOwnRules(facts: Facts, record: PodRecord): boolean {
   if (record.kind === 'guest' && settingOf(record.pod, 'child-requests') !== undefined) return true;
-  if (record.kind !== 'guest') return outgrowsEachPool(facts, record);
-  if (readGang(facts, record) === undefined) return false;
+  if (record.kind !== 'guest') {
+    const job = facts.jobs.get(record.owner ?? '')?.latest;
+    return !!job?.spec.gang && outgrowsEachPool(facts, readJob(job, []), job.spec.gang.minCount);
+  }
+  const gang = readGang(facts, record);
+  if (gang === undefined) return false;
+  if (outgrowsEachPool(facts, toShape(record.owner, { podTemplate: record.pod }), gang.quorum))
+    return true;
   const rulesOf = ({ pod }: PodRecord) => JSON.stringify([pod.spec.nodeSelector, listedPools(pod)]);
   return facts.podsOf(record.owner ?? '').some((other) => rulesOf(other) !== rulesOf(record));
 }

@@ -45,7 +45,7 @@ const OPAQUE =
   /"(nodeAffinity|matchExpressions|topologySpreadConstraints|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims|values)"|\{"operator":"Exists"/;
 
 const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
-const toShape = (name: string | undefined, spec: object): Job => {
+export const toShape = (name: string | undefined, spec: object): Job => {
   const job = { metadata: { name }, spec } as ServiceJobObject;
   return { ...readJob(job, []), amounts: sizeOf(job) };
 };

@@ -12,7 +12,7 @@ import {
 } from '../../sharing/bursts.ts';
 import { entitlements, used } from '../../sharing/entitlements.ts';
 import { hasPools, type Reading, readingsOf } from '../../sharing/readings.ts';
-import { leafOf, lineage } from '../../sharing/scene.ts';
+import { leafOf, lineage, type Scene } from '../../sharing/scene.ts';
 import { coversInForce } from '../../sharing/standings.ts';
 import {
   isOpen,
@@ -89,6 +89,22 @@ function faultByShares(
   return isAhead && AHEAD;
 }
 
+/**
+ * Returns the scene without the idle GPUs of nodes that may be in quarantine, if there are any.
+ * They count in no share. Source: docs/reference/broken-nodes.md.
+ */
+function withPausedDevices({ facts }: Rest, scene: Scene): readonly Scene[] {
+  const isPaused = (name: string) => facts.rejections.mayBePaused(name, facts.nowMs - facts.lagMs);
+  const busyOn = (name: string) =>
+    sum(scene.pods, ({ node, amounts }) => (node === name ? amounts.gpus : 0));
+  const agents = scene.agents.map((agent) =>
+    isPaused(agent.name)
+      ? { ...agent, allocatable: { ...agent.allocatable, gpus: busyOn(agent.name) } }
+      : agent,
+  );
+  return agents.some(({ name }) => isPaused(name)) ? [{ ...scene, agents }] : [];
+}
+
 function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'] {
   const [{ scene }, { job, tasks }] = [rest, demand];
   if (job.tier !== 'preemptible') return `${job.tier} work gets a burst`;
@@ -103,8 +119,10 @@ function faultOfGrant(rest: Rest, demand: Demand, burst: Burst): Verdict['fault'
   if (RESOURCES.every((name) => held[name] >= sum(tasks, ({ amounts }) => amounts[name])))
     return 'a role that holds as much as its work needs gets a burst';
   const charged = chargedScene(rest);
-  const faults = readingsOf(charged, burst.pool ?? DEFAULT_POOL.name).map((reading) =>
-    faultByShares({ ...rest, scene: charged }, reading, demand, burst),
+  const faults = [charged, ...withPausedDevices(rest, charged)].flatMap((each) =>
+    readingsOf(each, burst.pool ?? DEFAULT_POOL.name).map((reading) =>
+      faultByShares({ ...rest, scene: each }, reading, demand, burst),
+    ),
   );
   const isKnown =
     (faults.every(Boolean) || !faults.some(Boolean)) &&
