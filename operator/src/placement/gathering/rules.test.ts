@@ -46,7 +46,8 @@ const NO_SHARES = { input: { hasReclaim: false, hasGuarantees: false } };
 // biome-ignore format: a table
 test.each<Partial<ClusterSetting> & { when: string; group?: Partial<TaskGroup>; gatherer?: Partial<TaskGroup>; goesFirst: boolean }>([
   { when: "the gatherer's role borrows a limit that both share", goesFirst: true },
-  { when: 'it borrows room instead', roles: [ORG], tasks: running('org/b', 4), goesFirst: false },
+  { when: 'it borrows room instead', roles: [ORG], tasks: running('org/b', 4), goesFirst: true },
+  { when: 'it borrows room, but the gatherer is owed a GPU', agents: [{ ...A, total: { ...A.total, gpus: 2000 } }], roles: [ORG], tasks: running('org/b', 4), gatherer: { resources: { cpus: 1000, gpus: 1000 } }, goesFirst: false },
   { when: 'a third role borrows that limit', tasks: [...running('org/c'), task('b', 1, 'A', { role: 'org/b' })], goesFirst: false },
   { when: 'the gatherer is outside that limit', roles: [FAIR, SHARED_LIMIT], tasks: [...running('org/c'), ...running('batch', 3)], gatherer: { role: rolePath('batch') }, goesFirst: false },
   { when: 'the gatherer is production', gatherer: FIXED, goesFirst: false },

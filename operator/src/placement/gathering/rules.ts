@@ -4,6 +4,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { coverAt } from '../../sharing/levels.ts';
 import { compareRanks, ruleFor } from '../../sharing/rank.ts';
 import { ruleOnceStarted, Taker } from '../../sharing/taker.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -82,7 +83,7 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
   FairShare: (rivalry) =>
     !yieldsToBurst(rivalry) &&
     !rivalry.state.forecast.isServedFirst(rivalry.gatherer) &&
-    (couldReclaim(rivalry) || isOwedQuota(rivalry)),
+    (couldReclaim(rivalry) || couldReclaimInstead(rivalry)),
 };
 
 type Rivals = Pick<Rivalry, 'state' | 'group' | 'gatherer' | 'pool'>;
@@ -138,15 +139,18 @@ function couldReclaim({ state, group, gatherer, pool }: Rivals): boolean {
 }
 
 /**
- * Whether the gatherer's role borrows quota of a limit that both roles share, and that is used up even
- * without the gathered room. Reclaim would otherwise evict running tasks to make up for that room too.
+ * Whether `group` could reclaim running tasks of the gatherer's role, and would have to make up for
+ * the gathered room with them. That is so if the gatherer is owed nothing itself, or if a limit of
+ * both roles is used up even without that room.
  */
-function isOwedQuota({ state, group, gatherer, pool }: Rivals): boolean {
-  const { limitOf } = quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
-  if (!limitOf || !isWithin(gatherer.role, limitOf) || gatherer.role === group.role) return false;
+function couldReclaimInstead({ state, group, gatherer, pool }: Rivals): boolean {
   const books = gatherer.tier === 'preemptible' ? booksFor(state, group) : undefined;
-  if (books === undefined) return false;
-  const taker = new Taker(books.in(pool), books.classOfWaiting(group));
+  if (books === undefined || gatherer.role === group.role) return false;
+  const takerFor = (own: TaskGroup) => new Taker(books.in(pool), books.classOfWaiting(own));
+  const { limitOf } = quotaVeto(state.forecast.quota, { ...group, pool }, LIMIT_CHECKS) ?? {};
+  const isOwed = coverAt(takerFor(gatherer).levelTo(group.role)) !== undefined;
+  if (isOwed && !(limitOf && isWithin(gatherer.role, limitOf))) return false;
+  const taker = takerFor(group);
   return [...books.in(pool).classesOf(gatherer.role)].some(
     (running) => running.count > 0 && taker.ruleFor(running) !== undefined,
   );
