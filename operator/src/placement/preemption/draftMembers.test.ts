@@ -65,7 +65,7 @@ test.each<Row>([
   { when: 'four do', ...onlyOnZ('ABCD', 3), drafts: 'D: D0', noPlan: 'blocked' },
   { when: 'a large gang begins on the wrong agent', ...onlyOnZ('A', 1), among: 201, drafts: 'A: A0', noPlan: 'blocked' },
   { when: 'it passes an agent that a budget closes', tasks: [aged('a', 2, 'A', 9), task('z', 4, 'Z')], budgets: [budgetOf('a', 0)], among: 201, drafts: 'Z: z, Z:' },
-  { when: 'all victims make room for one member', tasks: [task('a', 2), task('p', 2, 'B', FIXED)], drafts: '' },
+  { when: 'all victims make room for one member', tasks: [task('a', 2), task('p', 2, 'B', FIXED)], drafts: '', noPlan: 'noVictims' },
   { when: 'they make room for none', tasks: [task('p', 4, 'A', FIXED)], drafts: '', noPlan: 'noVictims' },
   { when: 'a large gang finds enough borrowed tasks', tasks: WITH_REPLICA, reclaims: true, among: 201, drafts: 'A: a, B: b' },
   { when: 'it needs the last resort', tasks: WITH_REPLICA, reclaims: true, among: 201, members: 3, drafts: 'A: a, B: b, A: last' },

@@ -40,7 +40,7 @@ export function draftMembers(
   agents: readonly AllocatorAgent[],
 ): Drafted {
   const isSmall = wanted.tasks * agents.length <= MAX_EXACT;
-  const exact = isSmall && draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents);
+  const exact = isSmall ? draftRoom(state, group, { ...wanted, ...UNBOUNDED }, agents) : undefined;
   if (exact && [0, wanted.tasks].includes(exact.drafts.length)) return exact;
   if (exact) undraft(state, exact.drafts);
   // For a gang that spans pools, these rights only rank the agents. `draftRoom` judges each pool.
@@ -49,7 +49,7 @@ export function draftMembers(
   const rights = new Rights(state, group, { ...wanted, pool, isLastResort: true });
   const places = new Map(agents.map((agent) => [agent, mostPlaces(state, group, rights, agent)]));
   const { changesAtMs } = rights;
-  let drafted: Drafted = { ...(exact || NOTHING_DRAFTED), drafts: [], changesAtMs };
+  let drafted: Drafted = { ...NOTHING_DRAFTED, noPlan: exact?.noPlan, changesAtMs };
   if ([...places.values()].reduce((sum, count) => sum + count, 0) < wanted.tasks) return drafted;
   const candidates = new Candidates(state, group, { agents, rights, heedsBudgets: false });
   const ranked = [...candidates.promisingAgents()];
