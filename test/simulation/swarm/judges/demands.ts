@@ -219,9 +219,9 @@ function isWithinShare(rest: Rest, { job }: Demand, victims: readonly LivePod[])
 export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   if (canStart(rest, demand, scene)) return 'free room';
   const { tier, mayPreempt, framework, isUnnamed } = demand.job;
-  // The status of a framework does not say why its tasks wait, so only the reference can tell.
+  // A framework or a part of a gang has no status that says why it waits, so only the reference can tell.
   const isKept = (set: readonly LivePod[]): boolean =>
-    framework
+    framework || isPart(rest, demand.job)
       ? isWithinShare(rest, demand, set)
       : reportsKeptVictim(scene, demand.job, set) &&
         (!hasPlainShares(rest) || isWithinShare(rest, demand, set));
