@@ -39,13 +39,14 @@ function gradeBeside(
   return job?.isUnnamed && (isLast || (isIrreplaceable && !mayBeBroken)) ? EXEMPT : ESSENTIAL;
 }
 
-/** Returns the newest Pod of each rollout in the role that has all the Pods it needs. */
+/** Returns the newest Pod of each rollout in the role that has all the Pods it needs, unless it is production. */
 export const extraPodsIn = (cluster: Cluster, role: string | undefined): readonly LivePod[] =>
   cluster.jobs.flatMap((job) => {
     const live = cluster.pods.filter((pod) => pod.task?.job === job.name && isLive(pod));
     const newest = live.findLast(({ state }) => state === 'starting') ?? live.at(-1);
     const hasAll = live.length === job.needed && live.length > 1;
-    return job.role === role && (job.rollout ?? job.update) && hasAll ? [newest as LivePod] : [];
+    const isRolling = job.role === role && (job.rollout ?? job.update);
+    return isRolling && hasAll && newest?.task?.tier !== 'production' ? [newest as LivePod] : [];
   });
 
 /** Returns the extra Pods of rollouts that the task could be asked to pay for. A lone one pays itself. */
