@@ -21,7 +21,7 @@ const bookWith = (state: HoldState) =>
   new HoldBook(new HoldTable(new FakeClock()), {
     version: 0,
     verdictOn: () => ({ state }),
-    reservedForOthers: () => ({}),
+    figuresOf: () => undefined,
     maybeEnd: () => false,
     isStarting: () => false,
   });

@@ -2,12 +2,15 @@ import type { Replaced } from '../../../../common/model/job.ts';
 import {
   fits,
   isEmpty,
+  min,
   NO_RESOURCES,
   type Resources,
   resourcesOf,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
+import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import {
   type Hold,
   type HoldState,
@@ -15,7 +18,7 @@ import {
   holdKey,
   isWhole,
 } from '../../capacity/hold.ts';
-import { taskAllocation } from '../../capacity/snapshot.ts';
+import { type AgentFigures, taskAllocation } from '../../capacity/snapshot.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldTable } from './holdTable.ts';
 
@@ -56,8 +59,7 @@ interface HoldRules {
   /** Changes whenever a verdict does, or a stored hold ends. */
   readonly version: number;
   readonly verdictOn: (request: HoldRequest) => Decided;
-  /** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */
-  readonly reservedForOthers: (victims: readonly TaskView[], hold: HoldTarget) => Resources;
+  readonly figuresOf: (agent: string) => AgentFigures | undefined;
   /** Ends the hold if it is over, and then returns true. */
   readonly maybeEnd: (request: HoldRequest) => boolean;
   /** True if the instance with this `holdKey` has a place in a gang that is starting. */
@@ -150,11 +152,11 @@ export class HoldBook {
 function holdOf(
   request: HoldRequest,
   { state: verdict, deferred = {} }: Decided,
-  { reservedForOthers }: HoldRules,
+  rules: HoldRules,
 ): Hold {
   const { victims, id: _id, needs = request.resources, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
-  const used = subtract(resourcesOf(here), reservedForOthers(here, request));
+  const used = subtract(resourcesOf(here), reservedForOthers(here, request, rules));
   const borrowed = here.map(({ revocable }) => revocable);
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
@@ -170,6 +172,32 @@ function holdOf(
     ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
     podSlots: here.length > 0 || isGrowing ? 0 : 1,
   };
+}
+
+/**
+ * Returns the reserved room that the victims on one agent free, and that `role` may not use. A role
+ * shares the reservations of its ancestors with their other sub-roles.
+ */
+function reservedForOthers(
+  victims: readonly TaskView[],
+  { role, agent }: HoldTarget,
+  { figuresOf }: HoldRules,
+): Resources {
+  const others = victims.filter((task) => task.role !== role);
+  const reserved = sumOf(others.map((task) => task.reserved));
+  const figures = isEmpty(reserved) ? undefined : figuresOf(agent);
+  if (figures === undefined) return reserved;
+  const closedPartOf = (tasks: readonly TaskView[]): Resources =>
+    sumOf(
+      chargeReservations(figures.agent, tasks.map(taskAllocation))
+        .flatMap(({ reservedParts }) => reservedParts)
+        .filter(({ reservation }) => reservation.volume || !isAllocatableTo(reservation.role, role))
+        .map(({ amount }) => amount),
+    );
+  const staying = figures.ledger.tasks.filter((task) =>
+    others.every(({ key }) => key !== task.key),
+  );
+  return min(reserved, subtract(closedPartOf([...staying, ...others]), closedPartOf(staying)));
 }
 
 function stateOf(request: HoldRequest, verdict: HoldState): HoldState {

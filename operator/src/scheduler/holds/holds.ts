@@ -27,10 +27,10 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { entryOf, lazy, memoizeInKey } from '../../../../common/model/memo.ts';
-import { subtract, sumOf } from '../../../../common/model/resources.ts';
+import { resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { type Hold, type HoldTarget, holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
-import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
+import { isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
@@ -50,7 +50,6 @@ import { HoldTable, isSameList, OVER_COMMITTED, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import type { ReplacementSources } from './replacements.ts';
-import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
 export interface HoldsOptions extends ReplacementSources {
@@ -261,8 +260,10 @@ export class Holds {
       version: this.#version,
       isStarting: (key) => starting().has(key),
       verdictOn: (request) => withFreedRoom(world, table, this.#verdictOn(request)),
-      reservedForOthers: (victims, hold) =>
-        reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
+      figuresOf: (name) => {
+        const node = world.nodes.get({ name });
+        return node && this.#options.allocation().agent(node);
+      },
       maybeEnd: (request) => {
         if (request.id !== undefined && this.hasEnded(request.id)) return true;
         if (request.framework !== undefined) return !isAwaited(request);
@@ -301,11 +302,6 @@ export class Holds {
     });
   }
 
-  #figuresOf({ agent }: Pick<HoldTarget, 'agent'>): AgentFigures | undefined {
-    const node = this.#options.world.nodes.get({ name: agent });
-    return node && this.#options.allocation().agent(node);
-  }
-
   #verdictOn(target: HoldTarget): Decided {
     return this.#verdicts.get(verdictKey(target)) ?? { state: target.purpose.unchecked };
   }
@@ -318,7 +314,7 @@ function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decide
   const { state, deferred, deferredFor = [] } = verdict;
   if (deferred === undefined) return verdict;
   const ended = table.poll(() => deferredFor.filter((task) => hasEnded(world, task)));
-  return { state, deferred: subtract(deferred, sumOf(ended.map(({ resources }) => resources))) };
+  return { state, deferred: subtract(deferred, resourcesOf(ended)) };
 }
 
 const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[]) =>
