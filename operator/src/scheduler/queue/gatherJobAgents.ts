@@ -27,6 +27,8 @@ export function gatherJobAgents(
 ): Pick<MatchInput, 'attributesOf' | 'agentsOfJob' | 'refusedBy' | 'awaitsKubelet'> &
   Pick<GangInput, 'hasStayingTask'> {
   const tasksOf = (jobUid: string) => pods.byIndex('jobUid', jobUid).map(taskViewOf);
+  const isOnTrial = (task: TaskView): boolean =>
+    usesDevices(task) && !kubeletAnswerOf(task.pod) && nowMs < task.createdAtMs + MAX_TRIAL_MS;
   return {
     attributesOf(name) {
       const node = nodes.get({ name });
@@ -46,23 +48,9 @@ export function gatherJobAgents(
     awaitsKubelet: (agent) =>
       [...launching.values()].some(
         (launch) => launch.agent === agent && usesDevices(launch.task.group),
-      ) ||
-      pods
-        .byIndex('node', agent)
-        .map(taskViewOf)
-        .some(
-          (task) =>
-            usesDevices(task) &&
-            !kubeletAnswerOf(task.pod) &&
-            nowMs < task.createdAtMs + MAX_TRIAL_MS,
-        ),
+      ) || pods.byIndex('node', agent).map(taskViewOf).some(isOnTrial),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), nowMs),
   };
-}
-
-interface Sources {
-  readonly world: World;
-  readonly allocation: Pick<AllocationState, 'agent'>;
 }
 
 /**
@@ -71,7 +59,8 @@ interface Sources {
  * job is not listed, because its successor keeps its agent.
  */
 export function gatherOutgoing(
-  { world, allocation }: Sources,
+  world: World,
+  allocation: Pick<AllocationState, 'agent'>,
   group: TaskGroup,
 ): readonly AgentId[] {
   const revision = revisionOf({ metadata: { name: '', labels: group.placement?.labels ?? {} } });

@@ -19,16 +19,21 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { withoutPoolWait } from '../../../../common/model/pools.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { subtract } from '../../../../common/model/resources.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { tolerates } from '../../../../common/model/taints.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews, OwnScheduler, Round } from '../../offers/ownScheduler.ts';
 import type { UnplacedSuccessor } from '../../placement/decideReplaceable.ts';
+import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { pinPlaced } from '../../placement/gather/pinToPools.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import type { Placement } from '../../placement/matcher.ts';
 import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts';
+import { needOf } from '../../placement/sampleHosts.ts';
+import { Simulation } from '../../placement/simulation.ts';
 import type { UserShares } from '../../placement/userShares.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import { namespaceOf, taskKey } from '../taskKey.ts';
@@ -48,10 +53,10 @@ import { PoolWaits } from './poolWaits.ts';
 import { exposedFrameworks, Precedence, type PrecedenceSources } from './precedence.ts';
 import { ServedFirst } from './servedFirst.ts';
 import { UserUse } from './userUse.ts';
-import { waitingFor } from './waitingFor.ts';
 
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
 const OFFER_WAIT_MS = 2_000;
+const PLACEMENT_CHECKS = checksReading('agent', 'otherPods');
 
 export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSources, LaunchOptions {
   readonly loop: Pick<AllocationLoop, 'serve' | 'trigger' | 'state'>;
@@ -225,10 +230,25 @@ export class WorkloadScheduler implements OwnScheduler {
     return this.#queue.lines.roles();
   }
 
+  /** Returns the tasks and successors within `role` that need only room and quota on a closed agent. */
   readonly waitingFor: OwnScheduler['waitingFor'] = (agent, role) => {
-    const rules = () => ({ ...this.#jobAgents(), cluster: this.#options.loop.state.cluster() });
+    const { state } = this.#options.loop;
     const successors = [...this.heldUpdates.values()].flat();
-    return waitingFor({ queue: this.#queue, successors, rules }, agent, role);
+    const simulation = lazy(
+      () => new Simulation({ ...this.#jobAgents(), cluster: state.cluster(), hosts: [] }),
+    );
+    const mayRun = (group: TaskGroup, checks = PLACEMENT_CHECKS): boolean =>
+      isWithin(group.role, role) &&
+      tolerates(needOf(group).tolerations, agent.taints ?? []) &&
+      !failedCheck({ ...group, agent }, simulation().contextOf(group), checks);
+    return [
+      ...new Set(this.#queue.ready(({ group }) => mayRun(group)).map(({ group }) => group)),
+      ...successors.flatMap(({ group, replaced, replacedOn }) => {
+        if (replacedOn !== agent.id) return mayRun(group) ? group : [];
+        const resources = subtract(group.resources, replaced);
+        return mayRun(group, checksReading('agent')) ? { ...group, resources } : [];
+      }),
+    ];
   };
 
   wake(news: LedgerNews): void {
@@ -257,9 +277,7 @@ export class WorkloadScheduler implements OwnScheduler {
       ...this.#jobAgents(),
       lines,
       backlogs: this.backlogs,
-      outgoingOf: memoize((group: TaskGroup) =>
-        gatherOutgoing({ world, allocation: loop.state }, group),
-      ),
+      outgoingOf: memoize((group: TaskGroup) => gatherOutgoing(world, loop.state, group)),
       toTry: this.#linesToTry(round.cycle),
       isReady: this.#queue.isReady(),
       capacity,
