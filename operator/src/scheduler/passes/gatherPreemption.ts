@@ -12,11 +12,7 @@ import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { Budgets } from '../../placement/preemption/budgets.ts';
-import {
-  Forecast,
-  type ForecastInput,
-  type RescindableOffer,
-} from '../../placement/preemption/forecast.ts';
+import { Forecast, type RescindableOffer } from '../../placement/preemption/forecast.ts';
 import { isReachable } from '../../placement/preemption/isReachable.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { expectEnd, type PreemptionState } from '../../placement/preemption/state.ts';
@@ -63,22 +59,35 @@ export function gatherPreemption(
   imagined?: Parameters<Shares['read']>[1],
   imaginedRoles: readonly RoleSpec[] | undefined = imagined?.roles,
 ): GatheredState {
-  const { world, allocation, clock, holds, workloads } = sources;
+  const { world, allocation, clock, holds, workloads, index, possibleAgents } = sources;
   const [nowMs, refusals] = [clock.nowMs(), sources.refusedEvictions.current()];
   const current = sources.shares.refresh();
   const roles = imaginedRoles ?? current.roles;
-  const books = () => sources.shares.read(current, imagined, roles);
   // A question about a job's next tasks must not find them in the forecast already.
   const requests = allocation
     .unspent(holds.requests())
     .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
   const servedFirst = lazy(sources.scheduler.servedFirst);
-  const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, {
-    books,
+  const gathered = allocation.snapshot();
+  const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
+  const forecast = new Forecast({
+    agents: gathered.snapshot.agents,
+    index,
+    possibleAgents,
+    books: () => sources.shares.read(current, imagined, roles),
     isServedFirst: (group) => servedFirst().has(group),
     hasReclaim: hasReclaim(roles),
     hasGuarantees: hasGuarantees(roles),
-    requests,
+    keepingRoom: workloads.keepingRoom(),
+    contestOf(work) {
+      const workload = workloads.get(work.jobKey ?? frameworkKeyOf((work as TaskView).pod));
+      return workload && contestIn(workload.records);
+    },
+    quota: sources.ignoresQuota ? undefined : quotaOfTasks(index, gathered, roles, requests),
+    cluster: allocation.cluster(),
+    refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
+    podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
+    offers: allocation.offers().map((offer) => besideHolds(offer, requests)),
   });
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
@@ -111,37 +120,6 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
   !isStuckTerminating(task.pod, nowMs) &&
   isReachable(forecast.agents.get(task.agent)) &&
   forecast.tasksOn(task.agent).includes(task);
-
-function forecastOf(
-  { world, allocation, clock, index, possibleAgents, workloads }: Omit<PreemptionSources, 'holds'>,
-  roles: readonly RoleSpec[],
-  {
-    requests,
-    ...sharing
-  }: Pick<ForecastInput, 'books' | 'isServedFirst' | 'hasReclaim' | 'hasGuarantees'> & {
-    readonly requests: readonly HoldRequest[];
-  },
-): Forecast {
-  const gathered = allocation.snapshot();
-  const { snapshot } = gathered;
-  const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
-  return new Forecast({
-    agents: snapshot.agents,
-    index,
-    possibleAgents,
-    ...sharing,
-    keepingRoom: workloads.keepingRoom(),
-    contestOf(work) {
-      const workload = workloads.get(work.jobKey ?? frameworkKeyOf((work as TaskView).pod));
-      return workload && contestIn(workload.records);
-    },
-    quota: quotaOfTasks(index, gathered, roles, requests),
-    cluster: allocation.cluster(),
-    refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
-    podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
-    offers: allocation.offers().map((offer) => besideHolds(offer, requests)),
-  });
-}
 
 /** The forecast has a task for each hold, so an offer of held room must not count it again. */
 function besideHolds(offer: Offer, requests: readonly HoldRequest[]): RescindableOffer {
