@@ -10,7 +10,7 @@ import { compareRanks, preemptsByTier } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
-import type { PlannedTask } from './planTools.ts';
+import type { PlannedTask, PlanTools } from './planTools.ts';
 
 /**
  * Maximum number of agents and tasks that one call of `divideComingRoom` may examine. Any room that
@@ -49,12 +49,10 @@ export function productionRivals(
 export function divideComingRoom(
   state: GatheredState,
   rivals: readonly (readonly PendingTask[])[],
-  {
-    sharesIn,
-    users,
-  }: { readonly sharesIn: (pool: string) => ShareTree; readonly users: UserShares },
+  { allocation, scheduler }: PlanTools,
 ): readonly PlannedTask[] {
   const { forecast } = state;
+  const users = scheduler.userShares();
   const byPool = Map.groupBy(
     forecast.leaving(),
     ({ agent }) => poolOf(forecast.agents.get(agent)).name,
@@ -63,9 +61,9 @@ export function divideComingRoom(
   const maxVisits = forecast.visits + MAX_VISITS;
   return forecast.pools.flatMap(({ name: pool }) => {
     const leaving = byPool.get(pool);
-    return leaving
-      ? divideIn(state, waiting, { pool, leaving, shares: sharesIn(pool), users, maxVisits })
-      : [];
+    if (leaving === undefined) return [];
+    const shares = allocation.shareTree(pool);
+    return divideIn(state, waiting, { pool, leaving, shares, users, maxVisits });
   });
 }
 

@@ -7,15 +7,6 @@ import type { Preemption } from '../workload.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
-/** The open preemptions of one workload. */
-interface Plans {
-  readonly jobKey: string;
-  /** Those that have victims to evict now. */
-  readonly due: readonly Preemption[];
-  /** Those whose victims are being warned. */
-  readonly warned: readonly Preemption[];
-}
-
 /** True if the hold waits for tasks that run on for a while. A new plan evicts at once, unless it warns. */
 function isDelayed(hold: HoldRequest): boolean {
   const isNew = isAssumed(hold) || hold.purpose === PURPOSES.plannedPreemption;
@@ -24,7 +15,8 @@ function isDelayed(hold: HoldRequest): boolean {
 
 /**
  * Returns the due preemptions whose task fits even if all delayed preemptions are dropped. The
- * others must not evict yet.
+ * others must not evict yet. Of the workload's open preemptions, those in `due` have victims to
+ * evict now, and those in `warned` have victims that are being warned.
  *
  * Example: on a full node, A needs 1 CPU and its victim has 2. B needs 3 CPUs, so it counts on the
  * CPU that A leaves, and on its own victim of 2. While A's victim is warned, A may start elsewhere,
@@ -35,7 +27,9 @@ function isDelayed(hold: HoldRequest): boolean {
  */
 export function withSureRoom(
   tools: PlanTools,
-  { jobKey, due, warned }: Plans,
+  jobKey: string,
+  due: readonly Preemption[],
+  warned: readonly Preemption[],
 ): readonly Preemption[] {
   if (due.length === 0) return due;
   const { holds, clock } = tools;
