@@ -53,7 +53,7 @@ export const isQuotaChange = (event: CacheEvent<QuotaObject>): boolean =>
 export const isReservationChange = (event: CacheEvent<ReservationObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, ({ status }) => [status?.agents, status?.resources]);
 
-const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): boolean =>
+export const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): boolean =>
   event.kind === 'modified' && !equalJson(field(event.object), field(event.previous));
 
 /**
