@@ -12,6 +12,7 @@ import type {
   AllocatorSnapshot,
   RoleSpec,
 } from '../allocator/types.ts';
+import { agentsById } from '../placement/clusterFigures.ts';
 import {
   blockingGuarantees,
   exceedingAgents,
@@ -110,12 +111,12 @@ export function newestFirst(offers: Offers): Offers {
 
 /** An offer names its agent's pool, and was cut to the quotas of that pool. */
 function withChangedPool({ snapshot, before }: RescindInput, offers: Offers): Offers {
-  const [former, now] = [poolsByAgent(before), poolsByAgent(snapshot)];
-  return offers.filter(({ agent }) => former.has(agent) && former.get(agent) !== now.get(agent));
+  const [former, now] = [agentsById(before.agents), agentsById(snapshot.agents)];
+  return offers.filter(
+    ({ agent }) =>
+      former.has(agent) && former.get(agent)?.pool?.name !== now.get(agent)?.pool?.name,
+  );
 }
-
-const poolsByAgent = ({ agents }: AllocatorSnapshot) =>
-  new Map(agents.map(({ id, pool }) => [id, pool?.name]));
 
 function withChangedUnavailability({ unavailable }: RescindInput, offers: Offers): Offers {
   return offers.filter((offer) => {
@@ -129,15 +130,12 @@ function withChangedUnavailability({ unavailable }: RescindInput, offers: Offers
 
 function withChangedEstimate({ mode, snapshot, before }: RescindInput, offers: Offers): Offers {
   if (mode !== 'mesos') return [];
-  const former = new Map(before.agents.map((agent) => [agent.id, agent.revocable]));
-  const changed = new Set(
-    snapshot.agents
-      .filter((agent) => !equal(agent.revocable, former.get(agent.id) ?? {}))
-      .map((agent) => agent.id),
-  );
-  return offers.filter(
-    (offer) => changed.has(offer.agent) && Object.keys(offer.revocable).length > 0,
-  );
+  const [former, now] = [agentsById(before.agents), agentsById(snapshot.agents)];
+  return offers.filter(({ agent: id, revocable }) => {
+    const agent = now.get(id);
+    if (agent === undefined || Object.keys(revocable).length === 0) return false;
+    return !equal(agent.revocable, former.get(id)?.revocable ?? {});
+  });
 }
 
 /**
@@ -159,7 +157,7 @@ function blockingRaisedGuarantees(input: RescindInput, offers: Offers): Offers {
 
 /** Returns one pool as a cluster of its own, in which tainted agents keep guarantees like others. */
 function partIn(pool: string, snapshot: AllocatorSnapshot, offers: Offers) {
-  const byId = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
+  const byId = agentsById(snapshot.agents);
   const isInPool = (id: AllocatorAgent['id']): boolean => poolOf(byId.get(id)).name === pool;
   return {
     snapshot: {
