@@ -77,20 +77,16 @@ export function waitingStatus(
   },
 ): PodSetStatus {
   const cause = waiting ? { reason: waiting.reason, message: waiting.pending.summary } : fault;
-  const ready: Omit<ConditionValue, 'type'> = cause
-    ? { status: 'False', reason: cause.reason, message: cause.message }
+  const ready: ConditionValue = cause
+    ? { type: 'Ready', status: 'False', reason: cause.reason, message: cause.message }
     : {
+        type: 'Ready',
         status: 'True',
         reason: hold ? 'ExpectingMembers' : 'NoPodHeldBack',
         message: hold ?? 'Mezzo holds no Pod back',
       };
   const now = isoTime(nowMs);
-  const conditions = withCondition(
-    status?.conditions,
-    { type: 'Ready', ...ready },
-    generation,
-    now,
-  );
+  const conditions = withCondition(status?.conditions, ready, generation, now);
   return {
     observedGeneration: generation,
     conditions:

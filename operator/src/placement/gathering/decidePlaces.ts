@@ -72,15 +72,10 @@ export function decidePlaces(
   const trials: Trial[] = [];
   for (const { group, count } of batches) {
     const own = { ...input, group };
-    const tryAmong = (some: readonly AllocatorAgent[]): Trial =>
-      tryPlaces(
-        own,
-        bestFirst(
-          own,
-          some.flatMap((agent) => slotsOn(own, agent, count)),
-        ),
-        count,
-      );
+    const tryAmong = (some: readonly AllocatorAgent[]): Trial => {
+      const slots = some.flatMap((agent) => slotsOn(own, agent, count));
+      return tryPlaces(own, bestFirst(own, slots), count);
+    };
     const placed = trials.flatMap((trial) => trial.placed);
     const anchor = placed[0]?.agent;
     const domains = anchor

@@ -105,14 +105,8 @@ export class HeldOffers {
       history.noteLaunch(pool, launch, task?.need);
       const hold = task && offered.get(task.instance);
       if (hold) offered.delete(hold.instance);
-      void this.#follow(launch, {
-        task,
-        hold,
-        agent,
-        role,
-        used,
-        isHeld: Boolean(task && heldOn(task.instance)),
-      });
+      const isHeld = Boolean(task && heldOn(task.instance));
+      void this.#follow(launch, { task, hold, agent, role, used, isHeld });
     }
     // A framework may launch one task per offer. The room that it has left is offered again.
     let rest = launches.length === 0 ? NO_RESOURCES : left;

@@ -113,29 +113,25 @@ function workloadApplicants(
   { world, admitted }: DemandSources,
   waiting: readonly PendingTask[],
 ): readonly Applicant[] {
-  return Array.from(
-    Map.groupBy(waiting.toSorted(byUrgency), ({ group }) => group.jobKey),
-    ([key, tasks]) => {
-      const { jobUid, gang } = (tasks[0] as PendingTask).group;
-      const live = placedTasks(world, jobUid).length;
-      return {
-        demands: Array.from(
-          // The members of a part must ask the same pool.
-          Map.groupBy(tasks, ({ group }) =>
-            gang?.choosesPool ? `${group.gang?.part} ${sizeKey(group.resources)}` : group,
-          ).values(),
-          (own) => ({
-            group: (own[0] as PendingTask).group,
-            count: own.length,
-            hasLiveTasks: live > 0,
-            sinceMs: own[0]?.sinceMs,
-          }),
-        ),
-        charges: admitted.chargesOf(key),
-        minimum: Math.max(1, (gang?.minCount ?? 1) - live),
-      };
-    },
-  );
+  const byJob = Map.groupBy(waiting.toSorted(byUrgency), ({ group }) => group.jobKey);
+  return Array.from(byJob, ([key, tasks]) => {
+    const { jobUid, gang } = (tasks[0] as PendingTask).group;
+    const live = placedTasks(world, jobUid).length;
+    // The members of a part must ask the same pool.
+    const alike = Map.groupBy(tasks, ({ group }) =>
+      gang?.choosesPool ? `${group.gang?.part} ${sizeKey(group.resources)}` : group,
+    );
+    return {
+      demands: Array.from(alike.values(), (own) => ({
+        group: (own[0] as PendingTask).group,
+        count: own.length,
+        hasLiveTasks: live > 0,
+        sinceMs: own[0]?.sinceMs,
+      })),
+      charges: admitted.chargesOf(key),
+      minimum: Math.max(1, (gang?.minCount ?? 1) - live),
+    };
+  });
 }
 
 /**

@@ -170,13 +170,9 @@ const oldestOf = (demands: readonly Demand[]): number =>
   demands.reduce((oldest, { task }) => Math.min(oldest, task.sinceMs), Number.POSITIVE_INFINITY);
 
 /** Divides tasks into those that wait alike. In a gang the main part waits, and the others follow it. */
-const cohortsOf = memoize((pending: readonly Demand[]) =>
-  [
-    ...Map.groupBy(
-      pending.filter(({ task }) => isInMainPart(task.group.gang)),
-      ({ task: { group } }) => (group.gang ? 'gang' : group),
-    ).values(),
-  ]
+const cohortsOf = memoize((pending: readonly Demand[]) => {
+  const main = pending.filter(({ task }) => isInMainPart(task.group.gang));
+  return [...Map.groupBy(main, ({ task: { group } }) => (group.gang ? 'gang' : group)).values()]
     .flatMap((alike) => [
       ...Map.groupBy(alike, ({ task }) => (task.group.gang ? 0 : task.sinceMs)).values(),
     ])
@@ -184,8 +180,8 @@ const cohortsOf = memoize((pending: readonly Demand[]) =>
       group: (demands[0] as Demand).task.group,
       sinceMs: oldestOf(demands),
       demands,
-    })),
-);
+    }));
+});
 
 const NO_HOLDS: readonly Hold[] = [];
 

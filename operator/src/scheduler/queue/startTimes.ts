@@ -40,17 +40,11 @@ export class StartTimes {
   want(jobKey: string, wanted: readonly Pick<Demand, 'task' | 'notBeforeMs'>[]): void {
     const nowMs = this.#tools.clock.nowMs();
     const before = this.#waiting.get(jobKey);
-    if (wanted.length === 0) this.#waiting.delete(jobKey);
-    else
-      this.#waiting.set(
-        jobKey,
-        new Map(
-          wanted.map(({ task: { podName }, notBeforeMs = 0 }) => [
-            podName,
-            before?.get(podName) ?? Math.max(nowMs, notBeforeMs),
-          ]),
-        ),
-      );
+    const times = new Map<string, number>();
+    for (const { task, notBeforeMs = 0 } of wanted)
+      times.set(task.podName, before?.get(task.podName) ?? Math.max(nowMs, notBeforeMs));
+    if (times.size === 0) this.#waiting.delete(jobKey);
+    else this.#waiting.set(jobKey, times);
   }
 
   sinceOf({ group, podName }: PendingTask): number | undefined {

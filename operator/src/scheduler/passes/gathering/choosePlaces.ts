@@ -113,12 +113,8 @@ export function choosePlaces(
   const isGang = isForming(state, group);
   const alike = lower.filter((other) => isForming(state, other.group) === isGang);
   const here = lower.filter((other) => other.places.some(({ hold }) => ids.has(hold.agent)));
-  const hasAgent =
-    agentsLeft(
-      state,
-      gatherers.filter((other) => !here.includes(other)),
-      pool,
-    ) > 0;
+  const elsewhere = gatherers.filter((other) => !here.includes(other));
+  const hasAgent = agentsLeft(state, elsewhere, pool) > 0;
   const rivals = isGang ? alike : hasAgent ? [] : alike.slice(-1);
   // A running gang keeps the room of its expected members until the group can start (`lostPlaces`).
   const displaced = [...here, ...rivals].filter(({ open }) => !open.some(({ isIdle }) => isIdle));
