@@ -65,8 +65,8 @@ const MAX_SETS = 10_000;
 export class StuckRollouts {
   readonly #options: RolloutOptions;
   readonly #justTried: ExpiringCache<true>;
-  /** By the uid of a new Pod for which an old Pod was evicted: how many new Pods served then. */
-  readonly #served: ExpiringCache<number>;
+  /** By the uid of a new Pod for which an old Pod was evicted: how many new Pods served then, and the uids of the other Pods. */
+  readonly #served: ExpiringCache<{ renewed: number; others: readonly string[] }>;
   /** The keys of these two caches come from `attemptOf`. */
   readonly #beforeEviction: ExpiringCache<Progress | undefined>;
   readonly #notes: ExpiringCache<string | undefined>;
@@ -119,8 +119,11 @@ export class StuckRollouts {
     if (this.#joinVacancies(rollout, demand)) return undefined;
     if (step.kind === 'wait') return step.note;
     if (!facts.ofOwner.gated.includes(pod)) return undefined;
-    // Another new Pod may have taken the room, which is progress too.
-    if ((this.#served.get(pod.metadata.uid ?? '') ?? -1) >= progressOf(facts).renewed)
+    // Another new Pod may have taken the room, which is progress too. And a service that has lost all
+    // its other Pods meanwhile has rightly used the room for an old one.
+    const { renewed = -1, others = [] } = this.#served.get(pod.metadata.uid ?? '') ?? {};
+    const wasDown = others.length > 0 && new Set(others).isDisjointFrom(new Set(uidsIn(facts)));
+    if (!wasDown && renewed >= progressOf(facts).renewed)
       return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the room that was made for it`;
     const { group, sinceMs } = demand.task;
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
@@ -175,8 +178,9 @@ export class StuckRollouts {
     });
     if (outcome.kind === 'stopped') {
       for (const joined of found.joined) successors.release(joined);
-      const { renewed } = progressOf(this.#gather(rollout, pod));
-      this.#served.set(pod.metadata.uid ?? '', renewed, REPEAT_MS);
+      const facts = this.#gather(rollout, pod);
+      const others = uidsIn(facts).filter((uid) => uid !== found.task.pod.metadata.uid);
+      this.#served.set(pod.metadata.uid ?? '', { ...progressOf(facts), others }, REPEAT_MS);
       return undefined;
     }
     successors.release(vacancy);
@@ -240,6 +244,8 @@ export class StuckRollouts {
 
 /** Each edit of a Deployment begins a new attempt to roll it out. */
 const attemptOf = ({ metadata }: KubeObject): string => `${metadata.uid}/${metadata.generation}`;
+
+const uidsIn = ({ ofOwner }: RolloutFacts) => ofOwner.staying.map((pod) => pod.metadata.uid ?? '');
 
 const prefixesOf = (vacancies: readonly Vacancy[]) =>
   vacancies.slice(0, MAX_JOINED).map((_vacancy, at) => vacancies.slice(0, at + 1));
