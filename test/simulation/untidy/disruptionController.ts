@@ -15,7 +15,7 @@ export interface BudgetObject extends KubeObject {
   readonly status?: { readonly disruptionsAllowed?: number; readonly desiredHealthy?: number };
 }
 
-const SYNC_DELAY_MS = 20;
+export const SYNC_DELAY_MS = 20;
 
 /**
  * Keeps the status of every PodDisruptionBudget, shortly after a Pod or a budget has changed.

@@ -19,7 +19,7 @@ import {
   stopIntent,
 } from '../../safety/facts/podRecord.ts';
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
-import type { BudgetObject } from '../../untidy/disruptionController.ts';
+import { type BudgetObject, SYNC_DELAY_MS } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
 import { awaitsHangingPod, hasEventFor } from './concerns.ts';
 import { type Judge, pronounce } from './judge.ts';
@@ -73,12 +73,13 @@ function judgeMinimum(run: Run, old: PodRecord, lostMs: readonly number[]): void
   const [cause, promised = 0] = promiseFor(facts, old) ?? [];
   if (promised === 0) return;
   const ready = facts.podsOf(old.owner ?? '').filter(isServing).length;
-  const unseen = lostMs.filter((atMs) => atMs >= unseenSinceMs(facts)).length;
+  // The budget decides about `kubectl drain`, and Kubernetes alone keeps its status.
+  const sinceMs = cause === 'kubectl drain' ? facts.nowMs - SYNC_DELAY_MS : unseenSinceMs(facts);
+  const unseen = lostMs.filter((atMs) => atMs >= sinceMs).length;
   pronounce(run, 'minimums', 'availability', {
     subject: `${old.pod.metadata.name} leaves ${ready} of ${promised} ready instances`,
     fault: ready < promised && `${cause} takes a service below its minimum`,
-    excuse:
-      cause !== 'kubectl drain' && ready + unseen >= promised && 'another instance was just lost',
+    excuse: ready + unseen >= promised && 'another instance was just lost',
   });
 }
 
