@@ -279,24 +279,37 @@ function weightedShare(facts: Facts, path: string, atMs: number, extra: Amounts)
 }
 
 /**
- * Whether the move made enough room, and that went to a task which would have reclaimed it: reclaim
- * is on, and the task's role has a lower share with it than the waiter's role would have had.
+ * Whether the move made enough room, and that went to a task which could have evicted the waiter:
+ * - reclaim is on, and the task's role has a lower share with it than the waiter's role would have had;
+ * - or it is an essential peer, and the waiter's service already runs the tasks that it needs.
  * Source: docs/adr/0004-holds-follow-victims.md.
  */
-function wasReclaimed(books: Books, claim: MoveClaim): boolean {
+function wasTaken(books: Books, claim: MoveClaim): boolean {
   const { facts } = books;
   const job = facts.jobs.get(claim.waiter.metadata.uid ?? '')?.latest;
   if (job === undefined) return false;
   const [rank, size, moved] = [jobRank(facts, job), sizeOf(job), stoppedBy(facts, claim)];
-  if (rank.tier !== 'preemptible' || !hasReclaim(facts, rank, claim.openedMs)) return false;
-  return facts.pods.some(({ node, placed: { atMs = -1 } = {}, role = '', tier, amounts }) => {
+  if (rank.tier !== 'preemptible') return false;
+  const running = facts.podsOf(job.metadata.uid ?? '').find(isActive);
+  const isNeededPeer = (record: PodRecord, atMs: number): boolean =>
+    running !== undefined &&
+    ranksOf(facts, record, atMs).some((other) => arePeers(other, rank)) &&
+    isMoreNeeded(facts, record, running);
+  const hasLowerShare = ({ role = '', tier, amounts }: PodRecord, atMs: number): boolean => {
     const [own, other] = [branchOf(role, rank.role), branchOf(rank.role, role)];
     if (tier !== 'preemptible' || own === undefined || other === undefined) return false;
+    return (
+      hasReclaim(facts, rank, claim.openedMs) &&
+      weightedShare(facts, own, atMs, amounts) < weightedShare(facts, other, atMs, size)
+    );
+  };
+  return facts.pods.some((record) => {
+    const { node, placed: { atMs = -1 } = {} } = record;
     return (
       moved.some((old) => old.node === node && (old.endedMs ?? Infinity) <= atMs) &&
       !wasFull(books, node, size, atMs - 1) &&
       wasFull(books, node, size, atMs) &&
-      weightedShare(facts, own, atMs, amounts) < weightedShare(facts, other, atMs, size)
+      (hasLowerShare(record, atMs) || isNeededPeer(record, atMs))
     );
   });
 }
@@ -309,7 +322,7 @@ function shortfalls(books: Books, claim: MoveClaim): readonly string[] {
   const isAstray = (next: PodRecord | undefined): boolean =>
     next !== undefined && !held.includes(next.firstNode);
   return [
-    hasWaiterStarted(facts, claim) || wasReclaimed(books, claim)
+    hasWaiterStarted(facts, claim) || wasTaken(books, claim)
       ? []
       : 'a move lets no waiting task start',
     moved.some((old) => lacksSuccessor(facts, old)) ? 'a moved task gets no place' : [],
@@ -322,7 +335,8 @@ function shortfalls(books: Books, claim: MoveClaim): readonly string[] {
 /**
  * Only a movable task moves, at most once an hour, and a service keeps its ready instances. The
  * waiting task then starts, and so does the moved one, in a held place in its pool, unless that
- * place yields to a task that may preempt it. The waiting task's room may also yield to a fair share.
+ * place yields to a task that may preempt it. The waiting task's room may also yield to a fair share,
+ * or to an essential peer.
  */
 export function moves(books: Books): Check {
   const { facts } = books;
