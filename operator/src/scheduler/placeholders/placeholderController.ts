@@ -163,6 +163,10 @@ export class PlaceholderController implements Controller {
     const waiting = all.filter(
       ({ sinceMs, gatedUid }) => sinceMs <= dueMs && !asking.has(gatedUid),
     );
+    // A new leader leaves the placeholders of frameworks alone until it knows what these wait for.
+    const isUndecided = (pod: Pod): boolean =>
+      parseJobKey(ownerKeyOf(pod)).kind === 'Framework' && frameworks.awaitsDemand();
+    const maxPods = Math.max(0, settings.maxPods - this.#writer.list().filter(isUndecided).length);
     const demands = gatherNodeDemand(
       {
         ...this.#options,
@@ -171,13 +175,10 @@ export class PlaceholderController implements Controller {
         perAgentRoom: this.#perAgentRoom,
       },
       waiting,
-      settings,
+      { ...settings, maxPods },
     );
     const wanted = placeholderPods(demands, settings, world.pools.list());
     const names = new Set(wanted.map(({ metadata }) => metadata.name));
-    // A new leader leaves the placeholders of frameworks alone until it knows what these wait for.
-    const isUndecided = (pod: Pod): boolean =>
-      parseJobKey(ownerKeyOf(pod)).kind === 'Framework' && frameworks.awaitsDemand();
     const surplus = this.#writer
       .list()
       .filter((pod) => !names.has(pod.metadata.name) && !isUndecided(pod));
