@@ -2,7 +2,9 @@ import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { copiesIn } from '../../safety/facts/amounts.ts';
 import { borrowedBy, instanceOf, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { withoutGuarantees } from '../../sharing/room.ts';
 import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../../sharing/scene.ts';
 import { type Amounts, type Job, type LivePod, waitingCount } from '../../untidy/cluster.ts';
 import { templateOf } from '../../untidy/observer.ts';
@@ -50,15 +52,16 @@ export function outdatedTasks({ facts, scene }: Rest, job: SharedJob): readonly 
   return activeTasks(scene, job).filter((pod) => old.has(revisionOf(recordOf(facts, pod))));
 }
 
-/** Returns the old Pods in whose room the next Pod of a rollout would fit. */
+/** Returns the old Pods in whose room the next Pod of a rollout would fit. No guarantee keeps it from that room. */
 export const replaceable = (rest: Rest, job: SharedJob): readonly LivePod[] =>
-  outdatedTasks(rest, job).filter((old) =>
-    canStart(
-      rest,
-      demandOf(rest.scene, job),
-      dropping(rest.scene, (pod) => pod === old),
-    ),
-  );
+  outdatedTasks(rest, job).filter((old) => {
+    const [demand, scene] = [demandOf(rest.scene, job), dropping(rest.scene, (pod) => pod === old)];
+    return (
+      canStart(rest, demand, scene) ||
+      (copiesIn(old.amounts, job.amounts) >= 1 &&
+        canStart(rest, demand, withoutGuarantees(scene), ({ name }) => name === old.node))
+    );
+  });
 
 /** Whether a Pod of the job never starts or never ends, for which everything else waits. */
 export const hangs = ({ scene }: Rest, { name }: Job): boolean =>
