@@ -5,6 +5,7 @@ import { sumOf } from '../../../common/model/resources.ts';
 import { rolesIn } from '../../../operator/src/allocator/poolRoles.ts';
 import { brokenConstraint } from '../../../operator/src/placement/constraints.ts';
 import type { TaskIndex } from '../../../operator/src/placement/preemption/taskIndex.ts';
+import { idleClasses } from '../../../operator/src/scheduler/shares/gatherSupply.ts';
 import { ShareBooks } from '../../../operator/src/sharing/shareBooks.ts';
 import { sumsByRole } from '../../../operator/src/sharing/unlentRoom.ts';
 import { type ClusterSetting, preemptionState, waitingGroup } from '../preemptionState.ts';
@@ -56,8 +57,9 @@ export function sharedState({ roles = [FAIR], ...cluster }: ClusterSetting, wait
       .map(([group, count]) => tasksOf(group.role, count, group));
   function sharesOf(index: TaskIndex): ShareBooks {
     const running = index.kinds().flatMap(({ classes }) => [...classes.values()]);
+    const idle = [...byPool].flatMap(([name, agents]) => idleClasses(agents, index, name));
     const entitlements = Array.from(byPool, ([name, agents]) => {
-      const here = running.filter(({ pool = name }) => pool === name);
+      const here = [...running, ...idle].filter(({ pool = name }) => pool === name);
       const share = entitlementsOf({
         roles: hasPools ? rolesIn(roles, name) : roles,
         capacity: sumOf(agents.map(({ total }) => total)),
@@ -66,7 +68,7 @@ export function sharedState({ roles = [FAIR], ...cluster }: ClusterSetting, wait
       });
       return [name, share] as const;
     });
-    const contents = { roles, running, entitlements: new Map(entitlements), waitingIn };
+    const contents = { roles, running, idle, entitlements: new Map(entitlements), waitingIn };
     return new ShareBooks({ ...contents, ...(hasPools && { routeOf }) });
   }
   return preemptionState({ roles, sharesOf, ...cluster });

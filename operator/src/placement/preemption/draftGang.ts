@@ -15,6 +15,7 @@ import type { Forecast } from './forecast.ts';
 import { hasVictims } from './hasVictims.ts';
 import { inSharedPools, mustJoin } from './partDomains.ts';
 import { PartSearch } from './partSearch.ts';
+import { booksFor } from './rights.ts';
 import type { NoPlan } from './searchAgents.ts';
 import type { PreemptionState } from './state.ts';
 
@@ -76,7 +77,9 @@ export function draftGang(
         .map(({ agents }) => agents);
   const { domains, tooSmall } = rankDomains(forecast, group, wanted, ordered);
   const search = new PartSearch(state, batches, wanted);
-  const mayPreempt = batches.some((batch) => hasVictims(state, batch.group, wanted).now);
+  const mayPreempt =
+    booksFor(state, group)?.hasIdle(group.role) ||
+    batches.some((batch) => hasVictims(state, batch.group, wanted).now);
   const tried: (Drafted & { readonly agents: Domain; readonly effort: number })[] = [];
   const whole = () => tried.filter(({ drafts }) => drafts.length === wanted.tasks);
   for (const preempts of mayPreempt ? [false, true] : [false])

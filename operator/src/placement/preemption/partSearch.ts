@@ -1,6 +1,5 @@
 import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, resourcesOf } from '../../../../common/model/resources.ts';
 import { isReclaim } from '../../sharing/rank.ts';
 import { closestSites, levelsOf, type Site } from './closestSites.ts';
@@ -164,11 +163,7 @@ function mayReclaimAsWhole(
     if (isAuxiliary(group.gang)) return true;
     state.forecast.unplace(draft.placed);
     for (const task of reclaimed) expectEnd(state, task, -1);
-    const rights = new Rights(state, group, {
-      ...terms,
-      pool: poolOf(agent).name,
-      isLastResort: true,
-    });
+    const rights = new Rights(state, group, { ...terms, agent, isLastResort: true });
     const isOwed = reclaimed.every((task) => rights.ruleFor(task) !== undefined);
     for (const task of reclaimed) expectEnd(state, task);
     draft.placed = state.forecast.place(group, agent);

@@ -11,7 +11,7 @@ import { taskAllocation } from '../../capacity/snapshot.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { PoolSupply } from '../../sharing/pools/allotment.ts';
-import { type CountedClass, classOf, sumOfTasks } from '../../sharing/taskClasses.ts';
+import { type CountedClass, idleClass, sumOfTasks } from '../../sharing/taskClasses.ts';
 
 /** Running tasks, which have a `pool` in a cluster with Pools, or the waiting tasks of a `group`. */
 export interface ClassDemand extends CountedClass {
@@ -41,7 +41,7 @@ export function idleClasses(
   return [...idle]
     .filter(([, resources]) => !isEmpty(resources))
     .map(([role, resources]) => ({
-      ...classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined }),
+      ...idleClass(role, resources),
       pool,
       count: 1,
       staying: 1,
