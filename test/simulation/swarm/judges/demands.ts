@@ -219,9 +219,11 @@ function isWithinShare(rest: Rest, { job }: Demand, victims: readonly LivePod[])
 export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   if (canStart(rest, demand, scene)) return 'free room';
   const { tier, mayPreempt, framework, isUnnamed } = demand.job;
-  // A framework or a part of a gang has no status that says why it waits, so only the reference can tell.
+  // A framework or a part of a gang has no status that says why it waits, and a status names only one
+  // obstacle. Then only the reference can tell.
+  const namesBudget = demand.job.status.pending?.summary.includes('blocked by PodDisruptionBudget');
   const isKept = (set: readonly LivePod[]): boolean =>
-    framework || isPart(rest, demand.job)
+    framework || isPart(rest, demand.job) || namesBudget
       ? isWithinShare(rest, demand, set)
       : reportsKeptVictim(scene, demand.job, set) &&
         (!hasPlainShares(rest) || isWithinShare(rest, demand, set));
