@@ -1,6 +1,7 @@
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import { habitsOf } from '../../frameworkJobs.ts';
 import { copiesIn, namesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
-import { waitersSince } from '../../safety/facts/demand.ts';
+import { sizeOf, waitersSince } from '../../safety/facts/demand.ts';
 import { REACTION_MS } from '../../safety/facts/facts.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
 import { type PodRecord } from '../../safety/facts/podRecord.ts';
@@ -36,6 +37,9 @@ function judgePlan(run: Run, { waiter, tasks }: MoveClaim): Verdict {
         : owner === waiter.metadata.uid,
     )
     .flatMap((work) => work.sizes);
+  // `spec.taskSize` stands for a waiting task, because Mezzo cannot see whether there is one.
+  const job = facts.jobs.get(waiter.metadata.uid ?? '')?.latest;
+  if (job && habitsOf(job)?.statesSize) sizes.push(sizeOf(job));
   const pods = tasks.flatMap(({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? []);
   const attempt = { owner: waiter, nodes: [node], pods };
   return {
