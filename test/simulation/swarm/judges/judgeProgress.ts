@@ -23,9 +23,13 @@ function judgePlan(run: Run, { waiter, tasks }: MoveClaim): Verdict {
   const { facts } = run.stage;
   const node = tasks[0]?.from ?? '';
   const moving = facts.moves.since(facts.nowMs).flatMap((claim) => claim.tasks);
+  // A warned victim still runs, but its preemption has begun.
+  const victims = workloads(facts)
+    .flatMap(({ status }) => status?.preemptions ?? [])
+    .flatMap((record) => (record.phase === 'Evicting' ? record.victims : []));
   const staying = facts.live
     .filter((record) => record.node === node && record.stopped === undefined)
-    .filter(({ pod }) => moving.every(({ uid }) => uid !== pod.metadata.uid));
+    .filter(({ pod }) => [...moving, ...victims].every(({ uid }) => uid !== pod.metadata.uid));
   const allocatable = readAmounts(facts.node(node)?.status?.allocatable);
   const room = perResource(
     (name) => (allocatable[name] ?? 0) - sum(staying, ({ amounts }) => amounts[name]),
