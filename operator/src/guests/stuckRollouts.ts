@@ -122,7 +122,7 @@ export class StuckRollouts {
     // Another new Pod may have taken the room, which is progress too. And a service that has lost all
     // its other Pods meanwhile has rightly used the room for an old one.
     const { renewed = -1, others = [] } = this.#served.get(pod.metadata.uid ?? '') ?? {};
-    const wasDown = others.length > 0 && new Set(others).isDisjointFrom(new Set(uidsIn(facts)));
+    const wasDown = others.length > 0 && !uidsIn(facts).some((uid) => others.includes(uid));
     if (!wasDown && renewed >= progressOf(facts).renewed)
       return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the room that was made for it`;
     const { group, sinceMs } = demand.task;
