@@ -18,7 +18,7 @@ export const PLANTED_LOOPS: readonly PlantedLoop[] = [
     name: 'a loop over all Quotas for each ended task',
     load: 'replacement',
     file: 'scheduler/holds/replacements.ts',
-    inFunction: 'watch',
+    inFunction: 'Replacements',
     ...before(
       'if (isNews(event))',
       `if (event.kind === 'modified' && hasEnded(event.object) && !hasEnded(event.previous))
@@ -32,7 +32,7 @@ export const PLANTED_LOOPS: readonly PlantedLoop[] = [
     inFunction: 'overdrawn',
     ...before(
       'const [first] = offers;',
-      'for (const hold of [...this.#options.agentCache.holds.values()].flat()) void hold.role;',
+      'for (const hold of [...this.#parts.agentCache.holds.values()].flat()) void hold.role;',
     ),
   },
 ];

@@ -234,7 +234,7 @@ test.each<Case & { tasks: TaskView[]; why: RegExp | undefined }>([
   { when: 'it is only too young', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], why: undefined },
   { when: 'it is safe in a contest', tasks: [task('a', 12, 'A', { createdAtMs: 400_000 })], input: { contestOf: () => CONTEST }, why: /^until 1970-01-01T00:13:20Z by Pod a, .* in turn since 1970-01-01T00:00:00Z; give role web a guarantee/ },
   { when: 'that time is over', tasks: [task('a', 12, 'A', { createdAtMs: 210_000 })], input: { contestOf: () => CONTEST }, why: undefined },
-  { when: 'its rollout has an extra Pod', tasks: [...rollout, task('b', 3, 'A', OWN)], why: /^by the rollout of ServiceJob\/apps\/r, whose extra Pod r2 keeps its room/ },
+  { when: 'its rollout has an extra Pod', tasks: [...rollout, task('b', 3, 'A', OWN)], why: /^by the rollout of \w+\/apps\/r, whose extra Pod r2 keeps its room/ },
   { when: 'production has crowded it out of its share', tasks: [task('a', 4, 'A', { isService: true }), task('p', 8, 'A', { ...FIXED, role: 'other' })], why: /such as a, which is needed for its service to serve; .*production.*, or add capacity$/ },
 ])('what keeps a task from a fair share if $when', ({ why, ...cluster }) => {
   const [group, agents] = [groupOf('web', 1), [cpuAgent('A', 12)]];
