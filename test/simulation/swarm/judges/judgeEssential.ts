@@ -149,7 +149,12 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
     .filter((each) => each !== own && each.startedAt >= own.startedAt)
     .filter((each) => each.rule === 'TierAboveVictims' && !takerOf(each)?.isUnnamed)
     .flatMap(({ uids }) => uids);
-  const pods = scene.pods.map((pod) =>
+  const ownerOfPod = (uid = '') => facts.recordOf({ metadata: { name: '', uid } })?.owner;
+  const ended = later
+    .filter((uid) => scene.pods.every((pod) => pod.uid !== uid))
+    .filter((uid) => ownerOfPod(uid) === ownerOfPod(victim.uid))
+    .map((uid) => ({ ...victim, uid }));
+  const pods = [...scene.pods, ...(isUnnamed ? ended : [])].map((pod) =>
     isUnnamed && later.includes(pod.uid ?? '') ? { ...pod, state: victim.state } : pod,
   );
   const grade = gradeOf({ ...scene, pods }, victim);
