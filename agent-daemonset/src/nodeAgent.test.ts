@@ -177,10 +177,15 @@ describe('NodeAgent', () => {
   });
 
   test.each([
-    { name: 'without an actuator', status: undefined, reports: 3 },
-    { name: 'with an actuator that has stopped', status: 'ok 0 0 0 250 1', reports: 3 },
-    { name: 'with a working actuator', status: 'ok COUNT 0 0 250 1', reports: 0 },
-  ])('a node $name reports $reports times that it is full', async ({ status, reports }) => {
+    { name: 'without an actuator', status: undefined, reports: 3, why: 'full' },
+    {
+      name: 'with an actuator that has stopped',
+      status: 'ok 0 0 0 250 1',
+      reports: 3,
+      why: 'noActuator',
+    },
+    { name: 'with a working actuator', status: 'ok COUNT 0 0 250 1', reports: 0, why: 'machine' },
+  ])('a node $name reports $reports times that it is full', async ({ status, reports, why }) => {
     const scene = new Scene(status && '/run/lending');
     scene.answer = naming(1000).replace(BESTEFFORT_UID, BURSTABLE_UID);
     void scene.agent.run(scene.stop.signal);
@@ -189,6 +194,7 @@ describe('NodeAgent', () => {
       await scene.live(1, count < 5 ? 100 : 1000);
     }
     expect(scene.reports.filter(({ isFull }) => isFull)).toHaveLength(reports);
+    expect(scene.status.revocable?.limitedBy).toBe(why);
     scene.stop.abort();
   });
 

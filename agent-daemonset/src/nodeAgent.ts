@@ -161,16 +161,16 @@ export class NodeAgent implements AgentViews {
     const refusedBy = failure ?? this.#options.lendingStatus?.refusal();
     this.#noteRefusal(refusedBy, sample);
     const refusal = refusedBy ?? (this.#isRestored ? undefined : 'noData');
+    const limitsBorrowers = this.#options.lendingStatus?.figures()?.limitsBorrowers === true;
+    this.#fullness = limitsBorrowers
+      ? HAS_IDLE_CPU
+      : decideFullness(this.#fullness, sample, this.#options.estimator);
     const estimate = this.#estimate(sample, refusal, failure !== undefined);
     const memory = this.#options.memory?.estimate(failure ? undefined : sample, refusal);
     if (memory !== undefined) metrics.estimatedMemory(memory);
     const isTooMuch = sample === undefined ? this.#wasTooMuch : this.#isTooMuch(sample);
     if (memory?.wasTooMuch === true || (isTooMuch && !this.#wasTooMuch)) metrics.violated();
     this.#wasTooMuch = isTooMuch;
-    const limitsBorrowers = this.#options.lendingStatus?.figures()?.limitsBorrowers === true;
-    this.#fullness = limitsBorrowers
-      ? HAS_IDLE_CPU
-      : decideFullness(this.#fullness, sample, this.#options.estimator);
     const newest = sample ?? this.#newest?.sample;
     if (newest === undefined) return;
     this.#newest = { sample: newest, estimate, memory };
@@ -216,9 +216,12 @@ export class NodeAgent implements AgentViews {
     metrics.actuator(lendingStatus?.figures());
     const step = refusal === undefined ? free : withheld(free);
     this.#state = step.state;
-    const estimate: Estimate = hasFailed
-      ? { ...step.estimate, limitedBy: 'staleData' }
-      : step.estimate;
+    // A full node lends nothing, but keeps its state: after a short spike, it lends as before.
+    const lent: Estimate =
+      this.#fullness.kind === 'idle'
+        ? step.estimate
+        : { ...step.estimate, revocableMillis: 0, limitedBy: 'full' };
+    const estimate: Estimate = hasFailed ? { ...lent, limitedBy: 'staleData' } : lent;
     metrics.estimated(estimate);
     return estimate;
   }

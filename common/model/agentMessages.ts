@@ -45,6 +45,9 @@ export const LENDING_FAULTS = {
   Slack:
     'the Pods need the CPU that they requested; unrequested CPU is already offered to all tiers',
   Machine: 'the node is busy: all its CPU is in use or held back for load spikes',
+  NewPods:
+    'Pods have just started, and count with their whole request until their usage has been measured for a minute',
+  Full: 'the node has no idle CPU; if that lasts for a minute, revocable Pods are evicted one at a time',
   Ceiling: 'the node agent is configured to lend no CPU (--max-revocable-percent)',
   Growth: 'CPU has just become idle; some will be lent if it stays idle',
   Pressure: 'the node is under CPU pressure: a Pod is waiting for CPU',

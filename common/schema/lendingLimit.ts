@@ -9,6 +9,8 @@ const LENDING_LIMITS = [
   'missedSample',
   'warmingUp',
   'machine',
+  'newPods',
+  'full',
   'ceiling',
   'growth',
   'pressure',

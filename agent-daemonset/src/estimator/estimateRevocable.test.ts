@@ -152,6 +152,17 @@ describe('the amount of lendable CPU', () => {
     expect(new Run().sees(moment, 3)).toMatchObject({ revocableMillis: 350, limitedBy: 'machine' });
   });
 
+  test.each([
+    { nodeMillis: 200, limitedBy: 'newPods', later: 800 },
+    { nodeMillis: 1000, limitedBy: 'machine', later: 0 },
+  ])('blames a new Pod only if more is lent once it is measured: $limitedBy', (row) => {
+    const [run, { nodeMillis, limitedBy, later }] = [new Run(), row];
+    run.sees({ pods: [pod('a')], nodeMillis }, 3);
+    const moment = { pods: [pod('a'), pod('new')], nodeMillis };
+    expect(run.sees(moment)).toMatchObject({ revocableMillis: 0, limitedBy });
+    expect(run.sees(moment, 3)).toMatchObject({ revocableMillis: later, limitedBy: 'machine' });
+  });
+
   test('is not reduced by the first and last seconds of borrowers', () => {
     const run = new Run({ sigmas: 3 });
     const unnamed = pod('b', { requestMillis: 0, cpuMillis: undefined, startMillis: 500 });

@@ -165,6 +165,7 @@ function decideTarget(
   let usedMillis = 0;
   // Requested CPU that is idle and yet not lent: that of new Pods, and of Pods that do not lend.
   let keptMillis = 0;
+  let newMillis = 0;
   for (const pod of pods) {
     if (pod.borrowedMillis !== undefined) continue;
     const { requestMillis: request = 0, cpuMillis: used = 0 } = pod;
@@ -173,6 +174,7 @@ function decideTarget(
     const kept = isKnown ? 0 : Math.max(0, (pod.pinnedMillis ?? request) - used);
     keptMillis += kept;
     if (!lends(pod, config)) continue;
+    newMillis += kept;
     requestedMillis += request;
     usedMillis += used + kept;
   }
@@ -190,9 +192,9 @@ function decideTarget(
   }
   const idleMillis = idleOf(state, keptMillis, capacityMillis, config) - roomMillis;
   const ceilingMillis = percentDown(capacityMillis, config.maxPercent);
-  return ceilingMillis < idleMillis
-    ? { millis: ceilingMillis, limitedBy: 'ceiling', ...common }
-    : { millis: Math.max(0, idleMillis), limitedBy: 'machine', ...common };
+  if (ceilingMillis < idleMillis) return { millis: ceilingMillis, limitedBy: 'ceiling', ...common };
+  const millis = Math.max(0, idleMillis);
+  return { millis, limitedBy: idleMillis + newMillis > millis ? 'newPods' : 'machine', ...common };
 }
 
 /**

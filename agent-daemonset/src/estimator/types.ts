@@ -105,6 +105,8 @@ export type LimitedBy =
   | 'missedSample'
   | 'warmingUp'
   | 'machine'
+  | 'newPods'
+  | 'full'
   | 'ceiling'
   | 'growth'
   | 'pressure'

@@ -73,6 +73,7 @@ export const ORDINARY_REASONS = {
     'NoData',
     'MissedSample',
     'WarmingUp',
+    'NewPods',
     'Growth',
   ],
   /** These describe the load or the size of something that works. */
@@ -83,6 +84,7 @@ export const ORDINARY_REASONS = {
     'NothingIdle',
     'Slack',
     'Machine',
+    'Full',
     'Pressure',
     'Actuator',
     'MemoryShort',

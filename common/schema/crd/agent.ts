@@ -94,7 +94,7 @@ export const AgentStatus = StatusBase.extend({
   offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   revocable: z
     .object({
-      cpuMillis: count('Milli-CPUs that revocable tasks may use.'),
+      cpuMillis: count('Idle milli-CPUs. spec.overcommit limits how many of them are lent.'),
       memoryBytes: z
         .int()
         .min(0)
