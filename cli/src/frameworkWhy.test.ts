@@ -58,10 +58,20 @@ let operator: Server;
  */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {
-    const waiting = [{ tasks: 3, needs: '2 cpus', since: 'noon', summary: 'none fits; b borrows' }];
+    const summary = 'none fits; b borrows';
+    const waiting = [{ tasks: 3, needs: '2 cpus', revocable: {}, since: 'noon', summary }];
+    const borrower = {
+      tasks: 1,
+      needs: '1 revocable cpus',
+      revocable: { cpus: '1' },
+      since: 'noon',
+      summary: 'no node lends',
+    };
     const roles = [
       { role: 'eng', why: 'nothing is free on 2 agents', waiting, notes: ['no room is made'] },
       { role: 'ads', why: 'it suppressed the role' },
+      { role: 'idle', why: 'it declined', waiting: [borrower] },
+      { role: 'both', why: 'it declined', waiting: [borrower, ...waiting] },
     ];
     response.statusCode = url === '/api/why-no-offers?framework=mezzo-1-1' ? 200 : 404;
     response.end(JSON.stringify({ connected: true, roles }));
@@ -97,7 +107,23 @@ afterAll(async () => {
 test.each([
   [
     'waits',
-    'role eng: nothing is free on 2 agents\n  3 tasks of 2 cpus have waited since noon:\n    none fits\n    b borrows\n  no room is made\nrole ads: it suppressed the role\n',
+    `role eng: nothing is free on 2 agents
+  3 tasks of 2 cpus have waited since noon:
+    none fits
+    b borrows
+  no room is made
+role ads: it suppressed the role
+role idle:
+  1 task of 1 revocable cpus has waited since noon:
+    no node lends
+  it declined
+role both: it declined
+  1 task of 1 revocable cpus has waited since noon:
+    no node lends
+  3 tasks of 2 cpus have waited since noon:
+    none fits
+    b borrows
+`,
   ],
   ['left', 'Its scheduler is not connected.\n'],
   [
