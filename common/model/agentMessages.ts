@@ -42,8 +42,6 @@ export const LENDING_FAULTS = {
     'the node agent finds the cgroups of Pods, but cannot read their CPU or memory usage; enable the cgroup controllers cpu and memory on the node, and check that no security policy, such as SELinux, hides their files',
   MissedSample: 'the node agent has just missed a measurement',
   WarmingUp: 'the node agent is warming up: it measures usage for a minute before lending CPU',
-  Slack:
-    'the Pods need the CPU that they requested; unrequested CPU is already offered to all tiers',
   Machine: 'the node is busy: all its CPU is in use or held back for load spikes',
   NewPods:
     'Pods have just started, and count with their whole request until their usage has been measured for a minute',
@@ -55,8 +53,6 @@ export const LENDING_FAULTS = {
   NoActuator: "the actuator is not reporting; check the actuator container in the node agent's Pod",
   NoCgroups:
     "the actuator cannot find the cgroups of the revocable Pods; check agent.hostSys and agent.actuator.hostCgroups in the chart's values",
-  NotBestEffort:
-    'a webhook has added requests to a revocable Pod, so it competes with non-revocable Pods; exclude Pods with the label mezzo.dev/tier=revocable from the webhook',
   NoSignal:
     'the kernel does not report CPU pressure (PSI), so the actuator cannot protect non-revocable Pods; boot the kernel with psi=1',
   NoOperator:

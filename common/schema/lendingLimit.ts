@@ -31,9 +31,6 @@ const LENDING_LIMITS = [
   'stopped',
   // Reported for a node whose actuator was removed.
   'limitsLeft',
-  // No longer reported, but a stored Agent may have them.
-  'slack',
-  'notBestEffort',
 ] as const;
 
 export type LendingLimit = (typeof LENDING_LIMITS)[number];

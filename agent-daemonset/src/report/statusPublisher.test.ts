@@ -66,7 +66,7 @@ class Scene {
   async offers(cpuMillis: number, more: Partial<AgentFigures> = {}): Promise<void> {
     const observedAtMs = this.clock.nowMs();
     const own = { hardware: HARDWARE, cpuMillis, memoryBytes: 0, observedAtMs } as const;
-    await this.publisher.offer({ ...own, limitedBy: 'slack', ...more }, this.stop.signal);
+    await this.publisher.offer({ ...own, limitedBy: 'machine', ...more }, this.stop.signal);
   }
 
   #kube(): KubeApi {
@@ -91,7 +91,7 @@ describe('StatusPublisher', () => {
     await scene.offers(500);
     const observedAt = new Date(scene.clock.nowMs()).toISOString();
     expect(scene.agent.status).toMatchObject({
-      revocable: { cpuMillis: 500, memoryBytes: 0, observedAt, limitedBy: 'slack' },
+      revocable: { cpuMillis: 500, memoryBytes: 0, observedAt, limitedBy: 'machine' },
       agentHeartbeat: observedAt,
       hardware: HARDWARE,
     });

@@ -82,7 +82,6 @@ export const ORDINARY_REASONS = {
     'MemoryUnused',
     'PodLimitReached',
     'NothingIdle',
-    'Slack',
     'Machine',
     'Full',
     'Pressure',

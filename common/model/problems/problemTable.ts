@@ -81,7 +81,6 @@ export const PROBLEMS = {
       'ProcUnreadable',
       'NoPodCgroups',
       'CgroupsUnreadable',
-      'NotBestEffort',
       'NoOperator',
       'SecondAgent',
       'LimitsLeft',
