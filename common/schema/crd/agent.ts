@@ -113,7 +113,9 @@ export const AgentStatus = StatusBase.extend({
         ),
     })
     .optional()
-    .describe('Unused capacity, as the node agent estimates it.'),
+    .describe(
+      'Unused capacity, as the node agent estimates it. The operator derives revocablePublished and the condition Lending from it a moment later.',
+    ),
   revocablePublished: ResourceAmounts.optional().describe(
     'Revocable capacity published on the node: the estimate, or the amount that revocable tasks already hold if that is larger.',
   ),

@@ -6,6 +6,8 @@ import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { SlowTransport } from '../../../../test/support/fakeApi/directTransport.ts';
+import { FakeKubeClient } from '../../../../test/support/fakeApi/fakeKubeClient.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
@@ -169,6 +171,28 @@ test("a node's published revocable capacity is never less than the amount alread
     String(2 * GIB),
     { cpus: '1500m', mem: '2Gi' },
   ]);
+});
+
+test('the condition Lending agrees with the published amount, also if the estimate expires between the writes', async () => {
+  all.make(AGENTS, 'node-1', {});
+  const observedAt = isoTime(clock.nowMs() - 119_000);
+  const status = { revocable: { cpuMillis: 400, memoryBytes: 0, observedAt } };
+  all.api.patch(AGENTS, { name: 'node-1' }, 'merge', { status }, { subresource: 'status' });
+  const kube = new FakeKubeClient(
+    all.api,
+    'operator',
+    new SlowTransport(
+      clock,
+      () => undefined,
+      () => 2_000,
+    ),
+  );
+  operator = new ControllersByHand(all, clock, { kube });
+  const [conditions] = await Promise.all([conditionsOf('node-1'), clock.advance(10_000)]);
+  expect(all.api.get(AGENTS, { name: 'node-1' })).toMatchObject({
+    status: { revocablePublished: { cpus: '400m' } },
+  });
+  expect(conditions[0]).toMatchObject({ type: 'Lending', reason: 'IdleCpu' });
 });
 
 test('in a large cluster, changed figures are written in turns, and a changed condition immediately', async () => {

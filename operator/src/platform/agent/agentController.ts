@@ -1,12 +1,6 @@
 import { AGENT_FAULTS, type AgentFault } from '../../../../common/model/agentMessages.ts';
 import { agentId } from '../../../../common/model/ids.ts';
-import {
-  amountOf,
-  max,
-  NO_RESOURCES,
-  type Resources,
-  resources,
-} from '../../../../common/model/resources.ts';
+import { amountOf, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { MAX_DEVICE_PAUSES } from '../../../../common/schema/crd/agent.ts';
@@ -18,7 +12,6 @@ import {
   nodeFault,
   notReadySinceMs,
   REVOCABLE_MAX_AGE_MS,
-  revocableTarget,
   type SilentReason,
 } from '../../capacity/agents.ts';
 import { isCapacityChange, isNodeChange } from '../../capacity/changes.ts';
@@ -34,11 +27,11 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { ChangedAgents } from './changedAgents.ts';
+import { decideLending, type Lending } from './decideLending.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
 import { DEVICES_READY, devicesCondition } from './devicesCondition.ts';
 import { FigurePace } from './figurePace.ts';
-import { lendingCondition } from './lendingCondition.ts';
 import { otherPodsOn } from './otherPods.ts';
 
 export interface AgentControllerOptions extends LostOptions {
@@ -105,13 +98,15 @@ export function createAgentController(options: AgentControllerOptions): Controll
       await maybeDeclareLost(options, node);
       const figures = options.figuresOf(node);
       const sums = countSums(figures.ledger.tasks, figures.offers);
-      const revocable = revocableOf(
-        { node, agent, granted: sums.revocable },
-        options.clock.nowMs(),
-      );
-      await publishRevocable(options.kube, node, revocable);
+      const lent = decideLending({
+        node,
+        agent,
+        borrowed: sums.revocable,
+        nowMs: options.clock.nowMs(),
+      });
+      await publishRevocable(options.kube, node, lent.published);
       await labelNode(options, node, agent);
-      const observed = { node, agent, figures, sums, revocable };
+      const observed = { node, agent, figures, sums, lent };
       const status = agentStatus(options, observed, silence(options, agent, leadsSinceMs));
       const [nowMs, isLaunching] = [options.clock.monotonicMs(), options.isLaunching()];
       if (!pace.mustWait(agent, status, { nodes: nodes.size, nowMs, isLaunching }))
@@ -181,25 +176,22 @@ interface Observed {
   readonly agent: AgentObject;
   readonly figures: AgentFigures;
   readonly sums: Sums;
-  /** The revocable capacity that the node publishes. */
-  readonly revocable: Resources;
+  readonly lent: Lending;
 }
 
 function agentStatus(
   options: AgentControllerOptions,
-  { node, agent, figures, sums, revocable }: Observed,
+  { node, agent, figures, sums, lent }: Observed,
   silent: SilentReason | undefined,
 ): NonNullable<AgentObject['status']> {
   const id = agentId(node.metadata.name);
   const { agent: known, ledger } = figures;
   const generation = agent.metadata.generation ?? 0;
-  const nowMs = options.clock.nowMs();
-  const nowIso = isoTime(nowMs);
+  const nowIso = isoTime(options.clock.nowMs());
   // The allocator keeps the AgentFault from `capacity/agents.ts` as plain text.
   const fault = nodeFault(node, agent) ?? (known.unschedulableReason as AgentFault | undefined);
   const ready = readyCondition(fault ?? silent);
-  const { tasks, allocated, offered, revocable: borrowed } = sums;
-  const lending = lendingCondition({ node, agent, borrowed, nowMs });
+  const { tasks, allocated, offered } = sums;
   const faults = node.status?.deviceFaults;
   const pauses = faults ? [...faults.paused, ...faults.onTrial].slice(0, MAX_DEVICE_PAUSES) : [];
   const devices = devicesCondition(faults);
@@ -207,7 +199,7 @@ function agentStatus(
     ? withCondition(agent.status?.conditions, devices, generation, nowIso)
     : agent.status?.conditions?.filter(({ type }) => type !== DEVICES_READY);
   const conditions = withMainCondition(
-    withCondition(withDevices, lending, generation, nowIso),
+    withCondition(withDevices, lent.condition, generation, nowIso),
     ready,
     { kind: 'Agent', generation, nowIso },
   );
@@ -221,7 +213,7 @@ function agentStatus(
     foreign: formatResources(ledger.foreign.get(id) ?? NO_RESOURCES),
     allocated: formatResources(allocated),
     offered: formatResources(offered),
-    revocablePublished: formatResources(revocable),
+    revocablePublished: formatResources(lent.published),
     tasks,
     conditions:
       agent.spec?.mode === 'Dedicated'
@@ -287,19 +279,6 @@ function readyCondition(fault: AgentFault | undefined): ConditionValue {
     reason: fault,
     message: AGENT_FAULTS[fault],
   };
-}
-
-/**
- * Returns the revocable capacity that a node publishes: the target or the amount already granted,
- * whichever is larger. A restarted kubelet re-admits running Pods against the published amount. If
- * that amount were below the granted amount, the kubelet would fail the newest Pods.
- */
-function revocableOf(
-  { node, agent, granted }: { node: Node; agent: AgentObject; granted: Resources },
-  nowMs: number,
-): Resources {
-  const { cpuMillis, memoryBytes } = revocableTarget(node, agent, nowMs);
-  return max(resources({ cpus: cpuMillis, mem: memoryBytes }), granted);
 }
 
 /**

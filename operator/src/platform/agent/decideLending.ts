@@ -1,5 +1,5 @@
 import { LENDING_FAULTS } from '../../../../common/model/agentMessages.ts';
-import { amountOf, type Resources } from '../../../../common/model/resources.ts';
+import { amountOf, max, type Resources, resources } from '../../../../common/model/resources.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { isLendingLimit, type LendingLimit } from '../../../../common/schema/lendingLimit.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -15,11 +15,27 @@ export interface LendingFacts {
   readonly nowMs: number;
 }
 
-/** Returns the Lending condition: how much idle CPU the node lends, or why it lends none. */
-export function lendingCondition(facts: LendingFacts): ConditionValue {
-  const { node, agent, borrowed, nowMs } = facts;
-  const { cpuMillis, memoryBytes } = revocableTarget(node, agent, nowMs);
-  const borrowedMillis = amountOf(borrowed, 'cpus');
+export interface Lending {
+  /**
+   * The revocable capacity that the node publishes: what it may lend or what tasks have borrowed,
+   * whichever is larger. A restarted kubelet re-admits running Pods against the published amount,
+   * and would fail the newest Pods if they had borrowed more.
+   */
+  readonly published: Resources;
+  /** How much idle CPU the node lends, or why it lends none. */
+  readonly condition: ConditionValue;
+}
+
+/** Decides what a node lends, from the node agent's estimate and the Agent's spec. */
+export function decideLending(facts: LendingFacts): Lending {
+  const { cpuMillis, memoryBytes } = revocableTarget(facts.node, facts.agent, facts.nowMs);
+  const target = resources({ cpus: cpuMillis, mem: memoryBytes });
+  return { published: max(target, facts.borrowed), condition: conditionOf(facts, target) };
+}
+
+function conditionOf(facts: LendingFacts, target: Resources): ConditionValue {
+  const [cpuMillis, memoryBytes] = [amountOf(target, 'cpus'), amountOf(target, 'mem')];
+  const borrowedMillis = amountOf(facts.borrowed, 'cpus');
   const inUse = borrowedMillis > 0 ? `; tasks have borrowed ${borrowedMillis}m` : '';
   if (cpuMillis > 0) {
     const memory = memoryBytes > 0 ? ` and ${Math.floor(memoryBytes / 2 ** 20)} MiB of memory` : '';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { AGENTS, type AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { nodeOf } from '../../../../test/support/operatorWorld.ts';
-import { lendingCondition } from './lendingCondition.ts';
+import { decideLending } from './decideLending.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 5);
 const MINUTE_MS = 60_000;
@@ -20,7 +20,7 @@ interface Situation {
 function conditionIn({ estimate, agoMs = 0, overcommit, borrowedMillis = 0 }: Situation) {
   const observedAt = new Date(NOW_MS - agoMs).toISOString();
   const revocable = { cpuMillis: 0, memoryBytes: 0, observedAt, ...estimate };
-  return lendingCondition({
+  return decideLending({
     node: nodeOf('node-1', { cpu: '4', memory: '8Gi', pods: '20' }),
     agent: {
       apiVersion: `${AGENTS.group}/${AGENTS.version}`,
@@ -31,7 +31,7 @@ function conditionIn({ estimate, agoMs = 0, overcommit, borrowedMillis = 0 }: Si
     },
     borrowed: { cpus: borrowedMillis },
     nowMs: NOW_MS,
-  });
+  }).condition;
 }
 
 test.each<[string, Situation, string, string]>([
@@ -69,6 +69,12 @@ test.each<[string, Situation, string, string]>([
     { estimate: { cpuMillis: 900 }, agoMs: -60 * MINUTE_MS },
     'ClockAhead',
     'the clock of the node is more than 2 minutes ahead; synchronize it',
+  ],
+  [
+    'a stored Agent has a reason that is no longer reported',
+    { estimate: { limitedBy: 'slack' } },
+    'NothingIdle',
+    'the node agent reports no CPU to lend; see its log',
   ],
   [
     'a newer node agent reports an unknown reason',
