@@ -92,3 +92,30 @@ test("none of Mezzo's other keys passes for a misspelt setting", () => {
   const labels = Object.fromEntries(keys.map((key) => [key, 'a']));
   expect(decideUnheeded({ namespace: MANAGED, pod: pod(labels) })).toEqual([]);
 });
+
+const job = (kind: string, labels: object, spec: object, metadata = {}) => ({
+  apiVersion: 'mezzo.dev/v1alpha1',
+  kind,
+  metadata: { name: 'scan', labels: labels as never, ...metadata },
+  spec,
+});
+const SPEC = { role: 'eng/web', tier: 'preemptible', pools: ['a', 'b'] };
+const OF_CRON = {
+  ownerReferences: [
+    { apiVersion: 'mezzo.dev/v1alpha1', kind: 'CronJob', name: 'a', uid: 'a', controller: true },
+  ],
+};
+
+// biome-ignore format: one row for each case
+test.each<[string, Written['owner'], readonly string[]]>([
+  ['the label of a tier', job('ServiceJob', REVOCABLE, SPEC), ['ServiceJob scan takes its settings from its spec, so mezzo.dev/tier=revocable has no effect; set spec.tier instead']],
+  ['an annotation', job('AdhocJob', {}, SPEC, { annotations: { 'mezzo.dev/gang-size': '4' } }), ['AdhocJob scan takes its settings from its spec, so mezzo.dev/gang-size=4 has no effect; set spec.gang.minCount instead']],
+  ['a label for its runs', job('CronJob', {}, { jobTemplate: { labels: REVOCABLE, spec: SPEC } }), ['CronJob scan takes its settings from its spec, so mezzo.dev/tier=revocable has no effect; set spec.jobTemplate.spec.tier instead']],
+  ['a setting without a field', job('AdhocJob', { 'mezzo.dev/children': '2' }, SPEC), ['AdhocJob scan takes its settings from its spec, so mezzo.dev/children=2 has no effect; remove the label']],
+  ['labels that repeat its fields', job('ServiceJob', { 'mezzo.dev/tier': 'preemptible', 'mezzo.dev/role': 'eng.web' }, SPEC, { annotations: { 'mezzo.dev/pools': 'a, b' } }), []],
+  ['a label that repeats the field of its runs', job('CronJob', REVOCABLE, { jobTemplate: { spec: { tier: 'revocable' } } }), []],
+  ['a label of its CronJob', job('AdhocJob', REVOCABLE, SPEC, OF_CRON), []],
+  ['a Pod template in a plain namespace', job('ServiceJob', REVOCABLE, { tier: 'revocable', podTemplate: template(REVOCABLE).template }), []],
+])('what a job of Mezzo is told if it has %s', (_what, holder, messages) => {
+  expect(decideUnheeded({ namespace: PLAIN, owner: holder }).map(({ message }) => message)).toEqual(messages);
+});

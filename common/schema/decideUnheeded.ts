@@ -21,7 +21,7 @@ import { resembles } from '../model/nearestNames.ts';
 import type { Marked } from '../model/queues.ts';
 import { devicesIn } from '../model/resources.ts';
 import { namedRoleOf } from './givenRoles.ts';
-import { daemonSetOf } from './guestOwner.ts';
+import { controllerOf, daemonSetOf } from './guestOwner.ts';
 import { settingOf } from './guestTier.ts';
 import type { Pod } from './kubeObjects.ts';
 import { templatesIn } from './kueue/writtenWork.ts';
@@ -30,8 +30,9 @@ import { recordedTermsOf } from './recordedTerms.ts';
 
 type Metadata = Pod['metadata'];
 
-/** A Deployment, a Job or any other object with Pod templates. */
+/** A Deployment, a Job or any other object with Pod templates, or a job of Mezzo. */
 export interface TemplateHolder {
+  readonly apiVersion?: string | undefined;
   readonly kind: string;
   readonly metadata: Metadata;
   readonly spec?: object | undefined;
@@ -70,6 +71,7 @@ const MAX_QUOTED = 80;
 export function decideUnheeded(written: Written): readonly Unheeded[] {
   const { owner, pod } = written;
   if (pod && isTask(pod)) return [];
+  if (owner?.apiVersion?.startsWith('mezzo.dev/')) return onOwnJob(owner);
   const templates = owner ? templatesOf(owner) : [];
   const misplaced = owner ? misplacedIn(owner, templates) : new Map<string, string>();
   const ofPods = (pod ? [pod] : templates.map((each) => asCreated(each, written))).flatMap(
@@ -169,6 +171,38 @@ const onOwner = ({ kind, metadata }: TemplateHolder, misplaced: Settings): Unhee
     `the label is on ${kind} ${metadata.name} and not on its Pod template`,
     MOVE_IT[kind] ?? 'use the metadata of the Pod template',
   );
+
+/** The field that a job of Mezzo has in place of a setting. */
+const FIELDS: Readonly<Record<string, string>> = {
+  [GUEST_SETTING.role]: 'role',
+  [TIER]: 'tier',
+  [GUEST_SETTING.priority]: 'priority',
+  [GUEST_SETTING.pools]: 'pools',
+  [GUEST_SETTING.movable]: 'movable',
+  [GUEST_SETTING.gang]: 'gang.minCount',
+  [GUEST_SETTING.gangSize]: 'gang.minCount',
+  [GUEST_SETTING.gangTimeout]: 'gang.timeoutSeconds',
+  [GUEST_SETTING.topologyKey]: 'gang.topologyKey',
+};
+
+/** A label has a dot where a path has a slash, and a list may have spaces. */
+const asLabel = (value: unknown): string => String(value).replaceAll('/', '.').replaceAll(' ', '');
+
+/** Returns the settings of a ServiceJob, AdhocJob or CronJob that do not merely repeat its fields. */
+function onOwnJob(job: TemplateHolder): readonly Unheeded[] {
+  // A run has its labels from its CronJob, which gets the message.
+  if (controllerOf(job)?.kind === 'CronJob') return [];
+  const { jobTemplate } = (job.spec ?? {}) as { readonly jobTemplate?: Marked };
+  const settings = new Map([...settingsOf(jobTemplate ?? {}), ...settingsOf(job.metadata)]);
+  const cause = `${job.kind} ${job.metadata.name} takes its settings from its spec`;
+  return [...settings].flatMap(([key, value]) => {
+    const setting = new Map([[key, value]]);
+    if (FIELDS[key] === undefined) return about(setting, cause, 'remove the label');
+    const path = `spec.${jobTemplate ? 'jobTemplate.spec.' : ''}${FIELDS[key]}`;
+    const field = path.split('.').reduce<unknown>((at, name) => Reflect.get(at ?? {}, name), job);
+    return asLabel(field) === asLabel(value) ? [] : about(setting, cause, `set ${path} instead`);
+  });
+}
 
 /** The gate refuses a misspelt key of Mezzo's own domain, so only other Pods need this message. */
 function misspeltKeys(pod: Pod): readonly Unheeded[] {

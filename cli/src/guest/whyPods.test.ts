@@ -196,3 +196,15 @@ describe('a Job with the label of the tier revocable', () => {
     expect((await ask({ events }))?.[0]).toMatch(/^a LimitRange refuses its Pods: .* Remove `min`/);
   });
 });
+
+test.each([
+  ['ServiceJob', 'sj/scan'],
+  ['CronJob', 'mcron/scan'],
+])('job why begins with an ignored label of a %s of Mezzo', async (kind, name) => {
+  const metadata = { name: 'scan', labels: { 'mezzo.dev/tier': 'revocable' } };
+  const job = { apiVersion: 'mezzo.dev/v1alpha1', kind, metadata, spec: {} };
+  const find = (path: string) => Promise.resolve(path.startsWith(kind.toLowerCase()) ? [job] : []);
+  const call = { cluster: { find } as unknown as Cluster, args: [name], options: {} };
+  const answer = await WHY_COMMAND.run({ ...call, now: new Date() });
+  expect(answer?.text).toMatch(/^\w+ scan takes its settings from its spec, so .* has no effect/);
+});

@@ -1,4 +1,5 @@
 import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
+import { decideUnheeded, type TemplateHolder } from '../../../common/schema/decideUnheeded.ts';
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import { orOwner } from '../guest/orOwner.ts';
 import { whyPods } from '../guest/whyPods.ts';
@@ -16,18 +17,25 @@ async function why({ cluster, args: [name = ''], now }: Call): Promise<Answer> {
     );
     const lost = describeLastEviction(job.status?.preempted ?? [], now);
     return {
-      text: [explainJob(job), ...warningLines(job), ...ofFront, ...lost].join('\n'),
+      text: [...unheededOf(job), explainJob(job), ...warningLines(job), ...ofFront, ...lost].join(
+        '\n',
+      ),
       data: job.status?.conditions ?? [],
     };
   } catch (error) {
     if (error instanceof FoundCronJob)
       return {
-        text: [whyOf(error.cron), ...warningLines(error.cron)].join('\n'),
+        text: [...unheededOf(error.cron), whyOf(error.cron), ...warningLines(error.cron)].join(
+          '\n',
+        ),
         data: error.cron.status?.conditions ?? [],
       };
     throw error;
   }
 }
+
+const unheededOf = (owner: TemplateHolder): readonly string[] =>
+  decideUnheeded({ owner }).map(({ message }) => message);
 
 function waitingJobOf({ kind, metadata, spec, status }: JobObject): WaitingJob {
   const role = reportedRoleOf({ spec, status });

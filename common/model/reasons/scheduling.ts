@@ -85,7 +85,7 @@ export const SCHEDULING_REASONS = [
       RevocableHasDevices:
         'A Pod with devices or resource claims cannot be revocable. Use another tier.',
       SettingIgnored:
-        'A `mezzo.dev` label or annotation [has no effect](../guide/pending.md#a-label-has-no-effect), for example because the namespace is not managed. The message says why, and what to do. This reason appears on the owner and on one of its Pods, in any namespace.',
+        'A `mezzo.dev` label or annotation [has no effect](../guide/pending.md#a-label-has-no-effect), for example because the namespace is not managed. The message says why, and what to do. This reason appears on the owner and on one of its Pods, in any namespace, or on a job of Mezzo.',
       NotBound: 'The Pod has passed the gate, but has no node. The message says why.',
       ReleasedWithoutNode:
         'No fair share or quota holds the Pod back. Mezzo has removed the gate without choosing a node, and kube-scheduler looks for one.',

@@ -8,7 +8,7 @@ import {
   PODS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, AGENTS, CRON_JOBS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { ownedPod } from '../../support/ownedPod.ts';
 import { BatchJob, Deployment } from './controllers.ts';
 import { withRequests } from './guestPlan.ts';
@@ -52,6 +52,31 @@ describe('a label without effect', () => {
     const owner = world.api.get(DEPLOYMENTS, { namespace: 'plain', name: 'scan' });
     expect(world.events(owner)).toMatch(UNMANAGED);
     expect(scan.pods.filter((pod) => UNMANAGED.test(world.events(pod)))).toHaveLength(1);
+  });
+
+  test('is reported once on a job of Mezzo, also if it is added later', async () => {
+    const world = await start();
+    const spec = {
+      role: 'batch',
+      template: { image: 'a:1', resources: { cpus: '1', mem: '64Mi' } },
+    };
+    const jobs = [
+      [SERVICE_JOBS, spec],
+      [ADHOC_JOBS, spec],
+      [CRON_JOBS, { schedule: '* * * * *', jobTemplate: { labels: REVOCABLE, spec } }],
+    ] as const;
+    for (const [ref, own] of jobs) world.make(ref, ref.plural, own);
+    await world.pass(2);
+    for (const [ref] of jobs)
+      world.api.patch(ref, world.get(ref, ref.plural).metadata, 'merge', {
+        metadata: { labels: REVOCABLE },
+      });
+    await world.pass(65);
+    for (const [ref] of jobs)
+      expect(world.events(world.get(ref, ref.plural))).toMatch(
+        /SettingIgnored: .*; set spec\.\S*tier instead/,
+      );
+    expect(countEvents(world, 'SettingIgnored')).toBe(3);
   });
 
   test('is reported anew when the namespace becomes managed after the Pod', async () => {

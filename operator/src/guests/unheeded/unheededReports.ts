@@ -6,14 +6,14 @@ import { DEPLOYMENTS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../../common/schema/kueue/writtenWork.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
-import type { CacheEvent } from '../../runtime/cache.ts';
-import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
+import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
+import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
 import { EventBudget } from '../../runtime/eventBudget.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { isCreatedByMezzo } from '../../tasks/taskView.ts';
 import type { GuestTools } from '../guestTools.ts';
 import { isLive } from '../rules/members.ts';
-import { LabelledOwners } from './labelledOwners.ts';
+import { type LabelledOwner, LabelledOwners } from './labelledOwners.ts';
 
 interface Options extends GuestTools {
   readonly ownNamespace: string;
@@ -30,6 +30,24 @@ const keyOf = (kind: string, { metadata }: KubeObject): string =>
 const isRelabelled = (event: CacheEvent<KubeObject>): boolean =>
   event.kind === 'modified' &&
   !equalJson(event.object.metadata.labels, event.previous.metadata.labels);
+
+type Jobs = CacheReader<LabelledOwner>;
+
+const jobCachesOf = (world: Options['world']): Readonly<Record<string, Jobs>> => ({
+  ServiceJob: world.serviceJobs,
+  AdhocJob: world.adhocJobs,
+  CronJob: world.cronJobs,
+});
+
+const ofJob = (owner: LabelledOwner): readonly string[] =>
+  decideUnheeded({ owner }).map(({ message }) => message);
+
+const watchJobs = (kind: string, jobs: Jobs): Watch =>
+  watch(jobs, (event) =>
+    (isSpecChange(event) || isRelabelled(event)) && ofJob(event.object).length > 0
+      ? [keyOf(kind, event.object)]
+      : [],
+  );
 
 /**
  * Writes the event `SettingIgnored` for workloads whose settings have no effect, in any namespace.
@@ -55,6 +73,7 @@ export class UnheededReports implements Controller {
     this.#ofCluster = new EventBudget(clock, IN_CLUSTER);
     this.watches = [
       this.#watchPods,
+      ...Object.entries(jobCachesOf(world)).map(([kind, jobs]) => watchJobs(kind, jobs)),
       watch(world.namespaces, (event) =>
         event.kind === 'added' || isRelabelled(event)
           ? world.pods
@@ -82,8 +101,11 @@ export class UnheededReports implements Controller {
 
   async reconcile(key: string): Promise<WorkResult> {
     const [namespace = '', kind = '', name = ''] = key.split('/');
-    const pod = kind === 'Pod' ? this.#options.world.pods.get({ namespace, name }) : undefined;
+    const { world } = this.#options;
+    const pod = kind === 'Pod' ? world.pods.get({ namespace, name }) : undefined;
     if (pod !== undefined) await this.#reportPod(pod);
+    const job = jobCachesOf(world)[kind]?.get({ namespace, name });
+    if (job !== undefined) this.#write(job, this.#due(job, ofJob(job), 'own'));
     const owner = this.#owners.get(kind, namespace, name);
     if (owner !== undefined && !hasEnded(owner))
       this.#write(owner, this.#due(owner, this.#decide(namespace, { owner }), 'own'));
