@@ -106,6 +106,9 @@ test('a job that loses a task learns the name of the framework', async () => {
     { by: TITLE, message: expect.stringContaining(`for ${TITLE};`) },
   ]);
   expect(JSON.stringify([...world.api.all(EVENTS)])).toContain(`was preempted by ${TITLE} `);
+  expect([...world.api.all(FRAMEWORKS)]).toMatchObject([
+    { status: { reclaim: { preemptions: [{ preemptor: TITLE, phase: 'Completed' }] } } },
+  ]);
 });
 
 test('the journal files tasks under the name, even those that end after the Framework is deleted', async () => {

@@ -113,7 +113,7 @@ function describeClusterLimit(simulation: Simulation, group: TaskGroup): string 
  * user could not see why the role consumes more than the sum of its Pods' requests.
  */
 function heldRemark(
-  { quota }: Simulation,
+  { quota, occupancy }: Simulation,
   group: TaskGroup,
   { code, limitOf, resource, pool }: QuotaVeto,
 ): string {
@@ -133,21 +133,21 @@ function heldRemark(
     );
   const held = amountIn(kept);
   if (held === 0) return '';
-  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} ${HELD_FOR_OTHERS}${inPool(pool)}, which counts as consumed; the largest part is for ${largestHolder(kept, group, amountIn)}`;
+  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} ${HELD_FOR_OTHERS}${inPool(pool)}, which counts as consumed; the largest part is for ${largestHolder(kept, group, { amountIn, occupancy })}`;
 }
 
 /** A report names only work of its own namespace, because its reader may not see any other. */
 function largestHolder(
   kept: QuotaLedger,
   reader: TaskGroup,
-  amountIn: (entries: QuotaLedger) => number,
+  { amountIn, occupancy }: Pick<Simulation, 'occupancy'> & { amountIn(of: QuotaLedger): number },
 ): string {
   const largest = [...Map.groupBy(kept, ({ jobKey }) => jobKey)]
     .map(([key, entries]) => ({ key, entries, amount: amountIn(entries) }))
     .reduce((best, next) =>
       (next.amount - best.amount || comparePaths(best.key, next.key)) > 0 ? next : best,
     );
-  const { kind, namespace, name } = parseJobKey(largest.key);
+  const { kind, namespace, name } = parseJobKey(occupancy?.shownKeyOf(largest.key) ?? largest.key);
   if (namespace !== parseJobKey(reader.jobKey).namespace) return 'work in another namespace';
   const isUnplaced = largest.entries.some(({ room }) => room?.agent === NO_AGENT);
   return `${kind} ${name}${isUnplaced ? ', which has a released Pod without a node' : ''}`;

@@ -5,7 +5,7 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
-import { QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { FRAMEWORKS, QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { gatherSnapshot } from '../../../test/support/gatherSnapshot.ts';
 import { nodeOf, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
@@ -42,6 +42,7 @@ function reportOn(cluster: Cluster) {
   all.node('a', { cpu: '2', memory: '4Gi' });
   for (const node of cluster.otherNodes ?? []) all.api.create(NODES, node);
   all.make(ROLES, 'web', { path: 'web' });
+  all.make(FRAMEWORKS, 'mezzo-1-0000', { frameworkName: 'spark' });
   if (limit !== undefined) all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: limit } });
   for (const pod of pods) all.pod(pod);
   for (const { metadata } of deletedAgoMs === undefined ? [] : pods)
@@ -240,6 +241,9 @@ test('a role at its limit is told of its own reservations, and not of those of o
 test('a role at its limit is told that the holds of other jobs count as consumed', () => {
   expect(reportOn({ heldFor: 'Batch/apps/other', limit: '2' }).summary).toMatch(
     /consumed 1500m, .*; role web has 1500m cpus held for other waiting tasks, which counts as consumed; the largest part is for Batch other$/,
+  );
+  expect(reportOn({ heldFor: 'Framework/apps/mezzo-1-0000', limit: '2' }).summary).toMatch(
+    /consumed; the largest part is for Framework spark$/,
   );
   expect(reportOn({ heldFor: 'Batch/private/other', limit: '2' }).summary).toMatch(
     /consumed; the largest part is for work in another namespace$/,

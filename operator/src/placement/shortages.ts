@@ -43,6 +43,7 @@ export interface Occupancy {
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
   /** Returns the Pods that a role pays for, but that Mezzo does not admit. */
   countedOn(agent: AllocatorAgent): readonly Occupant[];
+  shownKeyOf(jobKey: string): string;
 }
 
 /** Explains why an agent that is large enough for a task has too few free resources. */

@@ -16,13 +16,14 @@ import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod, hasNode } from '../../tasks/agentOfPod.ts';
+import { shownKeyOf } from '../../tasks/shownFramework.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import { clusterFigures } from '../clusterFigures.ts';
 import type { Occupancy, Occupant } from '../shortages.ts';
 
 export interface OccupancySources {
-  readonly world: Pick<World, 'pods'>;
+  readonly world: Pick<World, 'pods' | 'frameworks'>;
   readonly snapshot: AllocatorSnapshot;
   readonly role: RolePath;
   readonly nowMs: number;
@@ -88,6 +89,7 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       entryOf(foreignRequests, agent, () => resourcesOf(foreignOn(agent))),
     foreignOn,
     countedOn: ({ id }) => occupantsOf(world.pods.byIndex('node', id).filter(runsCounted)),
+    shownKeyOf: (jobKey) => shownKeyOf(world, jobKey),
   };
 }
 

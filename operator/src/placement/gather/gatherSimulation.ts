@@ -15,7 +15,7 @@ import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
 export interface SimulationSources
   extends OccupancySources,
     Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'gone'> {
-  readonly world: Pick<World, 'pods' | 'pools'>;
+  readonly world: Pick<World, 'pods' | 'pools' | 'frameworks'>;
   readonly kept: QuotaLedger;
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];

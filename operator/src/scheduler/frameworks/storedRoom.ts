@@ -1,3 +1,4 @@
+import { frameworkTitleOf } from '../../../../common/model/frameworkName.ts';
 import { agentId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
@@ -11,14 +12,15 @@ import { placesOf } from '../records/gatheringRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import { type PreemptionRecords, roomRecordsOf } from '../workload.ts';
 import type { RoomBackOff } from './decideBackOff.ts';
-import { frameworkTierOf, type Need } from './needs.ts';
+import { frameworkKey, frameworkTierOf, type Need } from './needs.ts';
 
 type Reclaim = NonNullable<NonNullable<FrameworkObject['status']>['reclaim']>;
 
-export const storedPreemptions = memoize(({ status }: FrameworkObject) => [
-  ...(status?.reclaim?.preemptions ?? []),
-  ...(status?.reclaim?.morePreemptions ?? []),
-]);
+/** The status names the preemptor as users know it, but the scheduler needs its key. */
+export const storedPreemptions = memoize((object: FrameworkObject) => {
+  const { preemptions = [], morePreemptions: more = [] } = object.status?.reclaim ?? {};
+  return [...preemptions, ...more].map((each) => ({ ...each, preemptor: frameworkKey(object) }));
+});
 
 /** Returns the tasks for which the status of a Framework holds room, by instance. */
 export const storedTasksOf = memoize((object: FrameworkObject) => {
@@ -59,7 +61,8 @@ export function reclaimStatus(
 ): Reclaim {
   const given = records.preemptions ?? storedPreemptions(object);
   const { gathering, lastTasks, ...others } = { ...object.status?.reclaim, ...records };
-  const preemptions = given.map((record) => ({ role: roleOf(record.instance), ...record }));
+  const preemptor = frameworkTitleOf(object);
+  const preemptions = given.map((each) => ({ role: roleOf(each.instance), ...each, preemptor }));
   const gathered = gathering && {
     ...gathering,
     role: roleOf(placesOf(gathering)[0]?.instance ?? 0),
