@@ -14,6 +14,9 @@ const MAX_NODES = 10_000;
 
 interface NodeReport {
   readonly atMs: number;
+  readonly isFull: boolean;
+  /** True if this process has received no earlier report of the node. */
+  readonly isFirst: boolean;
   /** The row of each reported Pod, if the Pod is cached and on this node. */
   rows: readonly (PodRow | undefined)[];
 }
@@ -48,11 +51,11 @@ export class UsageBoard {
    * usage, including processes outside Pods. All usage is clamped to the node's capacity. A node
    * that is not in the cache has none, so its Pods stay unmeasured.
    */
-  report(node: string, reported: readonly PodUsage[], nodeMillis?: number): void {
+  report(node: string, reported: readonly PodUsage[], nodeMillis?: number, isFull = false): void {
     const { status } = this.#nodes.get({ name: node }) ?? {};
     const capacity = resourcesFromKube(status?.capacity ?? status?.allocatable);
     const pods = status === undefined ? [] : decideClampedUsage(reported, capacity);
-    const former = this.#reports.get(node)?.rows ?? [];
+    const [former, isFirst] = [this.#reports.get(node)?.rows ?? [], !this.#reports.has(node)];
     // Most reports list the same Pods as the last one, and so need no lookup in the large table.
     const rows = pods.map(({ uid }, at) =>
       former[at]?.uid === uid ? former[at] : this.#rowOn(node, uid),
@@ -60,7 +63,7 @@ export class UsageBoard {
     for (const [at, row] of rows.entries()) row?.measure(pods[at]);
     this.#drop(node, rows);
     if (this.#reports.size >= MAX_NODES) this.#drop(this.#reports.keys().next().value ?? '', []);
-    this.#reports.set(node, { atMs: this.#clock.monotonicMs(), rows });
+    this.#reports.set(node, { atMs: this.#clock.monotonicMs(), isFull, isFirst, rows });
     this.#onReport?.(node, pods, nodeMillis && Math.min(nodeMillis, amountOf(capacity, 'cpus')));
   }
 
@@ -80,6 +83,10 @@ export class UsageBoard {
   ageMs(node: string): number | undefined {
     const report = this.#reports.get(node);
     return report && this.#clock.monotonicMs() - report.atMs;
+  }
+
+  latest(node: string): Omit<NodeReport, 'rows'> | undefined {
+    return this.#reports.get(node);
   }
 
   #rowOn(node: string, uid: string): PodRow | undefined {

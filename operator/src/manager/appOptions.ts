@@ -75,7 +75,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     agents: {
       ...agents,
       onReport: ({ node, pods, nodeUsage, isFull }) => {
-        usage.report(node, pods, nodeUsage.cpuMillis);
+        usage.report(node, pods, nodeUsage.cpuMillis, isFull);
         if (isFull) operator.onFullNode(node);
       },
       onLending,

@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import type { PodUsage } from '../../../../common/model/podUsage.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -172,7 +173,12 @@ test('does not evict a second task for the same shortage while the outcome of th
 });
 
 /** Reports a full node as its node agent would, and returns the Pods that are now stopping. */
-async function beFull(): Promise<readonly string[]> {
+async function beFull(pods: readonly PodUsage[] = []): Promise<readonly string[]> {
+  if (operator.usage.ageMs('node-1') === undefined) {
+    all.node('node-1', { cpu: '4' });
+    operator.usage.report('node-1', []);
+  }
+  operator.usage.report('node-1', pods, 4000, true);
   operator.set.revoker.relieve('node-1');
   await clock.settle();
   const stopping = all.world.pods.list().filter(({ metadata }) => metadata.deletionTimestamp);
@@ -180,7 +186,6 @@ async function beFull(): Promise<readonly string[]> {
 }
 
 test('a full node loses its next borrower only after a report that was measured without the last', async () => {
-  all.node('node-1', { cpu: '4' });
   expect(await beFull()).toEqual(['batch-1-0']);
   expect(lost()).toMatchObject([
     { rule: 'OwnerNeedsCpu', message: 'revoked: the node has had no idle CPU for a minute' },
@@ -204,4 +209,22 @@ test('a full node keeps a BestEffort borrower, whose eviction would free nothing
     status: RUNNING,
   });
   expect(await beFull()).toEqual(['batch-1-0']);
+});
+
+test('a full node loses no second borrower while the cache does not show the eviction of the first', async () => {
+  // The server accepts every write, but no change comes back, as when a watch hangs.
+  const evicted: string[] = [];
+  const calls: Partial<KubeApi> = {
+    evict: async ({ name }, options) => void (options?.dryRun || evicted.push(name)),
+    patch: (ref, key) => all.kube.get(ref, key),
+  };
+  const kube = new Proxy(all.kube, {
+    get: (target, name: keyof KubeApi) => calls[name] ?? target[name].bind(target),
+  });
+  operator = new ControllersByHand(all, clock, { kube });
+  await beFull();
+  // The victim stops, so the other borrower is now the only one that uses CPU.
+  const busy = { uid: podNamed('batch-0-0').metadata.uid ?? '', cpuMillis: 500, memoryBytes: 0 };
+  for (let count = 0; count < 3; count += 1) await beFull([busy]);
+  expect(new Set(evicted)).toEqual(new Set(['batch-1-0']));
 });

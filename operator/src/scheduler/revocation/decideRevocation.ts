@@ -18,6 +18,8 @@ export interface BorrowingTask {
    */
   readonly isGreedy: boolean;
   readonly isEssential: boolean;
+  /** True if its eviction has begun, but the Pod is not yet seen to stop. */
+  readonly isChosen?: boolean;
 }
 
 export interface Revocation {
@@ -42,7 +44,8 @@ const NOTICEABLE_MILLIS = 50;
  * 4. The newest task.
  *
  * If CPU is scarce, no task is chosen while a revocable task is terminating, because its exit may
- * free enough CPU. If memory is scarce, the next task is chosen without waiting.
+ * free enough CPU. For the same reason, an eviction that has begun is repeated before any other.
+ * If memory is scarce, the next task is chosen without waiting.
  *
  * A task that uses little CPU, and less than half as much as the busiest, is not evicted for CPU.
  */
@@ -57,13 +60,13 @@ export function decideRevocation(
   const usedOf = (borrower: BorrowingTask): number =>
     need.kind === 'memory' ? borrower.usedBytes : borrower.usedMillis;
   const blameOf = (borrower: BorrowingTask): number =>
-    need.kind === 'memory' ? blameForMemory(borrower) : 0;
+    need.kind === 'memory' ? blameForMemory(borrower) : Number(borrower.isChosen === true);
   const minMillis = Math.min(
     NOTICEABLE_MILLIS,
     Math.max(...staying.map(({ usedMillis }) => usedMillis)) / 2,
   );
   const candidates = staying.filter(
-    ({ usedMillis }) => need.kind === 'memory' || usedMillis >= minMillis,
+    ({ usedMillis, isChosen }) => need.kind === 'memory' || isChosen || usedMillis >= minMillis,
   );
   const victims = candidates.toSorted(
     (a, b) =>

@@ -15,7 +15,7 @@ import { Essentials } from '../../placement/preemption/essentials.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isBestEffort } from '../../tasks/borrowerShape.ts';
-import { killTask } from '../../tasks/killTask.ts';
+import { type KillOutcome, killTask } from '../../tasks/killTask.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { recordLoss } from '../records/recordLoss.ts';
@@ -59,8 +59,13 @@ const RETRY_MS = 200;
 export class Revoker {
   readonly #options: RevokerOptions;
   readonly #busy = new Set<string>();
-  /** The full nodes whose next report still includes the use of a borrower that has stopped. */
+  /**
+   * The nodes on which a borrower was being evicted at their last report. A report is an average
+   * since the one before, so their next report still counts that borrower's CPU, even if it is gone.
+   */
   readonly #outdated = new Set<string>();
+  /** Cached Pods whose eviction has begun. The entry ends when the cache gets a newer version. */
+  readonly #chosen = new WeakSet<Pod>();
 
   constructor(options: RevokerOptions) {
     this.#options = options;
@@ -84,12 +89,16 @@ export class Revoker {
       }));
   }
 
-  /** Evicts one borrower from a full node, unless the report was measured while another was stopping. */
+  /**
+   * Evicts one borrower from a full node, unless the report may count one that has ended. That holds
+   * for a new leader's first report too, because the former leader may just have evicted.
+   */
   relieve(node: string): void {
-    const { nodes } = this.#options.world;
-    for (const name of this.#outdated) if (!nodes.get({ name })) this.#outdated.delete(name);
-    const isStopping = this.#tasksOn(node).some(({ deleting }) => deleting);
-    if (!isStopping && this.#outdated.delete(node)) return;
+    const { world, usage } = this.#options;
+    for (const name of this.#outdated) if (!world.nodes.get({ name })) this.#outdated.delete(name);
+    const isStopping = this.#tasksOn(node).some((task) => task.deleting || this.#isChosen(task));
+    const isEvicting = isStopping || this.#busy.has(`revocation ${node}`);
+    if (!isEvicting && (this.#outdated.delete(node) || usage.latest(node)?.isFirst)) return;
     this.#outdated.add(node);
     this.#begin('revocation', node, () => this.#revoke(node, { kind: 'idleCpu' }));
   }
@@ -129,6 +138,10 @@ export class Revoker {
     });
   }
 
+  #isChosen({ pod }: TaskView): boolean {
+    return this.#chosen.has(pod) || pod.metadata.annotations?.[ANNOTATION.intent] === 'preempt';
+  }
+
   #isEssential(task: TaskView): boolean {
     const { world, workloads } = this.#options;
     const workload = workloads.get(task.jobKey ?? '');
@@ -154,6 +167,7 @@ export class Revoker {
       usedBytes,
       isGreedy: usedBytes > amountOf(add(task.resources, task.revocable), 'mem'),
       isEssential: this.#isEssential(task),
+      isChosen: this.#isChosen(task),
     };
   }
 
@@ -176,11 +190,11 @@ export class Revoker {
     const cause = { by: owner ?? `Agent/${node}`, lack: need.kind, why };
     let firstBlocked: string | undefined;
     for (const { task } of victims) {
-      const refusal = await this.#evictWithRetry(task, cause);
-      if (refusal === undefined) {
+      const outcome = await this.#evictWithRetry(task, cause);
+      if (outcome.kind === 'stopped')
         log.info('revocable task evicted', { node, pod: task.key, why });
-        return;
-      }
+      if (outcome.kind !== 'blocked') return;
+      const refusal = outcome.message;
       log.info('eviction of revocable task refused', { node, pod: task.key, refusal });
       firstBlocked ??= this.#reportRefusal(task, cause, refusal);
     }
@@ -207,13 +221,13 @@ export class Revoker {
    * Evicts the task. On a conflict, retries with the latest version of the Pod. The retry matters
    * because the failed attempt may already have recorded the eviction in the task's job.
    */
-  async #evictWithRetry(task: TaskView, cause: Cause): Promise<string | undefined> {
+  async #evictWithRetry(task: TaskView, cause: Cause): Promise<KillOutcome> {
     const { world, clock } = this.#options;
     const { namespace = '', name, uid } = task.pod.metadata;
     for (let tries = 1; ; tries += 1) {
       const pod = world.pods.get({ namespace, name });
-      if (pod === undefined || pod.metadata.uid !== uid) return undefined;
-      if (pod.metadata.deletionTimestamp !== undefined) return undefined;
+      if (!pod || pod.metadata.uid !== uid || pod.metadata.deletionTimestamp)
+        return { kind: 'stopped' };
       try {
         return await this.#evict(taskViewOf(pod), cause);
       } catch (error) {
@@ -223,9 +237,9 @@ export class Revoker {
     }
   }
 
-  /** Returns why the task was not evicted; undefined if it was. */
-  async #evict(task: TaskView, { by, lack, why }: Cause): Promise<string | undefined> {
-    const nowMs = this.#options.clock.nowMs();
+  async #evict(task: TaskView, { by, lack, why }: Cause): Promise<KillOutcome> {
+    const { clock, usage } = this.#options;
+    const nowMs = clock.nowMs();
     const record = {
       id: `revoked.${task.pod.metadata.uid}`,
       by,
@@ -234,14 +248,17 @@ export class Revoker {
       message: why,
     };
     const { terminationGracePeriodSeconds: own = MEMORY_GRACE_SECONDS } = task.pod.spec;
-    const outcome = await killTask(this.#options, task, {
+    return await killTask(this.#options, task, {
       cause: 'revocation',
       why,
       nowMs,
       ...(lack === 'memory' ? { graceSeconds: Math.min(own, MEMORY_GRACE_SECONDS) } : {}),
-      onAllowed: () => recordLoss(this.#options, { task, record }),
+      isWithdrawn: () => lack === 'idleCpu' && !usage.latest(task.agent)?.isFull,
+      onAllowed: () => {
+        this.#chosen.add(task.pod);
+        return recordLoss(this.#options, { task, record });
+      },
     });
-    return outcome.kind === 'blocked' ? outcome.message : undefined;
   }
 
   /** Returns the job, or the non-Mezzo Pod, that needs its CPU back. */
