@@ -12,6 +12,8 @@ const MAX_AGE_MS = 60_000;
 /** Above this number of nodes, the oldest report is dropped. */
 const MAX_NODES = 10_000;
 
+type OnReport = (node: string, pods: readonly PodUsage[], nodeMillis?: number) => void;
+
 interface NodeReport {
   readonly atMs: number;
   readonly isFull: boolean;
@@ -29,17 +31,13 @@ export class UsageBoard {
   readonly #table: TaskTable;
   readonly #nodes: World['nodes'];
   readonly #clock: Clock;
-  readonly #onReport: UsageBoard['report'] | undefined;
+  readonly #onReport: OnReport | undefined;
   /** By node, the oldest first. */
   readonly #reports = new Map<string, NodeReport>();
   /** No report expires before this time. */
   #validUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    { nodes, pods }: Pick<World, 'nodes' | 'pods'>,
-    clock: Clock,
-    onReport?: UsageBoard['report'],
-  ) {
+  constructor({ nodes, pods }: Pick<World, 'nodes' | 'pods'>, clock: Clock, onReport?: OnReport) {
     this.#table = taskTableOf(pods);
     this.#nodes = nodes;
     this.#clock = clock;

@@ -25,6 +25,7 @@ const NOTHING: Occupancy = {
   foreignRequestsOn: () => ({}),
   foreignOn: () => [],
   countedOn: () => [],
+  shownKeyOf: (key) => key,
 };
 const NOT_EVICTED = 'Mezzo evicts no Pod that is only counted';
 

@@ -13,7 +13,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import { isCreatedByMezzo } from '../../tasks/taskView.ts';
 import type { GuestTools } from '../guestTools.ts';
 import { isLive } from '../rules/members.ts';
-import { type LabelledOwner, LabelledOwners } from './labelledOwners.ts';
+import { LabelledOwners } from './labelledOwners.ts';
 
 interface Options extends GuestTools {
   readonly ownNamespace: string;
@@ -31,7 +31,7 @@ const isRelabelled = (event: CacheEvent<KubeObject>): boolean =>
   event.kind === 'modified' &&
   !equalJson(event.object.metadata.labels, event.previous.metadata.labels);
 
-type Jobs = CacheReader<LabelledOwner>;
+type Jobs = CacheReader<KubeObject>;
 
 const jobCachesOf = (world: Options['world']): Readonly<Record<string, Jobs>> => ({
   ServiceJob: world.serviceJobs,
@@ -39,12 +39,12 @@ const jobCachesOf = (world: Options['world']): Readonly<Record<string, Jobs>> =>
   CronJob: world.cronJobs,
 });
 
-const ofJob = (owner: LabelledOwner): readonly string[] =>
-  decideUnheeded({ owner }).map(({ message }) => message);
+const ofJob = (kind: string, job: KubeObject): readonly string[] =>
+  decideUnheeded({ owner: { ...job, kind } }).map(({ message }) => message);
 
 const watchJobs = (kind: string, jobs: Jobs): Watch =>
   watch(jobs, (event) =>
-    (isSpecChange(event) || isRelabelled(event)) && ofJob(event.object).length > 0
+    (isSpecChange(event) || isRelabelled(event)) && ofJob(kind, event.object).length > 0
       ? [keyOf(kind, event.object)]
       : [],
   );
@@ -105,7 +105,7 @@ export class UnheededReports implements Controller {
     const pod = kind === 'Pod' ? world.pods.get({ namespace, name }) : undefined;
     if (pod !== undefined) await this.#reportPod(pod);
     const job = jobCachesOf(world)[kind]?.get({ namespace, name });
-    if (job !== undefined) this.#write(job, this.#due(job, ofJob(job), 'own'));
+    if (job !== undefined) this.#write(job, this.#due(job, ofJob(kind, job), 'own'));
     const owner = this.#owners.get(kind, namespace, name);
     if (owner !== undefined && !hasEnded(owner))
       this.#write(owner, this.#due(owner, this.#decide(namespace, { owner }), 'own'));
