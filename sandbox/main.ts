@@ -70,7 +70,7 @@ async function serve({
   const folder = mkdtempSync(join(tmpdir(), 'mezzo-sandbox-'));
   try {
     const KUBECONFIG = join(folder, 'kubeconfig');
-    writeFileSync(KUBECONFIG, kubeconfigOf(sandbox.url));
+    writeFileSync(KUBECONFIG, kubeconfigOf(sandbox.kubeUrl));
     if (run !== undefined)
       return await runShell(run, { MEZZO_URL: sandbox.url, KUBECONFIG }, stopped);
     process.stdout.write(`${sandbox.url}\n`);

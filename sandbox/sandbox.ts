@@ -14,7 +14,7 @@ import { Cluster } from './cluster.ts';
 import { answerControlCall } from './controlCalls.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { valueAt } from './fakeApi/json.ts';
-import { KUBE_PREFIX, readKube } from './kubeReads.ts';
+import { readKube } from './kubeReads.ts';
 import { Leader } from './leader.ts';
 import { applyManifest, type Manifest } from './manifests.ts';
 import { Refusal } from './refusal.ts';
@@ -31,11 +31,18 @@ export interface SandboxOptions {
 
 export interface Sandbox {
   readonly url: string;
+  /**
+   * The API of Kubernetes on a port of its own, for kubectl. Before 1.34, `kubectl get --raw` drops
+   * the path of a server's URL, and would ask the operator.
+   */
+  readonly kubeUrl: string;
   stop(): Promise<void>;
 }
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 const ACTUATOR_MS = 500;
+/** The path under which the operator's port serves the API of Kubernetes too. */
+const KUBE_PREFIX = '/kubernetes';
 
 /** Starts the operator on a Kubernetes in memory. Resolves when frameworks can subscribe. */
 export async function startSandbox({
@@ -56,7 +63,8 @@ export async function startSandbox({
   // The operator advertises its port, so it is created after the server.
   let serve: RequestListener = (_request, response) => response.writeHead(503).end();
   const app: RequestListener = (request, response) => serve(request, response);
-  const server = await startServer({ app, host: '127.0.0.1', port, flag: '--port', clock, log });
+  const listening = { host: '127.0.0.1', flag: '--port', clock, log };
+  const server = await startServer({ ...listening, app, port });
   const leader = new Leader({
     kube: directClient(api, 'operator'),
     clock,
@@ -64,27 +72,36 @@ export async function startSandbox({
     port: server.port,
     anonymousPrincipal: principal ?? 'local',
   });
-  serve = (request, response) =>
-    void route({ cluster, leader }, request, response).catch((error: unknown) =>
-      sendError(response, error),
-    );
+  const listenerWith =
+    (kubePrefix: string): RequestListener =>
+    (request, response) =>
+      void route({ cluster, leader, kubePrefix }, request, response).catch((error: unknown) =>
+        sendError(response, error),
+      );
+  serve = listenerWith(KUBE_PREFIX);
+  const kube = await startServer({ ...listening, app: listenerWith(''), port: 0 });
   await leader.view();
   const stopActuators = repeat(clock, ACTUATOR_MS, () => {
     for (const [node, cpuMillis] of cluster.idleCpuMillis) leader.limitBorrowers(node, cpuMillis);
   });
   return {
     url: `http://${server.host}:${server.port}`,
+    kubeUrl: `http://${kube.host}:${kube.port}`,
     async stop() {
       stopActuators();
       await leader.stop();
       await server.close(0);
+      await kube.close(0);
       cluster.stop();
     },
   };
 }
 
 async function route(
-  parts: { readonly cluster: Cluster; readonly leader: Leader },
+  {
+    kubePrefix,
+    ...parts
+  }: { readonly cluster: Cluster; readonly leader: Leader; readonly kubePrefix: string },
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -96,8 +113,10 @@ async function route(
       403,
       'the sandbox answers only programs that call 127.0.0.1 or localhost, and no web pages',
     );
-  if (url.pathname.startsWith(KUBE_PREFIX))
-    return send(response, 200, readKube(parts.cluster.api, method, url));
+  if (url.pathname.startsWith(kubePrefix)) {
+    const read = { method, path: url.pathname.slice(kubePrefix.length), query: url.searchParams };
+    return send(response, 200, readKube(parts.cluster.api, read));
+  }
   if (!url.pathname.startsWith('/sandbox')) return parts.leader.serve(request, response);
   const closed = new AbortController();
   response.once('close', () => closed.abort());

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { tryExec } from '../../local-cluster/support/exec.ts';
@@ -25,7 +25,9 @@ test('it prints its URL when it is ready, keeps its port, and removes its kubeco
       1,
       expect.stringContaining('choose another port with --port'),
     ]);
-    expect(existsSync(kubeconfig)).toBe(true);
+    // Before 1.34, `kubectl get --raw` replaces the path of the server's URL in this way.
+    const { server } = JSON.parse(readFileSync(kubeconfig, 'utf8')).clusters[0].cluster;
+    expect((await fetch(new URL('/api/v1/nodes', server))).status).toBe(200);
     program.signal('SIGTERM');
     expect(await program.exited).toBe(0);
     expect(existsSync(kubeconfig)).toBe(false);

@@ -199,15 +199,16 @@ describe('the calls', () => {
 
   test('the server is bound to loopback', () => {
     expect(new URL(sandbox.url).hostname).toBe('127.0.0.1');
+    expect(new URL(sandbox.kubeUrl).hostname).toBe('127.0.0.1');
   });
 
   test.each([{ origin: 'https://page.test' }, { host: 'page.test' }])(
     'a request with the header %j is refused',
     async (headers) => {
-      const [response] = (await once(get(`${sandbox.url}/state`, { headers }), 'response')) as [
-        IncomingMessage,
-      ];
-      expect(response.resume().statusCode).toBe(403);
+      for (const url of [`${sandbox.url}/state`, `${sandbox.kubeUrl}/api/v1/pods`]) {
+        const [response] = (await once(get(url, { headers }), 'response')) as [IncomingMessage];
+        expect(response.resume().statusCode).toBe(403);
+      }
     },
   );
 });
