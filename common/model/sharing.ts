@@ -29,6 +29,8 @@ export const ARE_ESSENTIAL = 'Pods that are essential';
 
 /** A part of the reason of work that cannot start until a setting changes. */
 export const WAITING_IS_FUTILE = 'so waiting does not help';
+/** A part of the reason of work that is larger than every node. */
+export const EVEN_WHEN_EMPTY = 'even when empty;';
 
 /** A part of the reason of work whose limit is kept for the rollback of an update. */
 export const KEPT_FOR_ROLLBACK = 'capacity kept for rolling back these updates';

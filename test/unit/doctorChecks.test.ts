@@ -8,7 +8,9 @@ import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
 import { contentsOf } from '../../cli/src/doctor/releaseContents.ts';
 import { suggestPool } from '../../common/model/pools.ts';
+import { WAITING_IS_FUTILE } from '../../common/model/sharing.ts';
 import { BATCH_JOBS } from '../../common/schema/kubeKinds.ts';
+import { largerThanAll, moreThanEverLent } from '../../operator/src/placement/tooLarge.ts';
 import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
 import {
   grant,
@@ -35,6 +37,11 @@ const condition = (text: string, message = '') => {
 };
 const waiting = (minutes: number, summary = 'no room') => ({
   pending: { since: new Date(NOW_MS - minutes * 60_000).toISOString(), summary },
+});
+const ABOVE_LENDING = moreThanEverLent([{ mostLentCpu: 2_000 }], { cpus: 3_000 });
+const ABOVE_NODES = largerThanAll([{ mem: 2 ** 30 }], { mem: 2 ** 31 });
+const revocable = (summary: string | undefined) => ({
+  work: [work({ ...waiting(1, summary), tier: 'revocable' })],
 });
 const agents = (reason: string) => ({
   agents: condition(`Ready False ${reason}`).map((ready) => ({ name: 'node-1', ready })),
@@ -231,6 +238,10 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
     'ReclaimOff',
     { work: [work(waiting(1, howToTurnOn({ parent: undefined, isGuaranteed: false })))] },
   ],
+  ['NeverFits', revocable(ABOVE_LENDING)],
+  ['NeverFits', revocable(ABOVE_NODES)],
+  ['NeverFits', revocable(moreThanEverLent([{ mostLentCpu: 0 }], { cpus: 1 }))],
+  ['NeverFits', { work: [work({ ...waiting(30, WAITING_IS_FUTILE), tier: 'production' })] }],
   ['PoolWouldHelp', { work: [work({ ...waiting(30, suggestPool('model')), tier: 'production' })] }],
   ['PoolWithoutNodes', { quotas: [quota({}, condition('Ready False PoolNotFound'))] }],
   ['PoolWithoutNodes', { quotas: [quota({}, condition('Ready True PoolEmpty'))] }],
@@ -337,6 +348,8 @@ test.each<[string, Partial<Facts>]>([
   ['a ServiceJob that has just been created', serviceJob(waiting(1))],
   ['a ServiceJob that is scaled to 0', serviceJob({})],
   ['a revocable service', serviceJob({ ...waiting(9), tier: 'revocable' })],
+  ['revocable work that waits for idle CPU', revocable('2 agents lend too little')],
+  ['work for which an autoscaler may add a larger node', { work: [work(waiting(1, ABOVE_NODES))] }],
   ['a service outside Mezzo', replicas(['waits 9'], { namespace: 'other' })],
   ['a batch Pod that waits', replicas(['waits 9'], { restartPolicy: 'Never' })],
   ['surplus replicas', { ...replicas(['ready 60', 'waits 9']), ...budget(1) }],
@@ -455,6 +468,12 @@ test('says how to bring back an operator that is scaled to 0', () => {
   const report = reportOn({ parts: [part('operator', { wanted: 0, ready: 0 })] });
   expect(describeReport(report)).toContain(
     '$ kubectl scale -n home deployment/operator --replicas=1',
+  );
+});
+
+test('names revocable work that no node may lend enough, with the cause and the remedy', () => {
+  expect(describeReport(reportOn(revocable(ABOVE_LENDING)))).toMatch(
+    /shop\/web: no agent may lend 3 cpus even when idle.*the most is 2; ask for\s+less, raise /s,
   );
 });
 

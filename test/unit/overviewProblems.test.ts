@@ -179,6 +179,7 @@ const SHARED: { readonly [check: string]: readonly [title: string, scene: Scene]
   ],
   ReclaimOff: ['Waits', ofJob('AdhocJob', waits(NOT_TAKEN_BACK))],
   EssentialPodsKeepRoom: ['Waits', ofJob('AdhocJob', waits(ARE_ESSENTIAL))],
+  NeverFits: ['Waits', ofJob('AdhocJob', waits(WAITING_IS_FUTILE), { tier: 'revocable' })],
   PoolWouldHelp: ['Waits', ofJob('AdhocJob', waits(`no room; ${suggestPool('model')}`))],
   WorkStarves: ['Waits', ofJob('AdhocJob', waits('no room', 31), { tier: 'production' })],
   ServiceDown: ['Waits', ofJob('ServiceJob', waits('no room'))],
@@ -286,7 +287,6 @@ test.each<[string, FeedRows['jobs'], readonly string[]]>([
     service({ conditions: conditions('Ready False UpdateHeld'), update: { startedAt: ago(1) } }),
     [],
   ],
-  ['a job that can never borrow its CPU', batch(waits(WAITING_IS_FUTILE)), ['Waits']],
   ['a batch job that has waited for a minute', batch(waits('no room')), []],
 ])('the overview for %s', (_name, row, titles) => {
   expect(overview({ jobs: [row] })).toEqual(titles);

@@ -1,5 +1,5 @@
 import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
-import { WAITING_IS_FUTILE } from '../../../common/model/sharing.ts';
+import { EVEN_WHEN_EMPTY, WAITING_IS_FUTILE } from '../../../common/model/sharing.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 
@@ -22,9 +22,9 @@ export function largerThanAll(
   for (const name in resources) {
     const [needed, largest] = [amountOf(resources, name), largestOf(capacities, name)];
     if (needed > largest)
-      return `no agent has ${formatQuantity(name, needed)} ${name} even when empty; the largest has ${formatQuantity(name, largest)}; ask for less ${name} or add a larger agent`;
+      return `no agent has ${formatQuantity(name, needed)} ${name} ${EVEN_WHEN_EMPTY} the largest has ${formatQuantity(name, largest)}; ask for less ${name} or add a larger agent`;
   }
-  return `no agent has all of ${amountsText(resources)} even when empty; ask for less or add a larger agent`;
+  return `no agent has all of ${amountsText(resources)} ${EVEN_WHEN_EMPTY} ask for less or add a larger agent`;
 }
 
 /** Returns a message if no agent would lend the task's CPU, however idle the agent is. */

@@ -3,7 +3,7 @@ import { problemsIn, WAITING_PROBLEMS } from '../../../../common/model/problems/
 import type { ProblemName } from '../../../../common/model/problems/problemTable.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { WAIT_MS } from '../../../../common/model/servicePatience.ts';
-import { HELD_FOR_OTHERS } from '../../../../common/model/sharing.ts';
+import { EVEN_WHEN_EMPTY, HELD_FOR_OTHERS } from '../../../../common/model/sharing.ts';
 import { spanText } from '../../table.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Facts, Work } from '../facts.ts';
@@ -36,6 +36,14 @@ const waitsFor =
     WAITING_PROBLEMS[problem](pending?.summary ?? '');
 const lacksReclaim = waitsFor('ReclaimOff');
 const meetsEssential = waitsFor('EssentialPodsKeepRoom');
+/** An autoscaler may add a larger node for other work, but it is never asked to for revocable work. */
+const neverFits = (entry: Work): boolean =>
+  waitsFor('NeverFits')(entry) ||
+  (entry.tier === 'revocable' && entry.pending?.summary.includes(EVEN_WHEN_EMPTY) === true);
+
+/** Returns a case for each workload that passes the test, with the reason why it waits. */
+const waiting = (work: Facts['work'], test: (entry: Work) => boolean): readonly Case[] =>
+  work.filter(test).map(({ title, pending }) => ({ where: title, detail: pending?.summary }));
 
 const HELD_LIMIT = new RegExp(`role (\\S+) has \\S+ \\S+ ${HELD_FOR_OTHERS}`);
 
@@ -103,16 +111,22 @@ export const SHARING_CHECKS: readonly Check[] = [
       }),
   }),
   check({
+    name: 'NeverFits',
+    severity: 'warning',
+    problem:
+      'Workloads wait in vain: a revocable Pod needs more than any node can ever offer, or a Pod exceeds the whole limit of its tier.',
+    remedy: 'Request less, or change the setting that the message names.',
+    needs: ['statuses', 'work'],
+    find: ({ work }) => waiting(work, neverFits),
+  }),
+  check({
     name: 'ReclaimOff',
     severity: 'warning',
     problem: 'Workloads wait although their role is below its fair share, because reclaim is off.',
     remedy:
       'Change the setting that the message names. `mezzo what-if --reclaim FairShare` shows what that would evict.',
     needs: ['statuses', 'work'],
-    find: ({ work }) =>
-      work
-        .filter(lacksReclaim)
-        .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
+    find: ({ work }) => waiting(work, lacksReclaim),
   }),
   check({
     name: 'EssentialPodsKeepRoom',
@@ -122,10 +136,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     remedy:
       'Add nodes, or label the namespace of those Pods `mezzo.dev/tier=preemptible`, which can take its services to 0. The label does not affect a PodDisruptionBudget: reclaim for a fair share never uses the last disruption that a budget allows, so relax such a budget too.',
     needs: ['statuses', 'work'],
-    find: ({ work }) =>
-      work
-        .filter(meetsEssential)
-        .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
+    find: ({ work }) => waiting(work, meetsEssential),
   }),
   check({
     name: 'PoolWouldHelp',
@@ -149,9 +160,7 @@ export const SHARING_CHECKS: readonly Check[] = [
     find: ({ pools, quotas, work }) => [
       ...withProblem('Pool', pools, 'PoolWithoutNodes'),
       ...withProblem('Quota', quotas, 'PoolWithoutNodes'),
-      ...work
-        .filter(waitsFor('PoolWithoutNodes'))
-        .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
+      ...waiting(work, waitsFor('PoolWithoutNodes')),
     ],
   }),
   check({
@@ -190,6 +199,7 @@ export const SHARING_CHECKS: readonly Check[] = [
           (entry) =>
             refusalOf(entry) === undefined &&
             !down.has(entry.title) &&
+            !neverFits(entry) &&
             !lacksReclaim(entry) &&
             !meetsEssential(entry) &&
             labelForPool(entry) === undefined,
