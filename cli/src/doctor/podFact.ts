@@ -8,11 +8,7 @@ import {
 import { TIERS } from '../../../common/model/job.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
-import {
-  decideUnheeded,
-  type Place,
-  type Unheeded,
-} from '../../../common/schema/decideUnheeded.ts';
+import { decideUnheeded, type Place } from '../../../common/schema/decideUnheeded.ts';
 import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import {
@@ -27,7 +23,7 @@ import { requestsAsked } from '../../../common/schema/podRequests.ts';
 import { recordedTermsOf } from '../../../common/schema/recordedTerms.ts';
 import { podRecordOf } from '../inventory/podRecord.ts';
 import type { Case } from './check.ts';
-import type { Facts, PodFact, Replica } from './facts.ts';
+import type { PodFact, Replica } from './facts.ts';
 
 /** What the terms of a Pod depend on in its namespace. */
 export interface Home {
@@ -142,15 +138,3 @@ export const protectionOf = ([{ title, name, namespace, stateSign }]: readonly [
   detail: `${name} ${stateSign}`,
   command: `kubectl label namespace ${namespace} --overwrite ${NAMESPACE_PROTECT_STATEFUL}=true`,
 });
-
-/** Returns one case for each owner and cause. */
-export function unheededCases(
-  { pods, templates }: Pick<Facts, 'pods' | 'templates'>,
-  of: Unheeded['of'],
-): readonly Case[] {
-  const cases = new Map<string, Case>();
-  for (const { title: where, unheeded = [] } of [...templates, ...pods])
-    for (const { message: detail } of unheeded.filter((each) => each.of === of))
-      cases.set(`${where} ${detail}`, { where, detail });
-  return [...cases.values()];
-}

@@ -4,7 +4,7 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import { LIMIT_RANGE_ADVICE } from '../../guest/limitRangeAdvice.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Facts } from '../facts.ts';
-import { unheededCases } from '../podFact.ts';
+import { unheededCheck } from './unheeded.ts';
 
 /** Keeps one case for each place. */
 const once = (cases: readonly Case[]): readonly Case[] => [
@@ -84,12 +84,8 @@ export const BORROWER_CHECKS: readonly Check[] = [
     find: ({ refusedBorrowers }) =>
       once(refusedBorrowers.map(({ title, message }) => ({ where: title, detail: message }))),
   }),
-  check({
+  unheededCheck('borrowing', {
     name: 'RevocableButNotBorrowing',
-    severity: 'warning',
     problem: 'Workloads ask for the tier revocable, but do not run on idle CPU.',
-    remedy: 'Follow the advice for each workload.',
-    needs: ['pods', 'templates'],
-    find: (facts) => unheededCases(facts, 'borrowing'),
   }),
 ];

@@ -11,7 +11,7 @@ import { findRole } from '../../../../common/schema/givenRoles.ts';
 import { hasSystemName } from '../../inventory/systemNames.ts';
 import { type Case, type Check, check, countPods, shellWord } from '../check.ts';
 import type { Facts, Metadata } from '../facts.ts';
-import { PROTECT_DATABASES, protectionOf, unheededCases } from '../podFact.ts';
+import { PROTECT_DATABASES, protectionOf } from '../podFact.ts';
 import {
   createPodsIn,
   isAdmitted,
@@ -21,6 +21,7 @@ import {
   type Tenant,
   tenantsOf,
 } from '../tenants.ts';
+import { unheededCheck } from './unheeded.ts';
 
 const SWITCHES: readonly string[] = [NAMESPACE_ADMIT, NAMESPACE_PROTECT_STATEFUL];
 
@@ -127,13 +128,9 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
         .map(({ name }) => ({ where: name }));
     },
   }),
-  check({
+  unheededCheck('otherSetting', {
     name: 'SettingIgnored',
-    severity: 'warning',
     problem: 'Workloads have `mezzo.dev` labels or annotations that have no effect.',
-    remedy: 'Follow the advice for each workload.',
-    needs: ['pods', 'templates'],
-    find: (facts) => unheededCases(facts, 'otherSetting'),
   }),
   check({
     name: 'NamespaceWithoutRole',
