@@ -10,7 +10,6 @@ import { createRetryReader } from '../guests/retryReader.ts';
 import { RunLimits } from '../guests/runLimits.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
-import { UnheededReports } from '../guests/unheeded/unheededReports.ts';
 import { UnplacedController } from '../guests/unplaced/unplacedController.ts';
 import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
@@ -23,6 +22,7 @@ import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts'
 import type { StandIns } from '../scheduler/standIns/standIns.ts';
 import { ownerTermsIn, type Workloads } from '../scheduler/workload.ts';
 import type { Launcher } from '../tasks/launcher.ts';
+import { UnheededReports } from '../workloads/unheeded/unheededReports.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 
 /** The most Deployments whose last serving Pod is remembered. */

@@ -6,16 +6,16 @@ import { DEPLOYMENTS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../../common/schema/kueue/writtenWork.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { hasEnded as hasPodEnded } from '../../capacity/ledger.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
 import { EventBudget } from '../../runtime/eventBudget.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { SchedulerTools } from '../../scheduler/schedulerTools.ts';
 import { isCreatedByMezzo } from '../../tasks/taskView.ts';
-import type { GuestTools } from '../guestTools.ts';
-import { isLive } from '../rules/members.ts';
 import { LabelledOwners } from './labelledOwners.ts';
 
-interface Options extends GuestTools {
+interface Options extends Omit<SchedulerTools, 'workloads' | 'metrics'> {
   readonly ownNamespace: string;
 }
 
@@ -135,7 +135,7 @@ export class UnheededReports implements Controller {
   }
 
   #ofPod(pod: Pod): readonly string[] {
-    const isJudged = isLive(pod) && !isCreatedByMezzo(pod);
+    const isJudged = !hasPodEnded(pod) && !pod.metadata.deletionTimestamp && !isCreatedByMezzo(pod);
     return isJudged ? this.#decide(pod.metadata.namespace ?? '', { pod }) : [];
   }
 

@@ -6,7 +6,7 @@ import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../../common/schem
 import { Cache } from '../../runtime/cache.ts';
 import { Reflector } from '../../runtime/reflector.ts';
 import { whereAllowed } from '../../runtime/whereAllowed.ts';
-import type { GuestTools } from '../guestTools.ts';
+import type { SchedulerTools } from '../../scheduler/schedulerTools.ts';
 
 export type LabelledOwner = KubeObject & TemplateHolder;
 
@@ -18,13 +18,13 @@ const KINDS = [BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS];
  * mistake. The API server selects by the label, so the other owners cost the operator nothing.
  */
 export class LabelledOwners {
-  readonly #tools: Pick<GuestTools, 'kube' | 'clock' | 'log'>;
+  readonly #tools: Pick<SchedulerTools, 'kube' | 'clock' | 'log'>;
   readonly #watched = new Map<
     string,
     { readonly cache: Cache<LabelledOwner>; readonly reflector: Reflector<LabelledOwner> }
   >();
 
-  constructor(tools: Pick<GuestTools, 'kube' | 'clock' | 'log'>) {
+  constructor(tools: Pick<SchedulerTools, 'kube' | 'clock' | 'log'>) {
     this.#tools = tools;
   }
 
