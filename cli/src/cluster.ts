@@ -1,4 +1,5 @@
 import { kubectl } from './kubectl.ts';
+import { startProxy } from './kubectlProxy.ts';
 import type { KubeObject } from './objects.ts';
 
 /** Options that are passed on to kubectl unchanged. */
@@ -26,6 +27,9 @@ export interface Manifest {
  * server-side apply needs to take over the fields.
  */
 const AUTHOR = '--field-manager=kubectl-mezzo';
+
+/** The part of a cluster that reads by path. */
+export type Reader = Pick<Cluster, 'getRaw' | 'namespace'>;
 
 /** The cluster that a command works on, through kubectl. */
 export class Cluster {
@@ -110,6 +114,19 @@ export class Cluster {
   /** Returns the API server's response to a GET of `path`, which may have a query. */
   getRaw(path: string): Promise<string> {
     return kubectl(this.argsOf('get', `--raw=${path}`));
+  }
+
+  /** Gives `work` a reader whose reads share one kubectl. */
+  async withReader<T>(work: (reader: Reader) => Promise<T>): Promise<T> {
+    const proxy = startProxy(this.argsOf());
+    try {
+      return await work({
+        getRaw: async (path) => (await proxy?.read(path)) ?? (await this.getRaw(path)),
+        namespace: () => this.namespace(),
+      });
+    } finally {
+      proxy?.stop();
+    }
   }
 
   /** Whether the user may perform `verb` on `object`, such as `delete` on `deployment/web`. */

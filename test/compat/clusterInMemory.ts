@@ -1,4 +1,4 @@
-import { Cluster, type Manifest } from '../../cli/src/cluster.ts';
+import { Cluster, type Manifest, type Reader } from '../../cli/src/cluster.ts';
 import type { KubeObject } from '../../cli/src/objects.ts';
 import { parseManifest } from '../../common/manifests/parseManifest.ts';
 import { lazy } from '../../common/model/memo.ts';
@@ -84,9 +84,15 @@ export class ClusterInMemory extends Cluster {
     });
   }
 
-  /** Serves only lists, each in one page. A kind that is not stored has no objects. */
+  override withReader<T>(work: (reader: Reader) => Promise<T>): Promise<T> {
+    return work(this);
+  }
+
+  /** Serves only CRDs, and lists, each in one page. A kind that is not stored has no objects. */
   override async getRaw(pathAndQuery: string): Promise<string> {
     const [path = '', query] = pathAndQuery.split('?');
+    const crd = installedCrds().find(({ metadata }) => path.endsWith(`/${metadata.name}`));
+    if (crd !== undefined) return JSON.stringify(crd);
     const [, group = '', namespace, plural] = LIST_PATH.exec(path) ?? [];
     const ref = [...STORED_KINDS, NODES, LEASES].find(
       (kind) => kind.group === group && kind.plural === plural,

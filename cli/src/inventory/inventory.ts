@@ -1,5 +1,5 @@
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
-import type { Cluster } from '../cluster.ts';
+import type { Reader } from '../cluster.ts';
 import type { KubeObject } from '../objects.ts';
 import { type Unread, unreadOf } from './unread.ts';
 
@@ -26,7 +26,7 @@ interface Page<T> {
   readonly items?: readonly T[] | null;
 }
 
-/** About 20 MB of Pods. Each page starts kubectl, and with it the user's login plugin. */
+/** About 20 MB of Pods. Without a proxy, each page starts kubectl, and with it the user's login plugin. */
 const PAGE_SIZE = 2_000;
 const PARALLEL_NAMESPACES = 8;
 
@@ -43,10 +43,10 @@ function pathOf(kind: Kind, scope: ListScope, token: string): string {
 
 /** Lists objects across a cluster. It only reads, and holds one page of whole objects per list. */
 export class Inventory {
-  readonly #cluster: Cluster;
+  readonly #cluster: Reader;
   #namespaces: Promise<readonly string[]> | undefined;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Reader) {
     this.#cluster = cluster;
   }
 

@@ -1,7 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { load } from 'js-yaml';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
-import type { Cluster } from '../../cluster.ts';
+import type { Reader } from '../../cluster.ts';
+import { unreadOf } from '../../inventory/unread.ts';
 import type { KubeObject } from '../../objects.ts';
 import { packageFile } from '../../packageFile.ts';
 import type { Facts } from '../facts.ts';
@@ -29,12 +30,23 @@ function missingFields(known: Schema, installed: Schema): readonly string[] {
   });
 }
 
+async function readCrd(reader: Reader, name: string): Promise<Crd | undefined> {
+  const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${encodeURIComponent(name)}`;
+  try {
+    return JSON.parse(await reader.getRaw(path)) as Crd;
+  } catch (error) {
+    if (unreadOf(name, error).reason === 'NoSuchApi') return undefined;
+    const [why] = errorMessage(error).split('\n');
+    throw new Error(`could not read the CRDs: ${why}`, { cause: error });
+  }
+}
+
 /**
  * Compares the CRDs that a release needs with those of this package, because CRDs applied by hand have
  * no version label. Without `needed`, the release needs all that this package has.
  */
 export async function gatherCrds(
-  cluster: Cluster,
+  reader: Reader,
   needed?: readonly string[],
 ): Promise<Facts['crds']> {
   const files = (await readdir(packageFile('crds'))).filter((file) => file.endsWith('.yaml'));
@@ -42,19 +54,13 @@ export async function gatherCrds(
     files.map(async (file) => load(await readFile(packageFile(`crds/${file}`), 'utf8')) as Crd),
   );
   const names = needed ?? known.map(({ metadata }) => metadata.name);
-  const installed = await cluster
-    .find<Crd>(...names.map((name) => `customresourcedefinitions/${name}`))
-    .catch((error: unknown) => {
-      // kubectl repeats its error for each name.
-      throw new Error(`could not read the CRDs: ${errorMessage(error).split('\n')[0]}`, {
-        cause: error,
-      });
-    });
-  return names.map((name) => {
+  const reads = names.map((name) => readCrd(reader, name));
+  // The error is that of the first name, whichever answer comes first.
+  await Promise.allSettled(reads);
+  const installed = await Promise.all(reads);
+  return names.map((name, at) => {
     const crd = known.find(({ metadata }) => metadata.name === name);
-    const found = installed.find(
-      ({ metadata }) => metadata.name === name && !metadata.deletionTimestamp,
-    );
+    const found = installed[at]?.metadata.deletionTimestamp ? undefined : installed[at];
     return {
       name,
       isInstalled: found !== undefined,

@@ -16,6 +16,7 @@ import {
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../../../common/system/programVersion.ts';
+import type { Reader } from '../../cluster.ts';
 import type { Call } from '../../command.ts';
 import { gatherAutoscalers } from '../../inventory/gatherAutoscalers.ts';
 import { Inventory } from '../../inventory/inventory.ts';
@@ -62,10 +63,21 @@ export const askLeader = <T>(
  * Reads all that the checks need, and changes nothing. With `podsOf`, it reads only the Pods of these
  * namespaces. Errors: no API server answers, the login fails, or `--operator-namespace` is wrong.
  */
-export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Promise<Snapshot> {
-  const inventory = new Inventory(call.cluster);
-  // Fails once if there is no cluster, and logs in once before the concurrent reads.
-  await inventory.list(NAMESPACES, () => undefined, { fieldSelector: 'metadata.name=default' });
+export const gatherSnapshot = (call: Call, podsOf?: readonly string[]): Promise<Snapshot> =>
+  call.cluster.withReader(async (reader) => {
+    // Fails once if there is no cluster, and logs in before the concurrent reads. It does not use the
+    // proxy, after whose failure kubectl would try again.
+    const scope = { fieldSelector: 'metadata.name=default' };
+    await new Inventory(call.cluster).list(NAMESPACES, () => undefined, scope);
+    return await readSnapshot(call, reader, podsOf);
+  });
+
+async function readSnapshot(
+  call: Call,
+  reader: Reader,
+  podsOf: readonly string[] | undefined,
+): Promise<Snapshot> {
+  const inventory = new Inventory(reader);
   const [list, nowMs] = [listerOf(inventory), call.now.getTime()];
   const signs = gatherSigns(list);
   const [releases, leaders] = [signs.then(releasesOf), gatherLeaders(list, nowMs)];
@@ -90,7 +102,7 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     leaders: located,
     statuses,
     health: statuses.then(() => askLeader<OperatorHealth>(call, release, HEALTH_PATH)),
-    crds: listed.then(({ contents }) => gatherCrds(call.cluster, contents?.crds)),
+    crds: listed.then(({ contents }) => gatherCrds(reader, contents?.crds)),
     parts: releases.then(() => gatherParts(list, release)),
     gates: listed.then(({ contents }) => gatherGates(list, release, contents)),
     policies: gatherPolicies(list, release),
