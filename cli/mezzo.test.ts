@@ -1,4 +1,14 @@
-import { copyFile, cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  copyFile,
+  cp,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -68,6 +78,22 @@ test('the installed CLI reports its minimum Node.js version, and runs on that ve
         stderr: `mezzo: this package needs Node 20.3 or newer, and this is ${version}; install a newer one\n`,
       });
     expect(await runWith('v20.3.0', mezzo)).toMatchObject({ code: 0 });
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});
+
+test('the CLI keeps its compiled code in its cache, and runs where it cannot', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'mezzo-cache-'));
+  const { NODE_COMPILE_CACHE: _other, ...env } = process.env;
+  const run = (MEZZO_CACHE: string) =>
+    tryExec(process.execPath, [MEZZO, '--version'], { env: { ...env, MEZZO_CACHE } });
+  try {
+    await run(folder);
+    expect((await readdir(join(folder, 'compiled'), { recursive: true })).length).toBeGreaterThan(
+      1,
+    );
+    expect(await run(MEZZO)).toMatchObject({ code: 0, stderr: '' });
   } finally {
     await rm(folder, { recursive: true });
   }

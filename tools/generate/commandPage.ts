@@ -30,6 +30,8 @@ kubectl mezzo job why web                                   # the same command, 
 
 In a checkout, \`npx mezzo\` runs it without an installation, from Node 18 on. \`mezzo up\` is [a cluster on this machine](../guide/local-cluster.md)
 to try it on. In the installed package, that command and \`mezzo journal copy\` need Node 22.19 or newer.
+
+From Node 22.8 on, \`mezzo\` keeps its compiled code in \`~/.cache/mezzo/compiled\`, so that it starts sooner. You can delete that folder at any time.
 `;
 
 const CLOSING = `\`task history\` and \`journal list\` read [the journal](../guide/journal.md) of the operator.
