@@ -1,8 +1,9 @@
+import { groupBy } from '../model/groupBy.ts';
 import { NAMESPACE_ROLE } from '../model/guest.ts';
 import { type RolePath, rolePath } from '../model/ids.ts';
-import { memoize } from '../model/memo.ts';
+import { entryOf, memoize } from '../model/memo.ts';
 import { roleLabel } from '../model/rolePaths.ts';
-import { allowsNamespace } from '../model/stages/names.ts';
+import { ALL_STAGES, allowsNamespace } from '../model/stages/names.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
 import type { QuotaObject, RoleObject } from './mezzoKinds.ts';
 
@@ -52,21 +53,25 @@ const pathsByLabel = memoize(
   (roles: Roles) => new Map([...roles.keys()].map((path) => [roleLabel(path), path])),
 );
 
-/** The roles that list their namespaces, sorted by path, and the answers for each namespace. */
+/** The roles by each entry of their `spec.namespaces`, and the answers for each namespace. */
 const listingsOf = memoize((roles: Roles) => ({
-  restricted: [...roles]
-    .flatMap(([path, { spec }]) => (spec.namespaces?.length ? { path, of: spec.namespaces } : []))
-    .toSorted((left, right) => (left.path < right.path ? -1 : 1)),
+  byEntry: groupBy(
+    [...roles].flatMap(([path, { spec }]) =>
+      (spec.namespaces ?? []).map((entry) => ({ path, entry })),
+    ),
+    ({ entry }) => entry,
+  ),
   byNamespace: new Map<string, readonly RolePath[]>(),
 }));
 
 function rolesListing(roles: Roles, namespace: string): readonly RolePath[] {
-  const { restricted, byNamespace } = listingsOf(roles);
-  const paths =
-    byNamespace.get(namespace) ??
-    restricted.filter(({ of }) => allowsNamespace(of, namespace)).map(({ path }) => path);
-  byNamespace.set(namespace, paths);
-  return paths;
+  const { byEntry, byNamespace } = listingsOf(roles);
+  return entryOf(byNamespace, namespace, () => {
+    const listings = [namespace, ALL_STAGES]
+      .filter((entry) => allowsNamespace([entry], namespace))
+      .flatMap((entry) => byEntry.get(entry) ?? []);
+    return [...new Set(listings.map(({ path }) => path))].sort();
+  });
 }
 
 /**
