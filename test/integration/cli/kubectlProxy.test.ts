@@ -82,7 +82,7 @@ test('doctor reads everything as the user, through two starts of kubectl', async
   answer = () => undefined;
   expect(await reportOf()).toContain('NotInstalled');
   expect((await calls()).map(([, verb]) => verb).sort()).toEqual(['get', 'proxy']);
-  expect([...users]).toEqual(['ann']);
+  expect([...users]).toStrictEqual(['ann']);
   await expectNothingLeft();
 });
 
