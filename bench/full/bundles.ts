@@ -65,11 +65,8 @@ export async function bundleOperator(
   await addCounters(folder);
 }
 
-/**
- * Writes the operator of a commit, with that commit's bundler and today's dependencies. The
- * programs in test/compat do not serve: they are minified in a way that slows every closure.
- */
-export async function bundleCommit(folder: string, commit: string): Promise<void> {
+/** Writes the files of a commit below `folder`, with today's dependencies, and returns their root. */
+export async function checkOut(folder: string, commit: string): Promise<string> {
   const [tree, archive] = [join(folder, 'tree'), join(folder, 'tree.tar')];
   await mkdir(tree, { recursive: true });
   const git = ['archive', '-o', archive, '--end-of-options', commit];
@@ -78,6 +75,15 @@ export async function bundleCommit(folder: string, commit: string): Promise<void
     throw new Error(`--beside ${commit}: ${stderr.trim()}; name a commit that this clone has`);
   await exec('tar', ['-xf', archive, '-C', tree]);
   await symlink(join(REPOSITORY, 'node_modules'), join(tree, 'node_modules'));
+  return tree;
+}
+
+/**
+ * Writes the operator of a commit, with that commit's bundler. The programs in test/compat do not
+ * serve: they are minified in a way that slows every closure.
+ */
+export async function bundleCommit(folder: string, commit: string): Promise<void> {
+  const tree = await checkOut(folder, commit);
   const { bundle, PROGRAMS: programs } = (await import(
     pathToFileURL(join(tree, 'images/bundle.ts')).href
   )) as typeof import('../../images/bundle.ts');

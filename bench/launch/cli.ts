@@ -1,9 +1,10 @@
 import type { FlagValues } from '../../common/system/commandLine.ts';
-import { SWITCH, someOf } from '../../common/system/flagTypes.ts';
+import { SWITCH, someOf, text } from '../../common/system/flagTypes.ts';
 import { COUNT, COUNT_OR_ZERO, FAKE_NODES, runBenchmark } from '../harness.ts';
 import { round } from '../statistics.ts';
 import { throughGate, withoutMezzo } from './gatedLegs.ts';
 import type { LegSize } from './legs.ts';
+import { measureDoctor } from './measureDoctor.ts';
 import { measureJob } from './measureJob.ts';
 import { measureTasks } from './measureTasks.ts';
 
@@ -18,7 +19,12 @@ const FLAGS = {
     help: 'Warm-up Pods before each measurement of tasks and of gated Pods.',
   },
   'only-mezzo': { type: SWITCH, help: 'Skip the comparisons for tasks and gated Pods.' },
-  parts: { type: someOf('PART', PARTS), help: 'Measure only these parts.' },
+  parts: {
+    type: someOf('PART', [...PARTS, 'doctor']),
+    fallback: PARTS.join(),
+    help: 'Measure these parts.',
+  },
+  beside: { type: text('COMMIT'), help: 'Time `mezzo doctor` of this commit too, in turns.' },
   owners: { type: COUNT, default: 10, help: 'Controllers that own the gated Pods.' },
 } as const;
 
@@ -31,6 +37,7 @@ async function measure(flags: Flags): Promise<object> {
     ...(parts.includes('tasks') && (await measureTasks({ ...flags, ...size }))),
     ...(parts.includes('gated') && (await measureGuests(flags, size))),
     ...(parts.includes('job') && { job: await measureJob(flags) }),
+    ...(parts.includes('doctor') && { doctor: await measureDoctor(flags) }),
   };
 }
 

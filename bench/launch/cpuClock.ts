@@ -41,17 +41,28 @@ export function cpuPerTask(before: CpuMs, after: CpuMs, tasks: number): CpuMs {
   return { ...perTask, total: round(totalMs / tasks) };
 }
 
+/** Adds the user time in this field of /proc/<pid>/stat, counted from 1, and the system time after it. */
+function timesOf(pid: number, field: number): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+  // The command name in parentheses, which is field 2, may hold spaces.
+  const [user, system] = stat
+    .slice(stat.lastIndexOf(')') + 2)
+    .split(' ')
+    .slice(field - 3);
+  return ((Number(user) + Number(system)) * 1_000) / TICKS_PER_SECOND;
+}
+
 /** Milliseconds of processor time that a process has used; undefined when it has ended. */
 export function cpuMsOf(pid: number): number | undefined {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The command name in parentheses may hold spaces; utime and stime are fields 14 and 15.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return ((Number(fields[11]) + Number(fields[12])) * 1_000) / TICKS_PER_SECOND;
+    return timesOf(pid, 14);
   } catch {
     return undefined;
   }
 }
+
+/** Milliseconds of processor time of the programs that this process has run to their end. */
+export const childrenCpuMs = (): number => timesOf(process.pid, 16);
 
 /**
  * Returns the part of all processor time that is not the operator's. While every core is busy, no

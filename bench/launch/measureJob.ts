@@ -76,7 +76,8 @@ export async function measureJob(size: { readonly nodes: number; readonly tasks:
 }
 
 /** The operator spreads the figures of Agents over minutes, so nothing waits for these writes. */
-const urgentWrites = (sent: Requests): number => writesIn(sent) - (sent.get('update agents') ?? 0);
+export const urgentWrites = (sent: Requests): number =>
+  writesIn(sent) - (sent.get('update agents') ?? 0);
 
 /** Times a job from its creation until all instances run. Then deletes it, and returns its Pods. */
 async function playJob({ all, connection, operator }: Run, instances: number) {
