@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,11 @@ export interface KubectlProxy {
   stop(): void;
 }
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/**
+ * Runs kubectl until the shell's input closes, and then removes the folder `$0`. The input closes
+ * however this process ends, so no proxy outlives it.
+ */
+const TETHER = `trap : INT TERM HUP; kubectl "$@" & exec >&-; read _; kill -9 $!; wait; rm -rf "$0"`;
 
 /**
  * Starts the proxy with kubectl's `flags`. Whoever reaches it reads as the user, so it listens on a
@@ -33,31 +37,20 @@ export function startProxy(flags: readonly string[]): KubectlProxy | undefined {
     '--reject-methods=POST,PUT,PATCH,DELETE',
     '--append-server-path',
   ];
-  const child = spawn('kubectl', ['proxy', ...own, ...flags], {
-    stdio: ['ignore', 'pipe', 'ignore'],
+  const child = spawn('/bin/sh', ['-c', TETHER, folder, 'proxy', ...own, ...flags], {
+    stdio: ['pipe', 'pipe', 'ignore'],
   });
   // kubectl prints a line when it listens. If it has ended instead, each read fails at once.
   const started = new Promise((resolve) => {
-    child.stdout.on('data', resolve);
-    child.on('error', resolve).on('exit', resolve);
+    child.stdout.on('data', resolve).on('end', resolve);
+    child.on('error', resolve);
   });
-  const stop = (): void => {
-    for (const signal of SIGNALS) process.off(signal, endBy);
-    child.kill();
-    child.stdout.destroy();
-    rmSync(folder, { recursive: true, force: true });
-  };
-  function endBy(signal: NodeJS.Signals): void {
-    stop();
-    process.kill(process.pid, signal);
-  }
-  for (const signal of SIGNALS) process.on(signal, endBy);
   return {
     async read(path) {
       const reply = await started.then(() => send(socketPath, path)).catch(() => undefined);
       return reply && bodyOf(reply);
     },
-    stop,
+    stop: () => child.stdin.end(),
   };
 }
 

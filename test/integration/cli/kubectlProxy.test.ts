@@ -72,9 +72,12 @@ const socketFolders = async () =>
   (await readdir(folder)).filter((name) => name.startsWith('mezzo-'));
 
 async function expectNothingLeft(): Promise<void> {
-  expect(await socketFolders()).toEqual([]);
   const [pid] = (await calls()).find(([, verb]) => verb === 'proxy') ?? [];
-  const hasEnded = async () => expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH') ?? true;
+  const hasEnded = async () => {
+    expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH');
+    expect(await socketFolders()).toEqual([]);
+    return true;
+  };
   await waitFor('the proxy to end', hasEnded, { timeoutMs: 60_000 });
 }
 
@@ -105,20 +108,23 @@ test('its report is the same without a proxy, also for reads that fail', async (
   expect(await reportOf('[ $1 = proxy ] && exit 1')).toBe(report);
 });
 
-test('only the user can reach the proxy, and a signal ends it with the command', async () => {
-  const asked = Promise.withResolvers<void>();
-  answer = (path) => {
-    if (!path.includes('/leases')) return undefined;
-    asked.resolve();
-    return 'never';
-  };
-  const doctor = await startDoctor();
-  await asked.promise;
-  const [own = ''] = await socketFolders();
-  const { mode } = await stat(join(folder, own));
-  const inside = await readdir(join(folder, own));
-  doctor.kill('SIGTERM');
-  expect(await once(doctor, 'exit')).toEqual([null, 'SIGTERM']);
-  expect([mode & 0o777, inside]).toEqual([0o700, ['api']]);
-  await expectNothingLeft();
-});
+test.each(['SIGTERM', 'SIGKILL'] as const)(
+  'only the user can reach the proxy, and %s ends it with the command',
+  async (signal) => {
+    const asked = Promise.withResolvers<void>();
+    answer = (path) => {
+      if (!path.includes('/leases')) return undefined;
+      asked.resolve();
+      return 'never';
+    };
+    const doctor = await startDoctor();
+    await asked.promise;
+    const [own = ''] = await socketFolders();
+    const { mode } = await stat(join(folder, own));
+    const inside = await readdir(join(folder, own));
+    doctor.kill(signal);
+    expect(await once(doctor, 'exit')).toEqual([null, signal]);
+    expect([mode & 0o777, inside]).toEqual([0o700, ['api']]);
+    await expectNothingLeft();
+  },
+);
