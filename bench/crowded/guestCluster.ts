@@ -56,7 +56,8 @@ export class GuestCluster {
   constructor(clock: Clock) {
     const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
     this.api = api;
-    for (const ref of [DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, BATCH_JOBS]) api.register({ ref });
+    for (const ref of [DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS]) api.register({ ref });
+    api.register({ ref: BATCH_JOBS, statusSubresource: true, keepsStatusOnCreate: true });
     api.admissions.add(gatePolicy(api));
     api.create(NAMESPACES, { metadata: { name: 'mezzo-system' } });
     const stopMsOf = (pod: Pod) => (this.#lostNodes.has(pod.spec?.nodeName) ? NEVER_MS : STOP_MS);
