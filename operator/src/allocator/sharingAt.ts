@@ -1,4 +1,5 @@
 import { memoize } from '../../../common/model/memo.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import type { RoleSpec } from './types.ts';
 
@@ -21,6 +22,18 @@ function reclaimingLevels(roles: readonly RoleSpec[]): ReadonlyMap<string | unde
 /** Returns how the children of a role share capacity, or the top-level roles without a path. */
 export const sharingAt = (roles: readonly RoleSpec[], path: string | undefined): Sharing =>
   reclaimingLevels(roles).get(path) ?? DEFAULT_SHARING;
+
+/**
+ * Returns a role's *root*: the highest role at or above it whose children reclaim, or else the role
+ * itself. The top level is the empty path. A role can reclaim only from roles with the same root.
+ *
+ * Example: if only `eng` reclaims, `eng/web` and `eng/ml/train` have the root `eng`, and `ops` has `ops`.
+ */
+export function reclaimRootOf(roles: readonly RoleSpec[], role: string): string {
+  const found = reclaimingLevels(roles);
+  if (found.has(undefined)) return '';
+  return pathAndAncestors(role).findLast((path) => found.has(path)) ?? role;
+}
 
 /** Whether reclaim is on at any level of the tree. */
 export const hasReclaim = (roles: readonly RoleSpec[]): boolean => reclaimingLevels(roles).size > 0;

@@ -4,12 +4,13 @@ import { RECLAIM_POLICIES } from '../../../common/model/sharing.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { roleWith } from '../../../test/support/preemptionState.ts';
 import { entitlementsOf, reclaiming, tasksOf } from '../../../test/support/shareBooks.ts';
+import { reclaimRootOf } from '../allocator/sharingAt.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { Cover } from './decideEntitlements.ts';
 import { describeShare } from './describeShare.ts';
 import type { PreemptionRule } from './rank.ts';
 import { ShareBook } from './shareBook.ts';
-import { Taker } from './taker.ts';
+import { ruleOnceStarted, Taker } from './taker.ts';
 import { byPrecedence, type CountedClass, mergeClasses } from './taskClasses.ts';
 
 interface Situation {
@@ -267,5 +268,27 @@ describe('the proof of ADR 21', () => {
       { numRuns: 200 },
     );
     expect(reclaims).toBeGreaterThan(50);
+  });
+
+  test('a task goes before the start of another only if their roles have one root', () => {
+    const seen = { apart: 0, belowTheTop: 0 };
+    fc.assert(
+      fc.property(anyRoles, anyTasks, anyTasks, (roles, running, waiting) => {
+        const demand = mergeClasses([...running, ...waiting]);
+        const entitlements = entitlementsOf({ roles, demand, capacity: { cpus: 16_000, mem: 16 } });
+        const book = new ShareBook(roles, entitlements, running);
+        for (const first of waiting)
+          for (const starting of demand) {
+            const [own, other] = [first, starting].map(({ role }) => reclaimRootOf(roles, role));
+            seen.apart += Number(own !== other);
+            if (ruleOnceStarted(book, first, starting) === undefined) continue;
+            seen.belowTheTop += Number(own !== '');
+            expect(own).toBe(other);
+          }
+      }),
+      { numRuns: 500 },
+    );
+    expect(seen.apart).toBeGreaterThan(500);
+    expect(seen.belowTheTop).toBeGreaterThan(20);
   });
 });

@@ -85,7 +85,7 @@ class Placing {
     const { lines, toTry, holds, isReady } = input;
     const demandsOf = (key: string) => lines.of(key).flatMap(({ demands }) => demands);
     this.#input = input;
-    this.#queues = new PoolQueues(input.rooms.pools);
+    this.#queues = new PoolQueues(input.rooms.pools, input.precedence?.rootOf);
     for (const [key, own] of Map.groupBy(holds, ({ jobKey }) => jobKey)) {
       const byInstance = new Map(own.map((hold) => [hold.instance, hold]));
       for (const demand of demandsOf(key)) {
@@ -232,15 +232,14 @@ class Placing {
 
   /** Returns a role whose next queued task could reclaim the next task of `own`. */
   #reclaimerOf(own: TaskGroup, pool: string): RolePath | undefined {
-    const { precedence } = this.#input;
-    if (!this.#queues.hasOthersThan(own.role, pool) || !precedence?.mayBeReclaimed(own))
-      return undefined;
+    const [{ precedence }, rivals] = [this.#input, this.#queues.rivalsOf(own.role, pool)];
+    const hasRivals = rivals.size > Number(rivals.has(own.role));
+    if (!hasRivals || !precedence?.mayBeReclaimed(own)) return undefined;
     const couldReclaim = (path: RolePath | undefined): boolean => {
       const next = path && this.#nextIn(pool, path);
       return next ? precedence.couldReclaim(next, own, pool) : false;
     };
-    if (!couldReclaim(this.#reclaiming))
-      this.#reclaiming = this.#queues.rolesIn(pool).find(couldReclaim);
+    if (!couldReclaim(this.#reclaiming)) this.#reclaiming = rivals.values().find(couldReclaim);
     return this.#reclaiming;
   }
 

@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { addCount, entryOf, memoizePair } from '../../../../common/model/memo.ts';
+import { addCount, entryOf, memoizePair, removeFrom } from '../../../../common/model/memo.ts';
 import { DEFAULT_POOL, type Pool } from '../../../../common/model/pools.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
@@ -42,12 +42,17 @@ export class PoolQueues {
   readonly #pools: readonly Pool[];
   /** The lines of each pool and role. The next one comes last. No entry is empty. */
   readonly #queues = new Map<string, Map<RolePath, Cursor[]>>();
+  /** The roles that have lines, by pool and root. */
+  readonly #rivals = new Map<string, Set<RolePath>>();
+  readonly #rivalryOf: (role: RolePath, pool: string) => string;
   readonly #unsorted = new Set<Cursor[]>();
   /** The number of lines that each pool expects. */
   readonly #expected = new Map<string, number>();
 
-  constructor(pools: readonly Pool[]) {
+  /** `rootOf` is equal for two roles if one of them may reclaim from the other. */
+  constructor(pools: readonly Pool[], rootOf = (role: string) => role) {
     this.#pools = pools;
+    this.#rivalryOf = (role, pool) => `${pool} ${rootOf(role)}`;
   }
 
   /**
@@ -65,9 +70,11 @@ export class PoolQueues {
   /** Queues a line where it last found room, or else in its first pool. */
   add(cursor: Cursor): void {
     const { line } = cursor;
-    const roles = entryOf(this.#queues, this.#poolOf(line), () => new Map());
-    const queue = entryOf(roles, line.group.role, () => []);
-    queue.push(cursor);
+    const [pool, { role }] = [this.#poolOf(line), line.group];
+    const roles = entryOf(this.#queues, pool, () => new Map());
+    const queue = entryOf(roles, role, () => []);
+    if (queue.push(cursor) === 1)
+      entryOf(this.#rivals, this.#rivalryOf(role, pool), () => new Set()).add(role);
     this.#unsorted.add(queue);
     this.#expect(line, 1);
   }
@@ -88,7 +95,8 @@ export class PoolQueues {
     const [roles, queue] = [this.#queues.get(pool), this.of(pool, role) as Cursor[]];
     const [cursor] = queue.splice(chosen ? queue.indexOf(chosen) : -1, 1) as [Cursor];
     this.turns += 1;
-    if (queue.length === 0) roles?.delete(role);
+    if (queue.length === 0 && roles?.delete(role))
+      removeFrom(this.#rivals, this.#rivalryOf(role, pool), role);
     if (roles?.size === 0) this.#queues.delete(pool);
     this.#expect(cursor.line, -1);
     return cursor;
@@ -106,9 +114,9 @@ export class PoolQueues {
     }
   }
 
-  hasOthersThan(role: RolePath, pool: string): boolean {
-    const roles = this.#queues.get(pool);
-    return (roles?.size ?? 0) > Number(roles?.has(role) === true);
+  /** Returns the roles with lines in the pool that have the root of this role, which may be among them. */
+  rivalsOf(role: RolePath, pool: string): ReadonlySet<RolePath> {
+    return this.#rivals.get(this.#rivalryOf(role, pool)) ?? new Set();
   }
 
   rolesIn(pool: string): readonly RolePath[] {

@@ -3,7 +3,7 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Rooms } from '../../allocator/rooms.ts';
-import { sharingAt } from '../../allocator/sharingAt.ts';
+import { reclaimRootOf, sharingAt } from '../../allocator/sharingAt.ts';
 import type { Client, RoleSpec } from '../../allocator/types.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
@@ -74,6 +74,7 @@ export class Precedence {
   readonly #known = lazy(() => new Set(this.#books().waitingRoles));
   readonly #ofFrameworks = lazy(() => waitingIn(this.#sources));
   readonly exposedFrameworks = lazy(() => exposedFrameworks(this.#sources));
+  readonly rootOf = (role: string): string => reclaimRootOf(this.#sources.roles(), role);
   readonly #fitting = new Map<TaskGroup, boolean>();
 
   constructor(sources: PrecedenceSources, rooms: Rooms) {
