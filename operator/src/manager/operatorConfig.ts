@@ -111,7 +111,7 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   lostAfterMs: 300_000,
   labelNodes: false,
   expectsReports: true,
-  preemptionDelayMs: 1_000,
+  preemptionDelayMs: 0,
   sharing: DEFAULT_SHARING,
   quarantineMs: 300_000,
   watchSilentMs: 150_000,

@@ -50,14 +50,14 @@ export const isSpecChange = (event: CacheEvent<KubeObject>): boolean =>
 /**
  * Reports in-memory changes by key. A key is dropped if it is sent while there is no subscriber.
  */
-export class Channel implements Source<string> {
-  readonly #handlers = new Set<(key: string) => void>();
+export class Channel<Key = string> implements Source<Key> {
+  readonly #handlers = new Set<(key: Key) => void>();
 
-  readonly send = (key: string): void => {
+  readonly send = (key: Key): void => {
     for (const handler of this.#handlers) handler(key);
   };
 
-  subscribe(handler: (key: string) => void): () => void {
+  subscribe(handler: (key: Key) => void): () => void {
     this.#handlers.add(handler);
     return () => this.#handlers.delete(handler);
   }

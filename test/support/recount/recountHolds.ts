@@ -42,9 +42,9 @@ export const recountHolds: Recount = ({ world, controllers }, _operator, clock) 
     cache.subscribeToChanges(() => void (changedMs = clock.monotonicMs()));
   const { preemption } = controllers;
   const consider = preemption.consider.bind(preemption);
-  preemption.consider = () => {
+  preemption.consider = (...args) => {
     check();
-    return consider();
+    return consider(...args);
   };
   return () => {
     const nowMs = clock.monotonicMs();

@@ -308,9 +308,11 @@ describe('a preemption', () => {
     await runAll('batch');
     all.make(SERVICE_JOBS, 'vip', spec(1, 'production', '1'));
     await runAll('vip');
+    const delaying = { path: 'web', preemption: { delaySeconds: 2 } };
+    const before = all.api.get(ROLES, { name: 'web' });
+    const role = all.api.update(ROLES, { ...before, spec: delaying } as never);
     await operator.set.preemption.consider();
     expect(records()).toEqual([]);
-    const role = all.api.get(ROLES, { name: 'web' });
     const forbidding = { path: 'web', preemption: { enabled: false } };
     const changed = all.api.update(ROLES, { ...role, spec: forbidding } as never);
     await clock.advance(5_000);

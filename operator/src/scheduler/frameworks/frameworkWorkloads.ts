@@ -10,7 +10,7 @@ import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { DemandListener, Offer, OfferAnswer } from '../../offers/types.ts';
-import { type Watch, watch } from '../../runtime/controller.ts';
+import { Channel, type Watch, watch } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
@@ -67,6 +67,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   /** Only a leader has entries. */
   readonly #demands = new Map<FrameworkId, FrameworkDemand>();
   readonly demands: ReadonlyMap<FrameworkId, FrameworkDemand> = this.#demands;
+  /** Sends the role of each task that a REQUEST has added. */
+  readonly requested = new Channel();
   readonly #views = new WeakMap<FrameworkObject, Workload>();
   /** The frameworks of which a task has finished by itself. */
   readonly #finishing = new Set<FrameworkId>();
@@ -195,7 +197,11 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       .map((task) => readRequested(task, object, member));
     const needs = entries.flatMap((entry) => (entry.ok ? entry.value : []));
     const fault = entries.find((entry) => !entry.ok);
-    this.#open(id)?.request(object, needs);
+    const demand = this.#open(id);
+    const known = new Set(demand?.pending.map(({ task }) => task.instance));
+    demand?.request(object, needs);
+    for (const { task } of demand?.pending ?? [])
+      if (!known.has(task.instance)) this.requested.send(task.group.role);
     if (fault !== undefined)
       this.#options.recorder.event(
         object,

@@ -14,7 +14,7 @@ import { PROGRESS_MS } from './gathering/decideReview.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import { newRecord } from './newRecord.ts';
 import type { Pass } from './pass.ts';
-import type { PlannedTask, PlanTools } from './planTools.ts';
+import { ONLY_HOLDS, type PlannedTask, type PlanTools } from './planTools.ts';
 
 /** What a pass has decided for the tasks of one workload. */
 export interface Plan {
@@ -71,6 +71,7 @@ async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
   if (!isWhole) holdComingRoom(tools, unrecorded);
   tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
   tools.nudge(workload.role);
+  tools.wakes.send(ONLY_HOLDS);
   if (isWhole) await dropTakenPlaces(tools, plan, jobKey);
   return { stored: agreed, refusal };
 }

@@ -35,6 +35,7 @@ import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts
 import { needOf } from '../../placement/sampleHosts.ts';
 import { Simulation } from '../../placement/simulation.ts';
 import type { UserShares } from '../../placement/userShares.ts';
+import { Channel } from '../../runtime/controller.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import { namespaceOf, taskKey } from '../taskKey.ts';
 import type { Demand, Workload } from '../workload.ts';
@@ -83,6 +84,9 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly blocked: BlockedWorkloads;
   readonly nextInLine: NextInLine;
   readonly userUse: UserUse;
+  /** Sends each group once, when its tasks first find no place. */
+  readonly misses = new Channel<TaskGroup>();
+  readonly #announced = new WeakSet<Line>();
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
@@ -272,13 +276,14 @@ export class WorkloadScheduler implements OwnScheduler {
     const { world, clock, loop, guarantees, starts, onUnusable, precedence } = this.#options;
     const { capacity } = this.#launches;
     const { lines } = this.#queue;
+    const toTry = this.#linesToTry(round.cycle);
     const { placed, unusable, isComplete } = placeTasks({
       ...round,
       ...this.#jobAgents(),
       lines,
       backlogs: this.backlogs,
       outgoingOf: memoize((group: TaskGroup) => gatherOutgoing(world, loop.state, group)),
-      toTry: this.#linesToTry(round.cycle),
+      toTry,
       isReady: this.#queue.isReady(),
       capacity,
       nextInLine: this.nextInLine,
@@ -295,6 +300,10 @@ export class WorkloadScheduler implements OwnScheduler {
     });
     for (const [demand, placement] of placed) this.#launch(round, demand, placement);
     for (const hold of unusable) onUnusable?.(hold);
+    for (const line of toTry.filter((each) => each.hasMissed && !this.#announced.has(each))) {
+      this.#announced.add(line);
+      this.misses.send(line.group);
+    }
     return isComplete;
   }
 
