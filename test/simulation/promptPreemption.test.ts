@@ -6,6 +6,7 @@ import { PretendFramework } from '../support/pretendFramework.ts';
 import { Deployment } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
 import { keyOf } from './jobs.ts';
+import { heldRoom } from './training/moveFixtures.ts';
 
 /** Preemption waits for no timer, and a plan waits for no plan that it does not count on. */
 
@@ -38,6 +39,56 @@ const ARRIVALS = {
     };
   },
 };
+
+const phasesOf = (world: GuestWorld, job: string) =>
+  world.serviceStatus(job).preemptions?.map(({ phase }) => phase) ?? [];
+
+describe('while the write of one plan hangs', () => {
+  /** The job `slow` in the role `web` has decided, and each write of its status takes 5 s. */
+  async function hang(world: GuestWorld, fails: boolean, plan: object = {}): Promise<void> {
+    world.network.webhook = { calls: /servicejobs.* slow/, delayMs: 5_000, fails };
+    world.service('slow', 'web', 1, { ...PRODUCTION, ...plan });
+    await world.pass(0.2);
+    expect(heldRoom(world)).not.toEqual([]);
+  }
+
+  test.each([
+    ['a task', {}],
+    ['a gang', { spec: { gang: { minCount: 1 } } }],
+  ])('for %s, a plan on another node goes ahead', async (_, plan) => {
+    const world = await GuestWorld.start({ nodes: [1, 1] });
+    await world.serve('old', 'batch', 2);
+    await hang(world, false, plan);
+    world.service('fast', 'web', 1, PRODUCTION);
+    await world.until(() => terminating(world).length === 1, PROMPT_SECONDS);
+    expect([phasesOf(world, 'slow'), phasesOf(world, 'fast')]).toEqual([[], ['Evicting']]);
+  });
+
+  test('a plan under another limit goes ahead', async () => {
+    const world = await GuestWorld.start({ nodes: [1, 1], limits: { web: 1, batch: 1 } });
+    for (const role of ['web', 'batch']) await world.serve(`old-${role}`, role, 1);
+    await hang(world, false);
+    world.service('fast', 'batch', 1, PRODUCTION);
+    await world.until(() => terminating(world).length === 1, PROMPT_SECONDS);
+  });
+
+  // Each job has a victim of 2 CPUs. `slow` needs 1 CPU, and `big` needs 3.
+  test.each([
+    ['room', { nodes: [4] }],
+    ['quota', { nodes: [2, 2, 3], limits: { web: 4 } }],
+  ])('a plan that counts on its %s waits, and is decided again if it fails', async (_, cluster) => {
+    const world = await GuestWorld.start(cluster);
+    await world.serve('old', 'web', 2, { cpus: 2 });
+    await hang(world, true);
+    world.service('big', 'web', 1, { ...PRODUCTION, cpus: 3 });
+    await world.pass(4.7);
+    expect([phasesOf(world, 'big'), terminating(world)]).toEqual([[], []]);
+    await world.until(() => terminating(world).length === 2, 0.1 + PROMPT_SECONDS);
+    expect(world.serviceStatus('big').preemptions?.map(({ victims }) => victims.length)).toEqual([
+      2,
+    ]);
+  });
+});
 
 describe('in a quiet, full cluster', () => {
   test.each(Object.entries(ARRIVALS))('%s has its victim evicted at once', async (_, prepare) => {

@@ -414,7 +414,10 @@ describe('instances that cannot run', () => {
     operator = newOperator(refusing);
     await runAll('stuck-0', 'vip');
     await clock.advance(2_000);
+    const woken = new Set<string>();
+    operator.set.preemption.wakes.subscribe((role) => woken.add(role));
     await expect(operator.set.preemption.consider()).rejects.toThrow('denied by a webhook');
+    await operator.set.preemption.consider(woken);
     expect(records()).toHaveLength(1);
   });
 });

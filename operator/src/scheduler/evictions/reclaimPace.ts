@@ -30,7 +30,10 @@ export class ReclaimPace {
     return this.#recent.reduce((left, { victims }) => left - victims, most);
   }
 
-  note(victims: number): void {
-    if (victims > 0) this.#recent.push({ atMs: this.#clock.monotonicMs(), victims });
+  /** Returns a function that takes the note back. */
+  note(victims: number): () => void {
+    const entry = { atMs: this.#clock.monotonicMs(), victims };
+    if (victims > 0) this.#recent.push(entry);
+    return () => void (this.#recent = this.#recent.filter((each) => each !== entry));
   }
 }

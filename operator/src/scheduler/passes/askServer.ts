@@ -6,7 +6,8 @@ import { MAX_WAIT_MS } from '../../tasks/dryRunTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { dryRunEvictions } from '../evictions/evictVictims.ts';
 import { onceCreated } from '../records/preemptionRecords.ts';
-import type { PlannedTask, PlanTools } from './planTools.ts';
+import type { PlannedTask } from './plan.ts';
+import type { PlanTools } from './planTools.ts';
 
 /**
  * Asks the API server, with dry runs, whether it would admit the new Pods and evict the victims.

@@ -3,18 +3,19 @@ import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { isSameList } from '../holds/holdTable.ts';
 import { tierChangesOf } from '../shares/tierChanges.ts';
 import { pendingGroupOf } from '../workload.ts';
-import { leavingTasks, type PreemptionSources } from './gatherPreemption.ts';
+import { leavingTasks } from './gatherPreemption.ts';
+import type { PlanTools } from './planTools.ts';
 
 /**
  * Detects changes between passes, so that no search is repeated while the cluster stays the same.
  */
 export class VersionWatch {
-  readonly #sources: PreemptionSources;
+  readonly #sources: PlanTools;
   #podChanges = 0;
   #inputs: readonly unknown[] = [];
   #version = 0;
 
-  constructor(sources: PreemptionSources) {
+  constructor(sources: PlanTools) {
     this.#sources = sources;
     sources.world.pods.subscribeToChanges(() => {
       this.#podChanges += 1;
@@ -48,6 +49,7 @@ export class VersionWatch {
       // A framework may preempt again once a record is finished.
       ...workloads.preempting().flatMap(({ framework, object }) => (framework ? object : [])),
       this.#sources.refusedEvictions.current(),
+      this.#sources.openPlans.version,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.keepingRoom().flatMap(({ object, pending }) => [object, pending.length]),
     ];

@@ -14,48 +14,45 @@ import { PROGRESS_MS } from './gathering/decideReview.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import { newRecord } from './newRecord.ts';
 import type { Pass } from './pass.ts';
-import { ONLY_HOLDS, type PlannedTask, type PlanTools } from './planTools.ts';
-
-/** What a pass has decided for the tasks of one workload. */
-export interface Plan {
-  readonly planned: readonly PlannedTask[];
-  /** The state in which it was decided. */
-  readonly state: GatheredState;
-  /** True for the missing members of a gang. Either all of them get their room, or none does. */
-  readonly isWhole?: boolean;
-  /** Gets the number of tasks that the API server accepts, and may delay or cancel the write. */
-  readonly mayStore?: (agreed: number) => Promise<boolean>;
-}
-
-export interface Committed {
-  /** The tasks that now have a hold. */
-  readonly stored: readonly PlannedTask[];
-  /** The reason, if an eviction is refused. */
-  readonly refusal?: string | undefined;
-}
+import type { Committed, Plan, PlannedTask } from './plan.ts';
+import type { PlanTools } from './planTools.ts';
 
 /**
  * Makes a plan take effect, as far as the API server accepts it in dry runs. It holds the room at
  * once, and records the plan in one write. It changes no Pod: the preemption controller evicts the
- * victims later.
+ * victims later. The pass need not await the result.
  */
-export function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Promise<Committed> {
+export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Promise<Committed> {
+  const { openPlans, holds, pace } = tools;
   const rooms = plan.planned.flatMap((entry) => roomsOf(tools, entry));
-  return pass.call(tools.holds.assumed.during(rooms, () => commit(tools, plan)));
+  if (rooms.length === 0) return { stored: [] };
+  const forget = pace.note(reclaimedBy(plan.planned));
+  pass.dropState();
+  return await openPlans.during(plan, rooms, async (isValid) => {
+    const storing = holds.assumed.during(rooms, () => commit(tools, plan, isValid));
+    const committed = await pass.call(storing.finally(forget));
+    pace.note(reclaimedBy(committed.stored));
+    if (plan.onStored && committed.stored.length > 0)
+      await pass.call(plan.onStored(committed.stored));
+    return committed;
+  });
 }
 
-async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
+const reclaimedBy = (planned: readonly PlannedTask[]): number =>
+  planned.flatMap(({ plan }) => (plan.rule === 'ReclaimFairShare' ? plan.victims : [])).length;
+
+async function commit(tools: PlanTools, plan: Plan, isValid: Promise<boolean>): Promise<Committed> {
   const { workloads, clock } = tools;
-  const { planned, state, isWhole, mayStore } = plan;
+  const { planned, state, isWhole } = plan;
   const jobKey = planned[0]?.task.group.jobKey ?? '';
   const { agreed, refusal } =
     isWhole || planned.some(needsRecord)
       ? await askServer(tools, jobKey, planned)
       : { agreed: planned };
-  if (mayStore && !(await mayStore(agreed.length))) return { stored: [], refusal };
+  if (agreed.length < (isWhole ? planned.length : 1)) return { stored: [], refusal };
+  if (!(await isValid)) return { stored: [], isOutdated: true };
   const workload = workloads.get(jobKey);
-  if (workload === undefined || agreed.length < (isWhole ? planned.length : 1))
-    return { stored: [], refusal };
+  if (workload === undefined) return { stored: [] };
   const free = isWhole ? MAX_OPEN - workload.records.preemptions.filter(isOpen).length : Infinity;
   const recorded = inFewRecords(agreed.filter(needsRecord), free);
   if (recorded.length > free) {
@@ -71,7 +68,6 @@ async function commit(tools: PlanTools, plan: Plan): Promise<Committed> {
   if (!isWhole) holdComingRoom(tools, unrecorded);
   tools.rescind(agreed.flatMap((entry) => entry.plan.rescind));
   tools.nudge(workload.role);
-  tools.wakes.send(ONLY_HOLDS);
   if (isWhole) await dropTakenPlaces(tools, plan, jobKey);
   return { stored: agreed, refusal };
 }
@@ -180,13 +176,12 @@ async function record(tools: PlanTools, workload: Workload, plan: Plan, gatherin
     ...(records.length > 0 && { preemptions: withRecords(workload.records.preemptions, records) }),
     ...(gathering && { gathering }),
   });
-  for (const { id, preemptor, agent, victims, rule, moves, message = '' } of records) {
+  for (const { id, preemptor, agent, victims, moves, message = '' } of records) {
     if (moves !== undefined) {
       tools.metrics.move('Intended');
       tools.recorder.event(workload.object, 'Normal', 'MoveStarted', message);
       continue;
     }
-    if (rule === 'ReclaimFairShare') tools.pace.note(victims.length);
     tools.metrics.preemption('Intended');
     const pods = victims.map(({ pod }) => pod);
     tools.log.info('preemption intended', { id, preemptor, agent, victims: pods });

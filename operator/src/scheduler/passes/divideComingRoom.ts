@@ -10,7 +10,8 @@ import { compareRanks, preemptsByTier } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Contender } from './decideSearchOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
-import type { PlannedTask, PlanTools } from './planTools.ts';
+import type { PlannedTask } from './plan.ts';
+import type { PlanTools } from './planTools.ts';
 
 /**
  * Maximum number of agents and tasks that one call of `divideComingRoom` may examine. Any room that

@@ -12,8 +12,9 @@ import type { Preemption, Workload } from '../workload.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { withoutVictims } from './newRecord.ts';
+import type { PlannedTask } from './plan.ts';
 import { planRoom } from './planRoom.ts';
-import type { PlannedTask, PlanTools } from './planTools.ts';
+import type { PlanTools } from './planTools.ts';
 import { holdsBeside } from './yieldingHolds.ts';
 
 /**

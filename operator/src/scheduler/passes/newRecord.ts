@@ -11,7 +11,8 @@ import { subjectOf } from '../records/decideStep.ts';
 import { withGround } from '../records/describeGround.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
-import type { PlannedTask, PlanTools } from './planTools.ts';
+import type { PlannedTask } from './plan.ts';
+import type { PlanTools } from './planTools.ts';
 
 /** Returns the time by which a task will have ended if it is evicted now. */
 export const endOf = ({ pod }: TaskView, nowMs: number): number =>

@@ -10,7 +10,8 @@ import type { PreemptionPlan } from '../../placement/preemption/decidePreemption
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { openPreemptions } from '../records/preemptionRecords.ts';
 import type { GatheredState } from './gatherPreemption.ts';
-import type { PlannedTask, PlanTools } from './planTools.ts';
+import type { PlannedTask } from './plan.ts';
+import type { PlanTools } from './planTools.ts';
 
 const roomOf = ({ partial }: GatheredState, task: PendingTask) => partial.get(holdKeyFor(task));
 

@@ -22,6 +22,7 @@ import { commitPlan } from './commitPlan.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 import type { Pass } from './pass.ts';
+import type { PlannedTask } from './plan.ts';
 import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
 import type { PlanTools } from './planTools.ts';
 import { searchWithYielding } from './yieldingHolds.ts';
@@ -214,8 +215,8 @@ export async function preemptForUpdate(
   const search = searchForUpdate(tools, question);
   const { plans } = proposeVictims(tools, question, search);
   const planned = Array.from(plans, ([old, plan]) => ({ task: taskOf(old), plan, old }));
-  const { stored } = await commitPlan(tools, pass, { planned, state: search.state });
+  const onStored = async (stored: readonly PlannedTask[]) =>
+    await search.displace?.(stored.map(({ plan }) => plan.agent.id));
+  const { stored } = await commitPlan(tools, pass, { planned, state: search.state, onStored });
   if (stored.length === 0) workload.requestReport();
-  else if (search.displace)
-    await pass.call(search.displace(stored.map(({ plan }) => plan.agent.id)));
 }

@@ -96,11 +96,12 @@ export class GatheringPasses {
    * Errors: the first failed write, after all other writes were tried.
    */
   async review(pass: Pass): Promise<boolean> {
-    const { holds, scheduler, workloads, recorder } = this.#tools;
+    const { holds, scheduler, workloads, recorder, openPlans } = this.#tools;
     const [state, outlook] = [pass.state(), this.#outlook(pass)];
     const { nowMs } = outlook;
     const changes = state.gathered.gatherers.flatMap((gatherer): Change | [] => {
       const { workload, record, places } = gatherer;
+      if (openPlans.has(workload.key)) return [];
       if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
       const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
       const bursting = isRefused ? undefined : this.#withNewBurst(state, gatherer, outlook);

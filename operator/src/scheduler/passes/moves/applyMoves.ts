@@ -11,7 +11,8 @@ import type { TaskMove } from '../../workload.ts';
 import { commitPlan } from '../commitPlan.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
-import type { PlannedTask, PlanTools } from '../planTools.ts';
+import type { PlannedTask } from '../plan.ts';
+import type { PlanTools } from '../planTools.ts';
 import { earnsEviction } from './decideDestination.ts';
 import type { MovePlan, PlannedMove } from './decideMoves.ts';
 

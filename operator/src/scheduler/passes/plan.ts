@@ -1,0 +1,39 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
+import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Preemption } from '../workload.ts';
+import type { GatheredState } from './gatherPreemption.ts';
+
+/** What a pass has decided for the tasks of one workload. */
+export interface Plan {
+  readonly planned: readonly PlannedTask[];
+  /** The state in which it was decided. */
+  readonly state: GatheredState;
+  /** True for the missing members of a gang. Either all of them get their room, or none does. */
+  readonly isWhole?: boolean;
+  /** Ends the holds whose room the stored tasks take. */
+  readonly onStored?: (stored: readonly PlannedTask[]) => Promise<void>;
+}
+
+export interface Committed {
+  /** The tasks that now have a hold. */
+  readonly stored: readonly PlannedTask[];
+  /** The reason, if an eviction is refused. */
+  readonly refusal?: string | undefined;
+  /** True if the plan has counted on another that was not stored. */
+  readonly isOutdated?: true;
+}
+
+export interface PlannedTask {
+  readonly task: PendingTask;
+  readonly plan: PreemptionPlan;
+  /** The running task that `task` replaces in an update. */
+  readonly old?: TaskView;
+  /** The victims whose dry run can succeed only once their replacements are ready. */
+  readonly askedLater?: readonly TaskView[];
+  /** Set if the victims move: the fields in which the record differs from a preemption's. */
+  readonly move?: Pick<
+    Preemption,
+    'rule' | 'victims' | 'moves' | 'readyBy' | 'graceDeadline' | 'message'
+  >;
+}
