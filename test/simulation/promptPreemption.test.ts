@@ -104,6 +104,19 @@ describe('in a quiet, full cluster', () => {
     }
   });
 
+  test('the API server gets one dry run for each victim, and one eviction', async () => {
+    const world = await GuestWorld.start({ nodes: [3] });
+    await world.serve('old', 'batch', 2);
+    await world.deploy('batch/guest', 1, { cpus: 1 });
+    world.service('big', 'web', 1, { ...PRODUCTION, cpus: 3 });
+    await world.until(() => terminating(world).length === 3, PROMPT_SECONDS);
+    const calls = Map.groupBy(
+      world.network.writes.filter((what) => /evict/.test(what)),
+      String,
+    );
+    expect([...calls.values()].map(({ length }) => length)).toEqual([2, 2, 2]);
+  });
+
   test.each([
     ['a task that needs the quota of its victim', { limits: { web: 2 } }, {}],
     ['a gang', {}, { spec: { gang: { minCount: 2 } } }],

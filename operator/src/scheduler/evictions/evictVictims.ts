@@ -71,7 +71,8 @@ interface Eviction {
 type DueEviction = Eviction & Loss & { readonly why: string };
 
 /**
- * Evicts the victims of one preemptor. All dry runs come first. Then the workloads lose their tasks
+ * Evicts the victims of one preemptor. All dry runs come first, except those that
+ * the plan has just passed. Then the workloads lose their tasks
  * concurrently, and each records a loss before its eviction. A refusal ends its order.
  */
 export class Evictions {
@@ -88,8 +89,11 @@ export class Evictions {
   /** Errors: as `tryEach`. A failed dry run keeps only its own order from going on. */
   async run(orders: readonly EvictionOrder[]): Promise<void> {
     if (orders.every(({ due }) => due.length === 0)) return;
+    const all = orders.flatMap((order) => order.victims.map((task) => ({ order, task })));
+    for (const { task } of all)
+      if (this.#tools.refusedEvictions.isAllowed(task)) this.#allowed.add(task);
     try {
-      await this.#ask(orders.flatMap((order) => order.victims.map((task) => ({ order, task }))));
+      await this.#ask(all.filter(({ task }) => !this.#allowed.has(task)));
     } finally {
       const due = orders
         .filter(({ victims }) => victims.every((task) => this.#allowed.has(task)))

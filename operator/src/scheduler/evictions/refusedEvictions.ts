@@ -1,27 +1,41 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { type EvictionRefusals, refusalCause } from '../../placement/preemption/budgets.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { MAX_DECISION_AGE_MS } from '../records/decideStep.ts';
 
 /** After a refused eviction, the task is not chosen as a victim for this long. */
 export const REFUSAL_MS = 15_000;
 const MAX_REMEMBERED = 10_000;
 
-/** The evictions that the API server has refused, for example because of a webhook. */
+/** The evictions that the API server has refused, for example because of a webhook, or has just allowed. */
 export class RefusedEvictions {
   readonly #clock: Clock;
   readonly #untilMs = new Map<string, number>();
   readonly #ever = new BoundedMap<string, string>(MAX_REMEMBERED);
+  readonly #allowed: ExpiringCache<true>;
   #current: EvictionRefusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
 
   constructor(clock: Clock) {
     this.#clock = clock;
+    this.#allowed = new ExpiringCache(clock, MAX_REMEMBERED);
+  }
+
+  /** Notes a dry run that has passed. The answer lasts as long as the decision that has asked for it. */
+  allow({ pod: { metadata } }: TaskView): void {
+    if (metadata.uid !== undefined) this.#allowed.set(metadata.uid, true, MAX_DECISION_AGE_MS);
+  }
+
+  isAllowed({ pod }: TaskView): boolean {
+    return this.#allowed.get(pod.metadata.uid ?? '') === true;
   }
 
   add({ pod }: TaskView, answer: string): void {
     const { uid = '' } = pod.metadata;
     this.#untilMs.set(uid, this.#clock.monotonicMs() + REFUSAL_MS);
     this.#ever.set(uid, answer);
+    this.#allowed.delete(uid);
     this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
   }
 

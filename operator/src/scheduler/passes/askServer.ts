@@ -55,8 +55,8 @@ function withCreatedVictims(
 }
 
 /**
- * Returns the refusals that arrive while a pass may wait. The other victims need no answer yet,
- * because all are asked for again before the first is evicted.
+ * Returns the refusals that arrive within `MAX_WAIT_MS`. The other victims need no answer yet,
+ * because they are asked for before the first is evicted.
  */
 async function refusalsAmong(
   { kube, clock, log, refusedEvictions }: PlanTools,
@@ -64,9 +64,9 @@ async function refusalsAmong(
 ): Promise<ReadonlyMap<TaskView, string>> {
   const refusals = new Map<TaskView, string>();
   let isLate = false;
-  const inTime = victims.values().filter(() => !isLate);
+  const inTime = victims.values().filter((each) => !isLate && !refusedEvictions.isAllowed(each));
   const asking = dryRunEvictions(kube, inTime, (victim, answer) => {
-    if (answer === undefined) return;
+    if (answer === undefined) return refusedEvictions.allow(victim);
     refusedEvictions.add(victim, answer);
     refusals.set(victim, refusalCause(victim.pod, answer));
   });

@@ -40,7 +40,7 @@ export const HOLD_MS = 180_000;
  * After this time, room may have become free, so that no victim is needed. A new leader then abandons
  * a preemption that has evicted nothing yet, and every leader searches again before an eviction.
  */
-const MAX_DECISION_AGE_MS = 3_000;
+export const MAX_DECISION_AGE_MS = 3_000;
 
 export const isAged = ({ startedAt }: Preemption, nowMs: number): boolean =>
   nowMs - (timeOf(startedAt) ?? 0) > MAX_DECISION_AGE_MS;
