@@ -1,10 +1,11 @@
+import { memoize } from '../../../../common/model/memo.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { ignoring } from '../../../../common/ports/kubeApi.ts';
 import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
 import { contestIn, isForFairShare } from '../../sharing/contest.ts';
 import { arePeers } from '../../sharing/rank.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { frameworkKeyOf, type Preempted } from '../workload.ts';
+import { frameworkKeyOf, type Preempted, type Workloads } from '../workload.ts';
 import { type RecordTools, type WorkloadSources, withPreempted } from './preemptionRecords.ts';
 
 export interface Loss {
@@ -13,6 +14,9 @@ export interface Loss {
   readonly preemptor?: string;
   readonly record: Omit<Preempted, 'pod'>;
 }
+
+/** The write that is under way for each workload. Concurrent ones would only conflict. */
+const writesIn = memoize((_: Workloads) => new Map<string, Promise<unknown>>());
 
 /**
  * Records why victims of one workload are evicted, and which workload or Pod gets their room, in one
@@ -23,7 +27,16 @@ export async function recordLoss(
   ...losses: readonly Loss[]
 ): Promise<void> {
   const first = losses[0]?.task;
-  const workload = first && workloads.get(first.jobKey ?? frameworkKeyOf(first.pod));
+  if (first === undefined) return;
+  const [writes, key] = [writesIn(workloads), first.jobKey ?? frameworkKeyOf(first.pod)];
+  while (writes.has(key)) await writes.get(key);
+  const write = writeLoss(workloads, key, losses).finally(() => writes.delete(key));
+  writes.set(key, Promise.allSettled([write]));
+  await write;
+}
+
+async function writeLoss(workloads: Workloads, jobKey: string, losses: readonly Loss[]) {
+  const workload = workloads.get(jobKey);
   const stored = workload?.records.preempted ?? [];
   const added = losses.filter(
     ({ task, record }) => !stored.some(({ id, pod }) => id === record.id && pod === task.key),
