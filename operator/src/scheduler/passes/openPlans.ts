@@ -1,7 +1,8 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { commonAncestor } from '../../../../common/model/rolePaths.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
-import { holdKey } from '../../capacity/hold.ts';
+import { holdKey, holdKeyFor } from '../../capacity/hold.ts';
 import { GUARANTEE_CHECKS } from '../../placement/quotaChecks.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import type { PlannedRoom } from '../holds/assumedHolds.ts';
@@ -17,6 +18,8 @@ interface OpenPlan {
   readonly state: Plan['state'];
   readonly rooms: readonly PlannedRoom[];
   readonly isStored: Promise<boolean>;
+  /** The roles that search once this plan has ended. */
+  readonly postponed: Set<string>;
 }
 
 /**
@@ -29,8 +32,8 @@ export class OpenPlans {
   version = 0;
   readonly #wake: (role: string) => void;
   readonly #open = new Map<string, OpenPlan>();
-  /** The roles that have searched while a plan was open, and those that could not. */
-  readonly #roles = { searched: new Set<string>(), postponed: new Set<string>() };
+  /** The roles that have searched while a plan was open. */
+  readonly #searched = new Set<string>();
   /** The workloads whose plans have failed since `forgetFailures`. A first conflict is routine. */
   readonly #failed = new Map<string, 'conflicted' | 'resting'>();
 
@@ -42,13 +45,18 @@ export class OpenPlans {
     return this.#open.has(jobKey);
   }
 
-  /** Notes a search, or returns false and wakes its role once a plan has ended. */
-  admit({ jobKey, role }: Pick<PlannedRoom, 'jobKey' | 'role'>): boolean {
+  /** Whether the tasks may search now. If they must wait for another plan, its end wakes their role. */
+  admit(tasks: readonly PendingTask[]): boolean {
+    if (tasks[0] === undefined) return false;
+    const { jobKey, role } = tasks[0].group;
+    const own = new Set(this.#open.get(jobKey)?.rooms.map(holdKey));
+    if (tasks.every((task) => own.has(holdKeyFor(task)))) return false;
     const { namespace } = parseJobKey(jobKey);
     const beside = [...this.#open.keys()].filter((key) => parseJobKey(key).namespace === namespace);
-    const isBusy = beside.includes(jobKey) || beside.length >= MAX_PER_NAMESPACE;
-    if (this.#open.size > 0) this.#roles[isBusy ? 'postponed' : 'searched'].add(role);
-    return !isBusy && this.#failed.get(jobKey) !== 'resting';
+    const awaited = own.size > 0 ? jobKey : beside.at(-MAX_PER_NAMESPACE);
+    if (awaited) this.#open.get(awaited)?.postponed.add(role);
+    else if (this.#open.size > 0) this.#searched.add(role);
+    return !awaited && this.#failed.get(jobKey) !== 'resting';
   }
 
   /** Each pass for all roles calls this, so a failing workload tries once in such a pass. */
@@ -75,7 +83,8 @@ export class OpenPlans {
       }),
     ).then((all) => all.every(Boolean));
     const { promise: isStored, resolve } = Promise.withResolvers<boolean>();
-    this.#open.set(jobKey, { state: plan.state, rooms, isStored });
+    const [searched, postponed] = [this.#searched, new Set<string>()];
+    this.#open.set(jobKey, { state: plan.state, rooms, isStored, postponed });
     let end: 'stored' | 'outdated' | 'conflicted' | 'resting' = 'resting';
     try {
       const committed = await store(isValid);
@@ -86,14 +95,12 @@ export class OpenPlans {
       if (isKubeError(error, 'conflict') && !this.#failed.has(jobKey)) end = 'conflicted';
       throw error;
     } finally {
-      const { searched, postponed } = this.#roles;
       this.#open.delete(jobKey);
       if (end === 'conflicted' || end === 'resting') this.#failed.set(jobKey, end);
       if (end !== 'stored' && searched.size > 0) this.version += 1;
       const again = end === 'stored' ? [ONLY_HOLDS] : [...searched];
       if (end === 'conflicted' || end === 'outdated') again.push(role);
       for (const each of [...again, ...postponed]) this.#wake(each);
-      postponed.clear();
       if (this.#open.size === 0) searched.clear();
       resolve(end === 'stored');
     }
