@@ -4,6 +4,7 @@ import { KubeApiError } from '../../common/ports/kubeApi.ts';
 import { PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
+import type { Operator } from '../../operator/src/manager/operator.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { ALICE, callOf, launchOf, RecordingSink, taskInfo } from '../support/frameworkHarness.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
@@ -18,13 +19,15 @@ let world: ExampleWorld;
 let admit: (pod: Pod) => Pod;
 /** Called before each dry run. */
 let onDryRun: () => Promise<void>;
+/** Called before each dry run while a plan is being stored. */
+let onPlan: () => Promise<void>;
 let dryRuns: number;
 let config: ConfigChanges;
 
 beforeEach(() => {
   world = plainWorld();
   admit = (pod) => pod;
-  onDryRun = () => Promise.resolve();
+  onDryRun = onPlan = () => Promise.resolve();
   dryRuns = 0;
   config = {};
   world.admitPods((pod) => admit(pod));
@@ -34,18 +37,20 @@ beforeEach(() => {
 const addNode = (name: string, amounts: object, fields?: object) =>
   world.addNode(name, { cpu: '2', ...amounts }, fields);
 
-function start() {
+async function start() {
   const kube = directClient(world.api, 'operator');
   const create = kube.create.bind(kube);
+  let leader: Operator | undefined;
   kube.create = async (ref, object, options) => {
     if (options?.dryRun === true) {
       dryRuns += 1;
       await onDryRun();
+      if (leader?.parts().controllers.holds.assumed.list.length) await onPlan();
     }
     return await create(ref, object, options);
   };
   const frameworks = { ...config.frameworks, recoveryGraceMs: 0 };
-  return world.startLeader({ kube, config: { ...config, frameworks } });
+  return (leader = await world.startLeader({ kube, config: { ...config, frameworks } }));
 }
 
 const SIDECAR = { name: 'mesh', image: 'mesh:1', resources: { requests: { cpu: '300m' } } };
@@ -144,9 +149,8 @@ describe('preemption', () => {
 
   test('the dry runs of several jobs overlap, and each job gets its own victim', async () => {
     addThree();
-    await world.clock.advance(500);
     let [open, most] = [0, 0];
-    onDryRun = async () => {
+    onPlan = async () => {
       most = Math.max(most, ++open);
       await sleep(world.clock, 300);
       open -= 1;
@@ -178,9 +182,8 @@ describe('preemption', () => {
     addNode('node-2', { cpu: '4', pods: String(pods) });
     const gang = { instances: 2, gang: { minCount: 2 }, podTemplate: podOf('3', 8080) };
     world.make(SERVICE_JOBS, 'web/web', { role: 'web', tier: 'production', ...gang });
-    await world.clock.advance(500);
-    onDryRun = async () => {
-      onDryRun = () => Promise.resolve();
+    onPlan = async () => {
+      onPlan = () => Promise.resolve();
       // No hold stops a Pod that its author has bound.
       const metadata = { name: 'late', namespace: 'plain' };
       world.api.create(PODS, { metadata, spec: { ...late.spec, nodeName: 'node-2' } } as Pod);
@@ -197,9 +200,8 @@ describe('preemption', () => {
     world.make(SERVICE_JOBS, 'batch/low', { role: 'batch', template });
     const large = { ...template, resources: { cpus: '3' } };
     world.make(SERVICE_JOBS, 'batch/high', { role: 'batch', priority: 5, template: large });
-    await world.clock.advance(500);
-    onDryRun = async () => {
-      onDryRun = () => Promise.resolve();
+    onPlan = async () => {
+      onPlan = () => Promise.resolve();
       world.api.patch(
         PODS,
         (world.pods[0] as Pod).metadata,

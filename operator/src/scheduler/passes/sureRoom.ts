@@ -4,6 +4,7 @@ import { isLeaving } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { isAged } from '../records/decideStep.ts';
 import type { Preemption } from '../workload.ts';
+import { membersOf } from './gangs.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 import type { PlanTools } from './planTools.ts';
 
@@ -32,21 +33,26 @@ export function withSureRoom(
   warned: readonly Preemption[],
 ): readonly Preemption[] {
   if (due.length === 0) return due;
-  const { holds, clock } = tools;
+  const { holds, clock, workloads } = tools;
+  const group = workloads.get(jobKey)?.pending[0]?.task.group;
   const { unsure = [], sure = [] } = Object.groupBy(holds.requests(), (hold) => {
     const isWarned = () => warned.some(({ instance }) => instance === hold.instance);
     return (hold.jobKey === jobKey ? isWarned() : isDelayed(hold)) ? 'unsure' : 'sure';
   });
-  if (unsure.length === 0 && !due.some((record) => isAged(record, clock.nowMs()))) return due;
+  const isFresh = !due.some((record) => isAged(record, clock.nowMs()));
+  if (unsure.length === 0 && isFresh && !group?.gang) return due;
   // If room is short, the later hold counts as broken. That must not be a plan that has evicted.
   const turnOf = (hold: HoldRequest): number =>
     hold.jobKey === jobKey ? 1 : hold.purpose.yieldsTo === 'nothing' ? 0 : 2;
   const requests = () => sure.toSorted((left, right) => turnOf(left) - turnOf(right));
   const state = gatherPreemption({ ...tools, holds: { gathered: holds.gathered, requests } });
-  // A member of a gang that needs no victims may count on those of a delayed preemption too.
+  // A gang evicts only while all its members have room, also those that need no victims.
   const { record: gang, places = [] } = state.gathered.of(jobKey) ?? {};
-  const isShort = gang?.phase === 'Starting' && places.some((place) => place.state === 'short');
-  return isShort && unsure.length > 0
+  const isShort =
+    gang?.phase === 'Starting'
+      ? places.some((place) => place.state === 'short')
+      : group?.gang && membersOf(state, group).length < group.gang.minCount;
+  return isShort
     ? []
     : due.filter(({ instance }) => state.placed.has(holdKey({ jobKey, instance })));
 }
