@@ -84,7 +84,7 @@ export class WorkloadScheduler implements OwnScheduler {
   readonly blocked: BlockedWorkloads;
   readonly nextInLine: NextInLine;
   readonly userUse: UserUse;
-  /** Sends each group once, when its tasks first find no place. */
+  /** Sends each group once, when its tasks or successors first find no place. */
   readonly misses = new Channel<TaskGroup>();
   readonly #announced = new WeakSet<Line>();
   readonly #options: WorkloadSchedulerOptions;
@@ -138,7 +138,9 @@ export class WorkloadScheduler implements OwnScheduler {
     const { workloads, starts, loop } = this.#options;
     const workload = workloads.get(key);
     this.#options.onSync?.(key);
-    if (workload?.successors?.length) this.preemptingUpdates.add(key);
+    const successor = workload?.successors?.[0];
+    if (successor && !this.preemptingUpdates.has(key)) this.misses.send(successor.task.group);
+    if (successor) this.preemptingUpdates.add(key);
     else this.preemptingUpdates.delete(key);
     this.#rollingOut[workload?.rolloutSize?.() ? 'add' : 'delete'](key);
     const isRelabelled = this.userUse.sync(key);
