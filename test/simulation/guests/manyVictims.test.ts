@@ -3,6 +3,7 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Rights } from '../../../operator/src/placement/preemption/rights.ts';
+import { heldRoom } from '../training/moveFixtures.ts';
 import { BatchJob, Deployment } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -45,7 +46,7 @@ test('the victims of one Job share its reads, its writes and the round trips', a
   };
   await world.until(() => gang.running.length === 2, 60);
   expect([...totals]).toEqual([5, 10, 15, 20]);
-  expect(trips.size).toBe(8);
+  expect(trips.size).toBe(6);
   expect(reads).toBeLessThanOrEqual(4);
 });
 
@@ -86,10 +87,25 @@ test('a refusal that comes after its pass costs no victim, and causes no pause',
 test('a budget that tightens after the plan holds, and only real losses are recorded', async () => {
   const { world, sweep, phases, totals } = await crowded(1);
   world.network.webhook = slow(/^evict/, 1_000);
-  await world.until(() => phases.has('Intended'), 30);
+  await world.until(() => heldRoom(world).length > 0, 30);
   addBudget(world, 8);
   await world.until(() => phases.has('Abandoned'), 30);
   expect([sweep.running.length, ...totals]).toEqual([8, 1, 2]);
+});
+
+test('a budget that closes between the dry runs and the evictions spares the other victims', async () => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  const deploy = (name: string) => world.deploy(`batch/${name}`, 1, { tier: 'preemptible' });
+  const owners = [await deploy('other'), await deploy('sweep')];
+  world.network.webhook = slow(/^update podsets deployment-big/, 1_000);
+  world.run(Deployment, 'web/big', 1, { tier: 'production', cpus: 2 });
+  await world.until(
+    () => world.network.writes.filter((what) => what.startsWith('evict')).length === 2,
+  );
+  addBudget(world, 1);
+  await world.pass(10);
+  expect(world.podSets('web')[0]?.preemptions?.[0]?.reason).toBe('PreemptionBlocked');
+  expect(owners.map(({ created }) => created)).toEqual([1, 1]);
 });
 
 test('a large gang stops whole if its preemption ends between a record and its evictions', async () => {

@@ -90,8 +90,11 @@ export class Evictions {
   async run(orders: readonly EvictionOrder[]): Promise<void> {
     if (orders.every(({ due }) => due.length === 0)) return;
     const all = orders.flatMap((order) => order.victims.map((task) => ({ order, task })));
+    const { world, refusedEvictions } = this.#tools;
+    const budgets = new Budgets(world.budgets.list(), new Map());
     for (const { task } of all)
-      if (this.#tools.refusedEvictions.isAllowed(task)) this.#allowed.add(task);
+      if (refusedEvictions.isAllowed(task) && budgets.limitOf(task.pod)?.left !== 0)
+        this.#allowed.add(task);
     try {
       await this.#ask(all.filter(({ task }) => !this.#allowed.has(task)));
     } finally {
