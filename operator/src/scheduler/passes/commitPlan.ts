@@ -11,7 +11,6 @@ import { taskShareOf } from '../shares/taskShare.ts';
 import type { Gathering, Workload } from '../workload.ts';
 import { askServer } from './askServer.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
-import type { GatheredState } from './gatherPreemption.ts';
 import { newRecord } from './newRecord.ts';
 import type { Pass } from './pass.ts';
 import type { Committed, Plan, PlannedTask } from './plan.ts';

@@ -16,7 +16,7 @@ export interface Loss {
 }
 
 /** The write that is under way for each workload. Concurrent ones would only conflict. */
-const writesIn = memoize((_: Workloads) => new Map<string, Promise<unknown>>());
+const writesIn = memoize((_workloads: Workloads) => new Map<string, Promise<unknown>>());
 
 /**
  * Records why victims of one workload are evicted, and which workload or Pod gets their room, in one
