@@ -6,6 +6,7 @@ import { throughGate, withoutMezzo } from './gatedLegs.ts';
 import type { LegSize } from './legs.ts';
 import { measureDoctor } from './measureDoctor.ts';
 import { measureJob } from './measureJob.ts';
+import { measurePreemption } from './measurePreemption.ts';
 import { measureTasks } from './measureTasks.ts';
 
 const PARTS = ['tasks', 'gated', 'job'];
@@ -20,7 +21,7 @@ const FLAGS = {
   },
   'only-mezzo': { type: SWITCH, help: 'Skip the comparisons for tasks and gated Pods.' },
   parts: {
-    type: someOf('PART', [...PARTS, 'doctor']),
+    type: someOf('PART', [...PARTS, 'doctor', 'preemption']),
     fallback: PARTS.join(),
     help: 'Measure these parts.',
   },
@@ -38,6 +39,7 @@ async function measure(flags: Flags): Promise<object> {
     ...(parts.includes('gated') && (await measureGuests(flags, size))),
     ...(parts.includes('job') && { job: await measureJob(flags) }),
     ...(parts.includes('doctor') && { doctor: await measureDoctor(flags) }),
+    ...(parts.includes('preemption') && { preemption: await measurePreemption() }),
   };
 }
 
