@@ -44,8 +44,6 @@ export interface OperatorConfig {
   readonly labelNodes: boolean;
   /** Whether the nodes run node agents, so that missing reports are an error. */
   readonly expectsReports: boolean;
-  /** How long a task waits before others may be preempted for it. */
-  readonly preemptionDelayMs: number;
   /** How the top-level roles share occupied capacity. */
   readonly sharing: Sharing;
   /** Whether tasks are moved to other agents to make room. */
@@ -111,7 +109,6 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   lostAfterMs: 300_000,
   labelNodes: false,
   expectsReports: true,
-  preemptionDelayMs: 0,
   sharing: DEFAULT_SHARING,
   quarantineMs: 300_000,
   watchSilentMs: 150_000,

@@ -7,13 +7,9 @@ import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
  * Returns the earliest time at which an instance may preempt other tasks, given that it has been
  * pending since `sinceMs`. Returns undefined if its role may never preempt.
  */
-export function preemptsFromMs(
-  role: RoleObject | undefined,
-  sinceMs: number,
-  minDelayMs = 0,
-): number | undefined {
+export function preemptsFromMs(role: RoleObject | undefined, sinceMs: number): number | undefined {
   const { enabled = true, delaySeconds = 0 } = role?.spec.preemption ?? {};
-  return enabled ? sinceMs + Math.max(minDelayMs, delaySeconds * 1000) : undefined;
+  return enabled ? sinceMs + delaySeconds * 1000 : undefined;
 }
 
 /**

@@ -179,7 +179,6 @@ function startLeader(sliceMs?: number) {
     holds,
     watches: [],
     coming: () => launcher.coming(),
-    delayMs: 0,
     ownNamespace: 'mezzo-system',
     sliceMs,
   });

@@ -17,7 +17,7 @@ interface Work extends GuestPlan {
 
 /** A cluster in which each call takes 20 ms, so that workloads are decided one after another. */
 async function cluster(cpus: number, roles: { [path: string]: object } = { team: {} }) {
-  const world = await GuestWorld.start({ nodes: [cpus], roles, config: { preemptionDelayMs: 0 } });
+  const world = await GuestWorld.start({ nodes: [cpus], roles });
   world.namespace('work', undefined, 'admitted');
   world.network.delayMs = 20;
   const started = new Map<string, number>();

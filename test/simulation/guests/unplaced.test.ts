@@ -43,7 +43,7 @@ describe('Pods of a lower priority', () => {
   });
 
   test('they go before any task, and without a warning', async () => {
-    const world = await GuestWorld.start({ nodes: [4], config: { preemptionDelayMs: 0 } });
+    const world = await GuestWorld.start({ nodes: [4] });
     const pause = await world.deploy('plain/pause', 2, PAUSE);
     const batch = await world.launch(BatchJob, 'batch/work', 2);
     const shop = await world.deploy('web/shop', 3, { tier: 'production' });
