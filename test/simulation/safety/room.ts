@@ -70,18 +70,20 @@ function domainsFor({ agents, pods }: Cluster, { gang, owner }: Need): readonly 
   );
 }
 
-const withoutRejecting = (agents: readonly Agent[], { rejectedBy }: Need): readonly Agent[] =>
-  agents.filter(({ name }) => !rejectedBy?.includes(name));
+function withoutRejecting(agents: readonly Agent[], need: Need, atMs: number): readonly Agent[] {
+  const rejecting = need.rejectedBy?.(atMs);
+  return agents.filter(({ name }) => !rejecting?.includes(name));
+}
 
 /** Adds the tasks that fit, the largest first. A gang gets its minimum or nothing. */
-function withNeed(cluster: Cluster, need: Need): Cluster {
+function withNeed(cluster: Cluster, need: Need, atMs: number): Cluster {
   const tasks = need.tasks.toSorted(
     ({ amounts: a }, { amounts: b }) =>
       (b.gpus ?? 0) - (a.gpus ?? 0) || (b.cpus ?? 0) - (a.cpus ?? 0),
   );
   let best = cluster;
   for (const group of need.gang ? domainsFor(cluster, need) : [cluster.agents]) {
-    const agents = withoutRejecting(group, need);
+    const agents = withoutRejecting(group, need, atMs);
     let state = cluster;
     for (const task of tasks) {
       const agent = agents.find(fits.bind(undefined, state, task));
@@ -116,8 +118,9 @@ export function countPlaced(
       ([...facts.api.all(RESERVATIONS)] as ReservationObject[]).map(readReservation),
     ),
   };
-  for (const rival of rivals) if (rival !== need) cluster = withNeed(cluster, rival);
-  return withNeed(cluster, need).pods.length - cluster.pods.length;
+  for (const rival of rivals)
+    if (rival !== need) cluster = withNeed(cluster, rival, moment.sinceMs);
+  return withNeed(cluster, need, moment.sinceMs).pods.length - cluster.pods.length;
 }
 
 /** Whether the work could have run on the node if that had been empty. */
@@ -161,7 +164,7 @@ export function surelyFits(moment: Moment, taker: Need): boolean {
       );
   return domainsFor(cluster, taker).some((group) => {
     const pool = poolOf(group[0]);
-    const agents = withoutRejecting(group, taker).filter(
+    const agents = withoutRejecting(group, taker, moment.sinceMs).filter(
       ({ name }) => !facts.hasChanged(name, sinceMs),
     );
     const room = Math.min(

@@ -34,8 +34,8 @@ export interface Need extends Waiter {
   readonly gang?: { readonly missing: number; readonly topologyKey?: string | undefined };
   /** Whether it has placement rules that the reference does not know. */
   readonly isOpaque?: boolean;
-  /** The nodes that it may not use yet, because they have rejected one of its Pods. */
-  readonly rejectedBy?: readonly string[];
+  /** The nodes that it may not use at a time, because they have rejected one of its Pods. */
+  readonly rejectedBy?: (atMs: number) => readonly string[];
 }
 
 /** A job or guest waits this long before it tries such a node again. Source: docs/guide/pending.md. */
@@ -170,7 +170,7 @@ export function needsSince(facts: Facts, sinceMs: number): readonly Need[] {
   return [
     ...[...waiters, ...extra].map((waiter) => ({
       ...needOf(facts, waiter, sinceMs),
-      rejectedBy: rejectingNodes(facts, waiter, sinceMs),
+      rejectedBy: (atMs: number) => rejectingNodes(facts, waiter, Math.min(atMs, facts.nowMs)),
     })),
     ...frameworkNeeds(facts, sinceMs),
   ];
