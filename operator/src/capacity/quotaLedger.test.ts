@@ -156,3 +156,12 @@ test('a task sees the starts of other workloads as one entry per limit and rank'
     [org, 1, { cpus: 2 + 8 }],
   ]);
 });
+
+test('a task sees no entry under the limit of another role', () => {
+  const ledger = ledgerOf({ allocations: [hold(1)], rollbacks: [rollback(5)] });
+  const seen = withSummedStarts(ledger, { role: batch, jobKey: 'mail' });
+  expect(seen.map(({ kind, limit }) => [kind, limit.role])).toEqual([
+    ['hold', org],
+    ['rollback', org],
+  ]);
+});

@@ -220,15 +220,17 @@ function rollbackEntriesOf(
   );
 }
 
+const byLimit = memoize((ledger: QuotaLedger) => Map.groupBy(ledger, ({ limit }) => limit.key));
+
 export const entriesUnder = (ledger: QuotaLedger, { key }: Pick<Limit, 'key'>): QuotaLedger =>
-  ledger.filter(({ limit }) => limit.key === key);
+  byLimit(ledger).get(key) ?? [];
 
 /** Adds up the entries under one limit. */
 export const promisedIn = (
   ledger: QuotaLedger,
-  limit: Pick<Limit, 'key'>,
+  { key }: Pick<Limit, 'key'>,
   partOf = ({ promised }: LedgerEntry) => promised,
-): Resources => sumOf(entriesUnder(ledger, limit).map(partOf));
+): Resources => sumOf(ledger.filter(({ limit }) => limit.key === key).map(partOf));
 
 /** A task that starts uses the entries of its instance, and then its job's rollback quota. */
 export function afterStart(

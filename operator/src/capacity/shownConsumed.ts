@@ -1,10 +1,7 @@
-import { memoize } from '../../../common/model/memo.ts';
 import { amountOf, max, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { QuotaScope } from '../allocator/types.ts';
 import { scopeKey } from './limits.ts';
-import { promisedIn, type QuotaLedger } from './quotaLedger.ts';
-
-const byLimit = memoize((ledger: QuotaLedger) => Map.groupBy(ledger, ({ limit }) => limit.key));
+import { entriesUnder, promisedIn, type QuotaLedger } from './quotaLedger.ts';
 
 /**
  * Returns the consumption that users see, given what the allocator has `charged` to a role.
@@ -21,9 +18,7 @@ export function shownConsumed(
   const withHoldsUpTo = (part: 'promised' | 'inherited') =>
     subtract(
       charged,
-      promisedIn(byLimit(ledger).get(limit.key) ?? [], limit, (entry) =>
-        subtract(entry.held, entry[part]),
-      ),
+      promisedIn(entriesUnder(ledger, limit), limit, (entry) => subtract(entry.held, entry[part])),
     );
   const once = withHoldsUpTo('promised');
   const excess = Object.entries(scope.limits)

@@ -121,27 +121,29 @@ const promisesByJob = memoize(
 
 /** Adds the promises that a task must leave to the consumption, once for all agents and checks. */
 function promisesFor(use: QuotaUse, request: QuotaRequest): ReturnType<typeof readPromises> {
-  if (use.kept.length === 0) return { rollbacks: [], all: use, ofHolds: use, ofInstances: use };
+  if (use.kept.length === 0) return { rollbacks: [], all: use, ofInstances: use };
   const { jobKey, role, tier, priority, onlyReclaims } = request;
   const key = `${jobKey} ${role} ${tier} ${priority} ${onlyReclaims} ${needsNoMore(request)}`;
   return entryOf(promisesByJob(use), key, () => readPromises(use, request));
 }
 
+/** Only the sums of the task's role and of its ancestors are complete in the result. */
 function readPromises(use: QuotaUse, request: QuotaRequest) {
-  const ledger = withSummedStarts(use.kept, request);
-  const kept = keptFrom(ledger, request);
+  const kept = keptFrom(withSummedStarts(use.kept, request), request);
   const rollbacks = kept.filter(
     (entry) => isRollback(entry) && (entry.limit.tier || !needsNoMore(request)),
   );
-  const own = ledger.filter(({ jobKey }) => jobKey === use.holder);
-  const instances = kept.filter(
-    (entry) => !isRollback(entry) && isWithin(request.role, entry.limit.role),
-  );
-  const ofInstances = withPromised(use, instances, own);
-  // Guarantees read this one. As in the allocator, only room that is held meets a guarantee.
-  const ofHolds = withPromised(use, [], own);
-  return { rollbacks, all: withPromised(ofInstances, rollbacks), ofHolds, ofInstances };
+  const instances = kept.filter((entry) => !isRollback(entry));
+  const ofInstances = withPromised(use, instances, ownEntriesOf(use));
+  return { rollbacks, all: withPromised(ofInstances, rollbacks), ofInstances };
 }
+
+const ownEntriesOf = memoize((use: QuotaUse) => use.kept.filter((of) => of.jobKey === use.holder));
+
+/** Guarantees read this consumption. As in the allocator, only room that is held meets a guarantee. */
+const withoutOwnHolds = memoize((use: QuotaUse) =>
+  ownEntriesOf(use).length === 0 ? use : withPromised(use, [], ownEntriesOf(use)),
+);
 
 /** Names the updates whose rollback quota counts in one of these limits. */
 function rollbackRemark(rollbacks: QuotaLedger, limits: readonly QuotaScope[]): string {
@@ -228,7 +230,7 @@ function guaranteeVeto(use: QuotaUse, request: QuotaRequest): QuotaVeto | undefi
   // Guarantees never block a successor that needs no more resources than the old task.
   if (needsNoMore(request)) return undefined;
   const { free = NO_RESOURCES, tainted, anywhere } = use;
-  const consumption = promisesFor(use, request).ofHolds;
+  const consumption = withoutOwnHolds(use);
   const pools = possiblePools(use, requestedPool(request));
   const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
   const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
@@ -285,7 +287,7 @@ const poolGuaranteesOf = memoize((use: QuotaUse) => {
 function blockingInPools(use: QuotaUse, request: QuotaRequest, backing: Backing = 'untainted') {
   if (linkedResources(use.roles).length === 0) return null;
   const [pool, isPreemptible] = [requestedPool(request), mayBorrow(request)];
-  const guarantees = poolGuaranteesOf(use)(promisesFor(use, request).ofHolds);
+  const guarantees = poolGuaranteesOf(use)(withoutOwnHolds(use));
   return guarantees.blocking(
     { role: request.role, pool, backing, isPreemptible },
     unreserved(request),
