@@ -78,7 +78,7 @@ beforeEach(() => {
     },
     epoch: () => 3,
     mayAct: () => mayAct,
-    holds: () => holds,
+    holds: () => [...holds],
     reservations: () => reservations,
     inMaintenance: () => maintained,
     unavailable: () => away,

@@ -25,6 +25,7 @@ export interface SchedulingOptions {
   readonly epoch: () => number;
   /** Returns false while this process is not allowed to act. No cycle runs during that time. */
   readonly mayAct: () => boolean;
+  /** Returns another list whenever a hold has changed. */
   readonly holds: () => readonly Hold[];
   /** The instances to which quota is promised apart from their holds, by source. Defaults to none. */
   readonly promisedStarts?: () => readonly (readonly PromisedStart[])[];

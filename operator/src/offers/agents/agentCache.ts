@@ -75,6 +75,8 @@ export class AgentCache {
   readonly #assumedOn = new Map<string, Set<Pod>>();
   /** True if a Pod has changed since the holds were computed. */
   #areHoldsOld = false;
+  /** The list from which `holds` was computed. Undefined once the assumed Pods have changed. */
+  #listedHolds: readonly Hold[] | undefined;
   #reservations = new Map<string, readonly AgentReservation[]>();
   #maintained: ReadonlySet<string> = new Set();
   #suspects: ReadonlySet<string> = new Set();
@@ -358,15 +360,16 @@ export class AgentCache {
     if (isAssumed) entryOf(this.#assumedOn, agent, () => new Set()).add(pod);
     else removeFrom(this.#assumedOn, agent, pod);
     this.#invalidateName(agent);
+    this.#listedHolds = undefined;
   }
 
   #compareHolds(): void {
-    const { world, holds } = this.#sources;
-    const open = openHoldsNow(world, this.#assumed.values(), holds());
+    const listed = this.#sources.holds();
+    if (listed === this.#listedHolds && !this.#areHoldsOld) return;
+    const open = openHoldsNow(this.#sources.world, this.#assumed.values(), listed);
     const now = Map.groupBy(open, (hold): string => hold.agent);
     for (const name of changedAgents(now, this.holds)) this.#invalidateName(name);
-    this.holds = now;
-    this.#areHoldsOld = false;
+    [this.holds, this.#listedHolds, this.#areHoldsOld] = [now, listed, false];
   }
 
   #compareReservations(): void {
