@@ -2,7 +2,7 @@ import { frameworkId } from '../../../common/model/ids.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
-import { inEveryTurn } from '../runtime/inSlices.ts';
+import { inEveryTurn, inHalfOfEachTurn } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
 import { explainFramework } from '../scheduler/answers/explainFramework.ts';
@@ -21,7 +21,7 @@ import {
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
 import { poolViewSteps } from '../views/poolViews.ts';
-import type { ProcessHealth, Views } from '../views/types.ts';
+import type { ProcessHealth, ScrapedRows, Views } from '../views/types.ts';
 import type { ControllerQueues } from './controllerQueues.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { Watches } from './watches.ts';
@@ -54,13 +54,22 @@ export function createViews(parts: ViewedParts): Views {
     const facts = { poolSteps, requested, snapshot };
     return [watches.world, totals.consumption, clock.nowMs(), facts] as const;
   };
+  function* scrapeSteps(render: (rows: ScrapedRows) => Generator<void, string>) {
+    const cluster = yield* clusterHealthSteps(...health());
+    const now = input();
+    return yield* render({
+      health: cluster,
+      roles: yield* roleViewSteps(now),
+      jobs: yield* jobViewSteps(now),
+      agents: yield* agentViewSteps(now),
+    });
+  }
   return {
     roles: () => roleViews(input()),
     jobs: () => jobViews(input()),
     agents: () => agentViews(input()),
     sliced: {
-      run,
-      clusterHealth: () => run(clusterHealthSteps(...health())),
+      scrape: (render) => inHalfOfEachTurn(scrapeSteps(render), clock),
       roles: () => run(roleViewSteps(input())),
       jobs: () => run(jobViewSteps(input())),
       agents: () => run(agentViewSteps(input())),

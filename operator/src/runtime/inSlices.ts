@@ -31,12 +31,31 @@ export async function inSlices<T>(
 export const nextSlice = (clock: Clock): Promise<void> =>
   new Promise((resolve) => sliceBudgetOf(clock).wait(resolve));
 
+const TURN_SLICE_MS = 10;
+const LONGEST_SLICE_MS = 50;
+
 /**
- * Like `inSlices`, but does not queue with background work. Use it for scrapes and the console,
- * which are needed most when the controllers are behind.
+ * Like `inSlices`, but does not queue with background work. Use it for the console, which is needed
+ * most when the controllers are behind.
  */
 export const inEveryTurn = <T>(steps: Generator<void, T>, clock: Clock): Promise<T> =>
-  inSlices(steps, { clock, sliceMs: 10, restMs: 1 });
+  inSlices(steps, { clock, sliceMs: TURN_SLICE_MS, restMs: 1 });
+
+/**
+ * Like `inEveryTurn`, but a slice grows to the length of the pause before it. Use it for a scrape,
+ * which has a deadline. With fixed slices, 200 ms of steps would take 2 s once a turn takes 100 ms.
+ */
+export async function inHalfOfEachTurn<T>(steps: Generator<void, T>, clock: Clock): Promise<T> {
+  for (let endMs = clock.monotonicMs() + TURN_SLICE_MS; ; ) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    const pausedMs = clock.monotonicMs();
+    if (pausedMs < endMs) continue;
+    await sleep(clock, 1);
+    const nowMs = clock.monotonicMs();
+    endMs = nowMs + Math.min(Math.max(TURN_SLICE_MS, nowMs - pausedMs), LONGEST_SLICE_MS);
+  }
+}
 
 /** Runs all steps without a break. */
 export function atOnce<T>(steps: Generator<void, T>): T {

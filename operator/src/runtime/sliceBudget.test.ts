@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { createLogger } from '../../../common/system/logger.ts';
-import { inEveryTurn, inSlices, mapInSteps } from './inSlices.ts';
+import { inEveryTurn, inHalfOfEachTurn, inSlices, mapInSteps } from './inSlices.ts';
 import { sliceBudgetOf } from './sliceBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
@@ -69,11 +69,26 @@ test('queues and walks take turns, and together work for 4 ms in each', async ()
   expect((await turnsBeside(0)).turns).toEqual(['aabb', 'wwaa', 'bbww', 'aabb', 'wwaa']);
 });
 
-test('a scrape gets a slice of every turn, so that an overloaded operator can be observed', async () => {
-  const scrape: Walk = (clock, step) => inEveryTurn(mapInSteps('w'.repeat(500), step), clock);
-  for (const turn of (await turnsBeside(200, scrape)).turns)
+test('the console gets a slice of every turn, so that an overloaded operator can be observed', async () => {
+  const feed: Walk = (clock, step) => inEveryTurn(mapInSteps('w'.repeat(500), step), clock);
+  for (const turn of (await turnsBeside(200, feed)).turns)
     expect(turn).toMatch(/^(?=.*[ab]).*w{10}/);
 });
+
+test.each([
+  { otherWorkMs: 0, sliceMs: 10 },
+  { otherWorkMs: 20, sliceMs: 32 },
+  { otherWorkMs: 200, sliceMs: 50 },
+])(
+  'a scrape gets $sliceMs ms of a turn in which the queues work, and other work takes $otherWorkMs ms',
+  async ({ otherWorkMs, sliceMs }) => {
+    const scrape: Walk = (clock, step) =>
+      inHalfOfEachTurn(mapInSteps('w'.repeat(500), step), clock);
+    const turn = (await turnsBeside(otherWorkMs, scrape)).turns.at(-1);
+    expect(turn).toMatch(/[ab]/);
+    expect(turn?.match(/w/g)).toHaveLength(sliceMs);
+  },
+);
 
 test('they share half of the time by weight when other work makes the turns long', async () => {
   expect((await turnsBeside(6)).turns.at(-1)).toMatch(/^(?=.*aa)(?=.*bb)(?=.*ww).{6}$/);

@@ -16,7 +16,7 @@ import { FrameworkCounters } from './frameworkCounters.ts';
 import { type Labels, MetricLines } from './metricLines.ts';
 import { addPoolSeries } from './poolMetrics.ts';
 import { processFigures } from './processFigures.ts';
-import type { AgentView, JobView, Views } from './types.ts';
+import type { AgentView, JobView, ScrapedRows, Views } from './types.ts';
 import { unstartedSeries } from './unstartedSeries.ts';
 
 /**
@@ -216,27 +216,30 @@ class StateFigures {
   }
 
   async render(views: ScrapedViews, frameworks: FrameworkCounters): Promise<string> {
-    const run: <T>(steps: Generator<void, T>) => T | Promise<T> = views.sliced?.run ?? atOnce;
     this.#set('mezzo_leader', {}, views.isLeader() ? 1 : 0);
     for (const [kind, seconds] of views.watchStalenessSeconds()) {
       this.#set('mezzo_watch_staleness_seconds', { kind }, seconds);
     }
     this.#readProcess(views.processHealth());
     frameworks.addTo(this.#lines, views.frameworks());
-    const rows = views.sliced ?? views;
-    const { pools, ...health } = await rows.clusterHealth();
+    if (views.sliced) return await views.sliced.scrape((rows) => this.#renderRows(rows));
+    const [roles, jobs, agents] = [views.roles(), views.jobs(), views.agents()];
+    return atOnce(this.#renderRows({ health: views.clusterHealth(), roles, jobs, agents }));
+  }
+
+  *#renderRows({ health, roles, jobs, agents }: ScrapedRows): Generator<void, string> {
+    const { pools } = health;
     this.#readCluster(health);
-    const [roles, jobs, agents] = [await rows.roles(), await rows.jobs(), await rows.agents()];
     const largest = jobs
       .filter(({ tasks }) => tasks > 0)
       .toSorted((left, right) => cores(right.allocated) - cores(left.allocated))
       .slice(0, JOB_SERIES_LIMIT);
-    await run(mapInSteps(roles, (role) => this.#readRole(role)));
+    yield* mapInSteps(roles, (role) => this.#readRole(role));
     this.#readReserved(health.idleReserved, new Set(roles.map(({ role }) => role)));
-    await run(mapInSteps(largest, (job) => this.#readJob(job)));
-    await run(mapInSteps(agents, (agent) => this.#readAgent(agent)));
-    if (pools !== undefined) await run(addPoolSeries(this.#lines, { pools, roles, agents }));
-    return await run(this.#lines.render());
+    yield* mapInSteps(largest, (job) => this.#readJob(job));
+    yield* mapInSteps(agents, (agent) => this.#readAgent(agent));
+    if (pools !== undefined) yield* addPoolSeries(this.#lines, { pools, roles, agents });
+    return yield* this.#lines.render();
   }
 
   /** Frameworks of one name in one namespace and role add up to one series. */

@@ -75,15 +75,22 @@ export interface ProcessHealth {
   }[];
 }
 
+export interface ScrapedRows {
+  readonly health: ClusterHealth;
+  readonly roles: readonly RoleView[];
+  readonly jobs: readonly JobView[];
+  readonly agents: readonly AgentView[];
+}
+
 /** The current state of the cluster for users and monitoring, computed on demand. */
 export interface Views {
   roles(): readonly RoleView[];
   jobs(): readonly JobView[];
   agents(): readonly AgentView[];
-  /** The same rows, computed without blocking other work. `run` does that for any steps. */
+  /** The same rows, computed without blocking other work. */
   readonly sliced?: {
-    readonly run: <T>(steps: Generator<void, T>) => Promise<T>;
-    clusterHealth(): Promise<ClusterHealth>;
+    /** Reads all rows and renders them, as one walk. */
+    scrape(render: (rows: ScrapedRows) => Generator<void, string>): Promise<string>;
     roles(): Promise<readonly RoleView[]>;
     jobs(): Promise<readonly JobView[]>;
     agents(): Promise<readonly AgentView[]>;
