@@ -1,6 +1,6 @@
 import type { Steps } from './functionSteps.ts';
 
-export const LOAD_NAMES = ['replacement', 'offers', 'backlog', 'rest'] as const;
+export const LOAD_NAMES = ['replacement', 'offers', 'backlog', 'promises', 'rest'] as const;
 export type LoadName = (typeof LOAD_NAMES)[number];
 
 export interface Scale {

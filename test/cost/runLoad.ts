@@ -2,12 +2,16 @@ import type { Steps } from './functionSteps.ts';
 import { backlog } from './loads/backlog.ts';
 import type { Load } from './loads/load.ts';
 import { offers } from './loads/offers.ts';
+import { promises } from './loads/promises.ts';
 import { replacement } from './loads/replacement.ts';
 import { rest } from './loads/rest.ts';
 import type { LoadName, Measurement } from './measurement.ts';
 import type { StepCounter } from './stepCounter.ts';
 
-const LOADS = { replacement, offers, backlog, rest } as const satisfies Record<LoadName, Load>;
+const LOADS = { replacement, offers, backlog, promises, rest } as const satisfies Record<
+  LoadName,
+  Load
+>;
 
 /** Runs one load in this process. The operators of earlier loads do nothing: their clocks stand. */
 export async function runLoad(name: LoadName, counter: StepCounter): Promise<Measurement> {

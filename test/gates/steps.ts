@@ -256,7 +256,7 @@ export const STEPS: readonly Step[] = [
     timeoutMinutes: PATIENT_MINUTES,
     flags: [ON_ALL_PROCESSORS, `--testTimeout=${PATIENT_MINUTES * 60_000}`],
   }),
-  cost('short', 'the cost of four loads'),
+  cost('short', 'the cost of five loads'),
   cost('long', 'planted loops', '--planted'),
   seeds('long', 'all', 203, 10),
   seeds('extra', 'all', 210, 30),
