@@ -1,7 +1,8 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { memoize, memoizePair } from '../../../common/model/memo.ts';
-import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { sortedWithin } from '../../../common/model/rowsWithin.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
@@ -13,6 +14,7 @@ import type { World } from '../runtime/world.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
 export interface RoleTable {
+  /** Sorted by path. */
   readonly specs: readonly RoleSpec[];
   /** Includes a stand-in for each deleted Role whose Quota still limits a namespace. */
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
@@ -36,12 +38,9 @@ export const DEFAULT_ROLE: RolePath = rolePath('*');
  * Returns the condition for an object that refers to an unknown role. Without a Role object, no job
  * or framework can use the role or its sub-roles.
  */
-export function unknownRole(
-  roles: readonly RoleObject[],
-  path: string,
-): ConditionValue | undefined {
-  const isKnown = ({ spec }: RoleObject): boolean => isWithin(spec.path, path);
-  return path === DEFAULT_ROLE || roles.some(isKnown) ? undefined : roleNotFound(path);
+export function unknownRole(table: RoleTable, path: string): ConditionValue | undefined {
+  const isKnown = sortedWithin(table.specs, path).some((spec) => storedRole(table, spec.path));
+  return path === DEFAULT_ROLE || isKnown ? undefined : roleNotFound(path);
 }
 
 export function roleNotFound(path: string): ConditionValue {

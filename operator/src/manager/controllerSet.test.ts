@@ -209,7 +209,7 @@ describe('work enqueued by a change', () => {
   });
   test("a change to an object of any other kind enqueues that kind's controller", () => {
     const spec = { role: 'ops', agent: 'a', resources: { cpus: '1' } };
-    expect(after(() => all.make(RESERVATIONS, 'kept', spec))).toEqual(['reservation kept']);
+    expect(after(() => all.make(RESERVATIONS, 'kept', spec))).toEqual(['reservation *']);
     stop();
     const cron = { schedule: '@daily', jobTemplate: { spec: JOB } };
     expect(after(() => all.make(CRON_JOBS, 'tick', cron))).toEqual(['cronJob apps/tick']);

@@ -14,6 +14,7 @@ import { ControllersByHand } from '../../../test/support/controllers.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { ALL_RESERVATIONS } from '../reservations/reservationController.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import { ControllerQueues } from './controllerQueues.ts';
 
@@ -45,6 +46,7 @@ test.each<[controller: string, key: string, ref: ResourceRef, spec: object]>([
       ),
       ports,
     );
+    if (ref === RESERVATIONS) await operator.reconcile(controller, ALL_RESERVATIONS);
     await operator.reconcile(controller, key);
     atOnce(queues.fill());
     queues.start();

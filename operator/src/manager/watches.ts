@@ -378,7 +378,9 @@ export const independentCaches = (cacheOf: CacheOf) => ({
   autoscalers: cacheOf(POD_AUTOSCALERS, AUTOSCALER_CACHE),
   services: cacheOf(SERVICES, { decode: cachedService }),
   roles: cacheOf<kinds.RoleObject>(kinds.ROLES),
-  quotas: cacheOf<kinds.QuotaObject>(kinds.QUOTAS),
+  quotas: cacheOf<kinds.QuotaObject>(kinds.QUOTAS, {
+    indexers: { role: ({ spec }) => [spec.role] },
+  }),
   reservations: cacheOf<kinds.ReservationObject>(kinds.RESERVATIONS),
   serviceJobs: cacheOf<kinds.ServiceJobObject>(kinds.SERVICE_JOBS, JOB_CACHE),
   adhocJobs: cacheOf<kinds.AdhocJobObject>(kinds.ADHOC_JOBS, JOB_CACHE),

@@ -43,6 +43,10 @@ export function wireReservations(
       bindReservations: firstPick.review,
     },
     createController: () =>
-      createReservationController({ ...sources, suspensions: allocation().suspensions }),
+      createReservationController({
+        ...sources,
+        bindAll: firstPick.bindAll,
+        suspensions: allocation().suspensions,
+      }),
   };
 }

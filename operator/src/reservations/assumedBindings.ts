@@ -1,17 +1,22 @@
+import { equalJson } from '../../../common/model/hash.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
-import { Channel } from '../runtime/controller.ts';
+import type { CacheEvent } from '../runtime/cache.ts';
+import { Channel, isSpecChange } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
-import type { Binding } from './binding.ts';
+import { type Binding, isBindable } from './binding.ts';
 import { missingInStatus } from './missingAgents.ts';
 import { isMadeByOperation } from './operationRecords.ts';
+
+/** The bindings of all Reservations by name, as decided at one moment. */
+export type Decision = ReadonlyMap<string, Binding>;
 
 /**
  * The cached Reservations, with the bindings that the cache does not show yet. A binding takes effect
  * when it is decided, because otherwise a task could take its room during the write.
  */
 export class AssumedBindings {
-  /** Sends the name of a Reservation that was bound outside of its controller, which must write that. */
+  /** Sends the name of a Reservation whose status the controller must write. */
   readonly unwritten = new Channel();
   readonly #cache: World['reservations'];
   /**
@@ -19,6 +24,7 @@ export class AssumedBindings {
    * the next version either has the binding, or makes the write fail.
    */
   readonly #assumed = new WeakMap<ReservationObject, ReservationObject>();
+  readonly #decisions = new WeakMap<ReservationObject, Decision>();
   #known: Record<'of' | 'all', readonly ReservationObject[]> | undefined;
 
   constructor({ reservations }: Pick<World, 'reservations'>) {
@@ -36,12 +42,62 @@ export class AssumedBindings {
     return this.#assumed.get(cached) ?? cached;
   }
 
+  /** Returns the latest decision that holds for this version of a Reservation. */
+  decisionOn(cached: ReservationObject): Decision | undefined {
+    return this.#decisions.get(cached);
+  }
+
+  /** Puts all bindings into effect, and then has the new ones written. Returns true if one has changed. */
+  adopt(decision: Decision): boolean {
+    const before = this.list();
+    const unwritten: string[] = [];
+    for (const [name, binding] of decision) {
+      const cached = this.#cache.get({ name });
+      if (cached === undefined || this.#cache.isUnreadable({ name })) continue;
+      const isMoved = !hasRoomOf(this.of(cached), binding);
+      const isSameReason = this.decisionOn(cached)?.get(name)?.reason === binding.reason;
+      if (isMoved) this.#assume(cached, binding);
+      if (isMoved || !(isSameReason || isAsBound(cached, binding))) unwritten.push(name);
+      this.#decisions.set(cached, decision);
+    }
+    for (const name of unwritten) this.unwritten.send(name);
+    return this.list() !== before;
+  }
+
+  /**
+   * Passes the decision on to a new version that agrees with it, as the version does that its write
+   * has made. Returns false if the new version needs a decision of its own.
+   */
+  passOn(event: CacheEvent<ReservationObject>): boolean {
+    const decision = event.kind === 'modified' && this.decisionOn(event.previous);
+    if (!decision || isSpecChange(event) || !isBindable(event.object)) return false;
+    const binding = decision.get(event.object.metadata.name);
+    if (binding === undefined || !isAsBound(event.object, binding)) return false;
+    if (!this.#decisions.has(event.object)) this.#decisions.set(event.object, decision);
+    return true;
+  }
+
   /** `FrameworkReservations` assumes the objects of operations, unless they have lost their agent. */
-  assume(cached: ReservationObject, { agents, resources, missing }: Binding): void {
+  #assume(cached: ReservationObject, { agents, resources, missing }: Binding): void {
     if (isMadeByOperation(cached) && cached.status?.agents?.length !== 0) return;
     const bound = { agents: [...agents], resources: formatResources(resources) };
     const status = { ...cached.status, ...bound, missing: missingInStatus(missing) };
     this.#assumed.set(cached, { ...cached, status });
     this.#known = undefined;
   }
+}
+
+const hasRoomOf = ({ status }: ReservationObject, { agents, resources }: Binding): boolean =>
+  equalJson(status?.agents, agents) && equalJson(status?.resources, formatResources(resources));
+
+/** True when the status matches the binding for the current spec. */
+function isAsBound(reservation: ReservationObject, binding: Binding): boolean {
+  const { metadata, status } = reservation;
+  return (
+    status?.observedGeneration === metadata.generation &&
+    hasRoomOf(reservation, binding) &&
+    [binding.reason, 'RoleNotFound', 'AwaitingQuota'].includes(
+      status?.conditions?.find((condition) => condition.type === 'Ready')?.reason ?? '',
+    )
+  );
 }

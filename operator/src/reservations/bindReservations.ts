@@ -1,4 +1,5 @@
 import { agentId, rolePath } from '../../../common/model/ids.ts';
+import { lazy } from '../../../common/model/memo.ts';
 import {
   add,
   amountOf,
@@ -53,6 +54,8 @@ interface Board {
   readonly input: BindInput;
   quota: QuotaUse | undefined;
   readonly agents: ReadonlyMap<string, BindAgent>;
+  /** All agents, in the order in which new reservations take them. */
+  readonly preferred: () => readonly BindAgent[];
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
   /** Resources held by the reservations that are not decided yet. */
@@ -70,7 +73,7 @@ interface Board {
  * order of name. A refinement uses its parent's resources, on the parent's agents.
  * Guarantees: the reservations on an agent never exceed its capacity in total, and refinements
  * never exceed their parent. A new or larger binding keeps to the quotas of its agent's pool, and
- * takes no promised quota.
+ * takes no promised quota. A reservation that keeps all its agents reads no other agent.
  */
 export function bindReservations(given: BindInput): ReadonlyMap<string, Binding> {
   const agents = new Map(given.agents.map((agent) => [agent.name, agent]));
@@ -81,21 +84,21 @@ export function bindReservations(given: BindInput): ReadonlyMap<string, Binding>
     input,
     quota: input.quota,
     agents,
+    preferred: lazy(() => input.agents.toSorted(byPreference)),
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
     claimed: new ClaimedRoom(input.reservations),
     bindings: new Map(),
     unrefined: new Map(),
     byName: new Map(input.reservations.map((object) => [object.metadata.name, object])),
   };
-  const depths = new Map(
-    input.reservations.map((object) => [object.metadata.name, depthOf(board.byName, object)]),
-  );
-  const ordered = input.reservations.toSorted(
-    (left, right) =>
-      (depths.get(left.metadata.name) ?? 0) - (depths.get(right.metadata.name) ?? 0) ||
-      byAge(left, right),
-  );
-  for (const reservation of ordered) {
+  const ordered = reservations
+    .map((reservation) => {
+      const { creationTimestamp = '', name } = reservation.metadata;
+      const age = `${creationTimestamp} ${name}`;
+      return { reservation, age, depth: depthOf(board.byName, reservation) };
+    })
+    .sort((left, right) => left.depth - right.depth || (left.age < right.age ? -1 : 1));
+  for (const { reservation } of ordered) {
     board.claimed.release(reservation);
     const binding = bindOne(board, reservation);
     const { name } = reservation.metadata;
@@ -111,14 +114,14 @@ function bindOne(board: Board, reservation: ReservationObject): Binding {
   const wanted = wantedBy(reservation);
   const fault = faultOf(board, reservation);
   if (fault !== undefined) return { agents: [], missing: [], resources: asked, wanted, ...fault };
-  const matching = matchingAgents(board, reservation);
-  const binding = tryBind(board, reservation, { needed: asked, wanted, matching });
+  const matches = matcherOf(board, reservation);
+  const binding = tryBind(board, reservation, { needed: asked, wanted, matches });
   const former = parseResources(status?.resources);
   const before = new Set(status?.agents);
   if (before.size === 0 || isEmpty(former) || equal(former, asked)) return binding;
   // If changed amounts do not fit, the previous ones stay in effect. The reservation does not move
   // to other agents instead, because tasks may be using it.
-  const kept = tryBind(board, reservation, { needed: former, wanted, matching });
+  const kept = tryBind(board, reservation, { needed: former, wanted, matches });
   const staying = new Set(kept.agents.filter((name) => before.has(name)));
   const isMoved = binding.agents.filter((name) => staying.has(name)).length < staying.size;
   if (!isMoved && binding.agents.length >= kept.agents.length) return binding;
@@ -126,7 +129,7 @@ function bindOne(board: Board, reservation: ReservationObject): Binding {
     ? tryBind(board, reservation, {
         needed: asked,
         wanted,
-        matching: matching.filter(({ name }) => staying.has(name)),
+        matches: ({ name }) => staying.has(name),
       })
     : binding;
   return {
@@ -162,25 +165,34 @@ function faultOf(
 interface BindRequest {
   readonly needed: Resources;
   readonly wanted: number;
-  readonly matching: readonly BindAgent[];
+  readonly matches: (agent: BindAgent) => boolean;
+}
+
+const byPreference = (left: BindAgent, right: BindAgent): number =>
+  Number(isDown(left)) - Number(isDown(right)) ||
+  Number(left.isTainted === true) - Number(right.isTainted === true) ||
+  (left.name < right.name ? -1 : 1);
+
+const agentsNamed = ({ agents }: Board, names: Iterable<string>): readonly BindAgent[] =>
+  [...names].flatMap((name) => agents.get(name) ?? []).sort(byPreference);
+
+function candidatesFor(board: Board, { spec }: ReservationObject): readonly BindAgent[] {
+  return spec.agent === undefined ? board.preferred() : agentsNamed(board, [spec.agent]);
 }
 
 function tryBind(board: Board, reservation: ReservationObject, request: BindRequest): Binding {
-  const { needed, wanted, matching } = request;
+  const { needed, wanted, matches } = request;
   const { nowMs } = board.input;
   const former = formerAgents(reservation, { agents: board.agents, nowMs });
-  const byPreference = (left: BindAgent, right: BindAgent): number =>
-    Number(isDown(left)) - Number(isDown(right)) ||
-    Number(left.isTainted === true) - Number(right.isTainted === true) ||
-    (left.name < right.name ? -1 : 1);
-  const ordered = matching.toSorted(byPreference);
+  const matching: BindAgent[] = [];
   const agents: string[] = [];
   const closed: BindAgent[] = [];
   let nearest: NearestFit | undefined;
   let quota = isPromised(reservation) ? undefined : board.quota;
   let refusal: Explanation | undefined;
   const consider = (agent: BindAgent, wasHere: boolean): void => {
-    if (agents.length === wanted) return;
+    if (agents.length === wanted || !matches(agent)) return;
+    matching.push(agent);
     if (agent.closed !== undefined && !wasHere && !isPromised(reservation)) {
       closed.push(agent);
       return;
@@ -197,16 +209,18 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
     agents.push(agent.name);
     quota &&= withShare(quota, share);
   };
-  for (const agent of ordered) if (former.present.has(agent.name)) consider(agent, true);
+  for (const agent of agentsNamed(board, former.present)) consider(agent, true);
   const kept = [...agents];
-  for (const agent of ordered) if (!former.present.has(agent.name)) consider(agent, false);
+  if (kept.length < wanted)
+    for (const agent of candidatesFor(board, reservation))
+      if (!former.present.has(agent.name)) consider(agent, false);
   const missing = [
     ...substitutedIn(reservation, nowMs).filter(({ substitute }) => kept.includes(substitute)),
     ...withSubstitutes(former.missing, wanted - agents.length, agents.slice(kept.length)),
   ];
   agents.push(...missing.flatMap(({ name, substitute }) => (substitute ? [] : name)));
   const base = { agents: agents.toSorted(), missing, wanted };
-  const search = { ...base, ...request, spec: reservation.spec, closed, nearest, refusal };
+  const search = { ...base, needed, matching, spec: reservation.spec, closed, nearest, refusal };
   return { ...base, resources: needed, ...explainBinding(search) };
 }
 
@@ -227,16 +241,11 @@ export const isPromised = (reservation: ReservationObject): boolean =>
   isMadeByOperation(reservation) ||
   (reservation.spec.agent !== undefined && reservation.spec.principal !== undefined);
 
-function matchingAgents(
-  { input, bindings }: Board,
-  reservation: ReservationObject,
-): readonly BindAgent[] {
+function matcherOf({ bindings }: Board, reservation: ReservationObject): BindRequest['matches'] {
   const { spec } = reservation;
   const parent =
     spec.parent === undefined || spec.volume !== undefined ? undefined : bindings.get(spec.parent);
-  return input.agents.filter(
-    (agent) => (parent?.agents.includes(agent.name) ?? true) && selects(reservation, agent),
-  );
+  return (agent) => (parent?.agents.includes(agent.name) ?? true) && selects(reservation, agent);
 }
 
 /**
@@ -319,7 +328,7 @@ function usedOfFormer(
   reservation: ReservationObject,
   agent: BindAgent,
 ): Resources {
-  if (isPromised(reservation)) return {};
+  if (isPromised(reservation) || !agent.reservedUse?.length) return {};
   const present = reservedIn(input.reservations).get(agent.name) ?? [];
   return usedBeyond(present, agent, (role) => !isAllocatableTo(reservation.spec.role, role));
 }
@@ -388,10 +397,4 @@ function isExpired(input: BindInput, reservation: ReservationObject): boolean {
   const { ttlSeconds } = reservation.spec;
   if (ttlSeconds === undefined) return false;
   return input.nowMs >= parseTime(reservation.metadata.creationTimestamp ?? '') + ttlSeconds * 1000;
-}
-
-function byAge(left: ReservationObject, right: ReservationObject): number {
-  const of = (reservation: ReservationObject): string =>
-    `${reservation.metadata.creationTimestamp ?? ''} ${reservation.metadata.name}`;
-  return of(left) < of(right) ? -1 : 1;
 }

@@ -1,5 +1,7 @@
 import type { Resources } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { reservesResources } from './operationRecords.ts';
+import { isVolume } from './volumeObjects.ts';
 
 /** Why a reservation is not fully bound; `Bound` when it is. */
 export type BindReason =
@@ -53,6 +55,11 @@ export interface BindAgent {
 
 /** How long a missing agent gets its reservation back if it returns. */
 export const KEEP_MISSING_MS = 10 * 60_000;
+
+/** False for a reservation that is released or being deleted. A volume keeps its disk until it is gone. */
+export const isBindable = (reservation: ReservationObject): boolean =>
+  reservesResources(reservation) &&
+  (isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined);
 
 export const wantedBy = ({ spec }: ReservationObject): number =>
   spec.agent === undefined ? (spec.count ?? 1) : 1;

@@ -26,6 +26,8 @@ const amountsOf = memoize(({ spec, status }: ReservationObject) => {
   return { least: isEmpty(held) ? asked : min(asked, held), growth: subtract(asked, held) };
 });
 
+const reservedOn = memoize((reserved: readonly AgentReservation[]) => resourcesOf(reserved));
+
 export function decideWant(
   reservation: ReservationObject,
   exists: (agent: string) => boolean,
@@ -65,7 +67,7 @@ export function mayTake(
   if (isEmpty(needed) || isVolume(reservation)) return !isHere;
   if (spec.parent !== undefined)
     return fits(needed, resourcesOf(reserved.filter((each) => each.reservationId === spec.parent)));
-  if (!fits(needed, subtract(subtract(agent.total, agent.taken), resourcesOf(reserved))))
+  if (!fits(needed, subtract(subtract(agent.total, agent.taken), reservedOn(reserved))))
     return false;
   const use = isPromised(reservation) ? undefined : quota();
   const amounts = isHere ? parseResources(spec.resources) : least;

@@ -9,6 +9,7 @@ export type Explanation = Pick<Binding, 'reason' | 'message'>;
 interface AgentSearch extends Pick<Binding, 'agents' | 'missing' | 'wanted'> {
   readonly spec: ReservationObject['spec'];
   readonly needed: Resources;
+  /** The matching agents that the search has seen: all of them, unless it has found enough. */
   readonly matching: readonly BindAgent[];
   /** Matching agents that were skipped because they take no new reservation. */
   readonly closed: readonly BindAgent[];

@@ -42,6 +42,8 @@ test('a review reads only the agents that have changed, however many Reservation
   expect(reviewAfter()).toEqual([false, 'a,b,c']);
   expect(reviewAfter()).toEqual([false, '']);
   expect(reviewAfter('b')).toEqual([false, 'b']);
+  all.make(RESERVATIONS, 'd', { role: '*', agent: 'c', resources: { cpus: '6' } });
+  expect(reviewAfter()).toEqual([false, 'c']);
   all.node('large', { cpu: '8' });
   expect(reviewAfter('large')[0]).toBe(true);
 });

@@ -1,14 +1,14 @@
-import { equalJson } from '../../../common/model/hash.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
-import { formatResources } from '../../../common/schema/quantity.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { Decision } from './assumedBindings.ts';
+import { isBindable } from './binding.ts';
 import { decideWant, mayTake, type Want } from './decideWant.ts';
 import {
   type BindSources,
   bindAgentReader,
   gatherBindings,
   gatherQuotaUse,
-  isBindable,
 } from './gatherBindings.ts';
 import { reservedIn } from './reservedByAgent.ts';
 
@@ -22,12 +22,16 @@ interface Sources extends BindSources {
  * Gives Reservations that lack capacity the first pick of what is free. The allocation cycle and each
  * snapshot call `review` before they use an agent, so no task, offer or hold can be faster. Nothing
  * is kept for a Reservation until it is bound, so one that cannot be bound leaves nothing idle.
- * Guarantees: an agent is read only if it has changed, or if the Reservations that lack capacity have.
+ * Guarantees: a Reservation is tried on all agents when it comes to lack capacity. From then on, it
+ * is tried only on those that change.
  */
 export class FirstPick {
   readonly #sources: Sources;
   readonly #changed = new Set<string>();
-  #following: { readonly wants: string; readonly stop?: () => void } = { wants: '' };
+  #stopFollowing: (() => void) | undefined;
+  /** The wants by key, and the lists that they follow from. */
+  #wants: ReadonlyMap<string, Want> = new Map();
+  #lists: readonly unknown[] = [];
   /** A decision takes a snapshot, which asks for a review again. */
   #isReviewing = false;
 
@@ -38,55 +42,75 @@ export class FirstPick {
   /** Binds what fits now. Returns true if a binding has changed. */
   readonly review = (): boolean => {
     if (this.#isReviewing || !this.#sources.mayAct()) return false;
-    this.#isReviewing = true;
-    try {
-      const wants = this.#followWants();
-      return wants.length > 0 && this.#mayServe(wants) && this.#bind();
-    } finally {
-      this.#isReviewing = false;
-    }
+    const decision = this.#withoutReviews(() => this.#mayServeAny() && this.#gather());
+    return decision !== false && this.#sources.bindings.adopt(decision);
   };
 
-  #followWants(): readonly Want[] {
-    const { world, bindings, followAgents } = this.#sources;
-    const exists = (name: string) => world.nodes.get({ name }) !== undefined;
-    const all = bindings.list().flatMap((each) => decideWant(each, exists) ?? []);
-    const wants = all.map(({ key }) => key).join();
-    if (wants !== this.#following.wants) {
-      this.#following.stop?.();
-      this.#changed.clear();
-      const follower = (agent: AgentId) => this.#changed.add(agent);
-      this.#following = { wants, ...(all.length > 0 && { stop: followAgents(follower) }) };
+  /** Decides all bindings anew, and puts them into effect. */
+  readonly bindAll = (): Decision => {
+    const decision = this.#withoutReviews(() => this.#gather());
+    this.#sources.bindings.adopt(decision);
+    return decision;
+  };
+
+  #withoutReviews<Result>(work: () => Result): Result {
+    const wasReviewing = this.#isReviewing;
+    this.#isReviewing = true;
+    try {
+      return work();
+    } finally {
+      this.#isReviewing = wasReviewing;
     }
-    return all.filter(({ reservation }) => isBindable(reservation));
   }
 
-  #mayServe(wants: readonly Want[]): boolean {
-    const { world, bindings, agents } = this.#sources;
+  #gather(): Decision {
+    return gatherBindings(this.#sources, this.#sources.agents());
+  }
+
+  #mayServeAny(): boolean {
+    const { world, agents } = this.#sources;
+    const added = this.#followWants();
+    if (this.#wants.size === 0) return false;
+    // This reads the changed agents again, and so reports them.
     const uses = agents();
-    const nodes = [...this.#changed].flatMap((name) => world.nodes.get({ name }) ?? []);
+    const changed = [...this.#changed].flatMap((name) => world.nodes.get({ name }) ?? []);
     this.#changed.clear();
-    if (nodes.length === 0) return false;
+    return (
+      (changed.length > 0 && this.#mayServe([...this.#wants.values()], changed, uses)) ||
+      (added.length > 0 && this.#mayServe(added, world.nodes.list(), uses))
+    );
+  }
+
+  /** Returns the new wants that have to be tried on the unchanged agents too. */
+  #followWants(): readonly Want[] {
+    const { world, bindings, followAgents } = this.#sources;
+    const reservations = bindings.list();
+    const lists = [reservations, reservations.length > 0 && world.nodes.list()];
+    if (lists.every((list, at) => list === this.#lists[at])) return [];
+    const exists = (name: string) => world.nodes.get({ name }) !== undefined;
+    const wants = reservations
+      .flatMap((each) => decideWant(each, exists) ?? [])
+      .filter(({ reservation }) => isBindable(reservation));
+    const former = this.#wants;
+    [this.#lists, this.#wants] = [lists, new Map(wants.map((want) => [want.key, want]))];
+    if (former.size > 0 && wants.length > 0) return wants.filter(({ key }) => !former.has(key));
+    this.#stopFollowing?.();
+    this.#changed.clear();
+    this.#stopFollowing =
+      wants.length > 0 ? followAgents((agent) => this.#changed.add(agent)) : undefined;
+    return [];
+  }
+
+  #mayServe(
+    wants: readonly Want[],
+    nodes: readonly Node[],
+    uses: ReturnType<Sources['agents']>,
+  ): boolean {
     const gathered = lazy(() => ({ use: gatherQuotaUse(this.#sources) }));
     const quota = () => gathered().use;
     return nodes.map(bindAgentReader(this.#sources, uses)).some((agent) => {
-      const reserved = reservedIn(bindings.list()).get(agent.name) ?? [];
+      const reserved = reservedIn(this.#sources.bindings.list()).get(agent.name) ?? [];
       return wants.some((want) => mayTake(want, { agent, reserved, quota }));
     });
-  }
-
-  #bind(): boolean {
-    const { world, bindings, agents } = this.#sources;
-    const before = bindings.list();
-    for (const [name, binding] of gatherBindings(this.#sources, agents())) {
-      const cached = world.reservations.get({ name });
-      if (cached === undefined || world.reservations.isUnreadable({ name })) continue;
-      const { status } = bindings.of(cached);
-      const decided = [binding.agents, formatResources(binding.resources)];
-      if (equalJson([status?.agents, status?.resources], decided)) continue;
-      bindings.assume(cached, binding);
-      bindings.unwritten.send(name);
-    }
-    return bindings.list() !== before;
   }
 }

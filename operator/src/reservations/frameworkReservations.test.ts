@@ -7,6 +7,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { FrameworkCallbacks, Offer, OfferOperation } from '../offers/types.ts';
 import type { OperationResult } from './frameworkReservations.ts';
+import { ALL_RESERVATIONS } from './reservationController.ts';
 
 const F = frameworkId('f');
 const STACK = [{ role: 'ops', principal: 'p' }];
@@ -79,6 +80,7 @@ const register = (name: string, roles: string[]): Member => {
 const objects = (): ReservationObject[] =>
   [...all.api.all(RESERVATIONS)] as unknown as ReservationObject[];
 const bindAll = async (): Promise<void> => {
+  await hands.reconcile('reservation', ALL_RESERVATIONS);
   for (const { metadata } of objects()) await hands.reconcile('reservation', metadata.name);
 };
 const perform = (operations: readonly OfferOperation[]) =>

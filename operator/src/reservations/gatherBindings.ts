@@ -3,7 +3,6 @@ import { lazy, withGetters } from '../../../common/model/memo.ts';
 import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
-import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { AgentFacts } from '../allocator/types.ts';
 import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
@@ -12,11 +11,10 @@ import { taintsOf } from '../capacity/taintsOf.ts';
 import { quotaLedgerAt } from '../placement/clusterFigures.ts';
 import { type QuotaUse, quotaUseOf } from '../placement/quotaUse.ts';
 import type { World } from '../runtime/world.ts';
-import type { AssumedBindings } from './assumedBindings.ts';
-import type { BindAgent, Binding } from './binding.ts';
+import type { AssumedBindings, Decision } from './assumedBindings.ts';
+import { type BindAgent, isBindable } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
-import { reservesResources } from './operationRecords.ts';
-import { isVolume, volumeSize } from './volumeObjects.ts';
+import { volumeSize } from './volumeObjects.ts';
 
 interface AgentUses {
   get(agent: AgentId): { readonly ledger: Ledger; readonly facts?: AgentFacts } | undefined;
@@ -36,16 +34,8 @@ export interface BindSources {
   readonly suspects: () => ReadonlySet<string>;
 }
 
-/** False for a reservation that is released or being deleted. A volume keeps its disk until it is gone. */
-export const isBindable = (reservation: ReservationObject): boolean =>
-  reservesResources(reservation) &&
-  (isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined);
-
 /** Decides the bindings of all reservations from the present state. */
-export function gatherBindings(
-  options: BindSources,
-  uses: AgentUses,
-): ReadonlyMap<string, Binding> {
+export function gatherBindings(options: BindSources, uses: AgentUses): Decision {
   const quota = gatherQuotaUse(options);
   return bindReservations({
     reservations: options.bindings.list().filter(isBindable),

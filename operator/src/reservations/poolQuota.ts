@@ -1,5 +1,11 @@
 import { agentId, rolePath } from '../../../common/model/ids.ts';
-import { amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import {
+  amountOf,
+  isEmpty,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
@@ -37,11 +43,13 @@ function addedBy({ reservation: { spec, status }, agent, amounts }: Share) {
 
 export function withShare(quota: QuotaUse, share: Share): QuotaUse {
   const [task, role] = [addedBy(share), share.parentRole];
+  if (isEmpty(task.resources)) return quota;
   return withTask(role === undefined ? quota : withTask(quota, { ...task, role }, -1), task, 1);
 }
 
 /** Says which quota refuses a share. Amounts that are bound always stay. */
 export function whyRefused(quota: QuotaUse, share: Share): Explanation | undefined {
+  if (isEmpty(addedBy(share).resources)) return undefined;
   const byPool = whyPoolRefuses(quota, share);
   if (byPool !== undefined) return { reason: 'RefusedByPoolQuota', message: byPool };
   const message = whyPromised(quota, share);

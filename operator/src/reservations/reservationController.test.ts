@@ -8,23 +8,27 @@ import { ledgerOf } from '../capacity/ledger.ts';
 import type { Controller } from '../runtime/controller.ts';
 import { Channel } from '../runtime/controller.ts';
 import { AssumedBindings } from './assumedBindings.ts';
-import { createReservationController } from './reservationController.ts';
+import { FirstPick } from './firstPick.ts';
+import { ALL_RESERVATIONS, createReservationController } from './reservationController.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
 let clock: FakeClock;
 let all: OperatorWorld;
 let controller: Controller;
-let readings: number;
+let decisions: number;
+let suspensions: Channel;
+/** The keys that the watches have queued, in their order. */
+let queued: Set<string>;
 
 const readAgents = new Set<string>();
 beforeEach(() => {
   readAgents.clear();
   clock = new FakeClock();
   all = new OperatorWorld(clock);
-  readings = 0;
+  [decisions, suspensions, queued] = [0, new Channel(), new Set()];
   all.make(ROLES, 'web', { path: 'web' });
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
-  controller = createReservationController({
+  const sources = {
     world: all.world,
     bindings: new AssumedBindings(all.world),
     kube: all.kube,
@@ -33,19 +37,29 @@ beforeEach(() => {
       ledger: ledgerOf([], []),
       snapshot: { agents: [], roles: [], frameworks: [], allocations: [], filters: [] },
     }),
-    suspensions: { on: () => undefined, changes: new Channel() },
     inMaintenance: () => new Set(['maintained']),
     suspects: () => new Set(['suspect']),
-    agents: () => {
-      readings += 1;
-      return {
-        get(agent) {
-          readAgents.add(agent);
-          return { ledger: ledgerOf(all.world.pods.byIndex('node', agent), []) };
-        },
-      };
+    agents: () => ({
+      get(agent: string) {
+        readAgents.add(agent);
+        return { ledger: ledgerOf(all.world.pods.byIndex('node', agent), []) };
+      },
+    }),
+  };
+  const { bindAll } = new FirstPick({
+    ...sources,
+    mayAct: () => true,
+    followAgents: () => () => {},
+  });
+  controller = createReservationController({
+    ...sources,
+    suspensions: { on: () => undefined, changes: suspensions },
+    bindAll() {
+      decisions += 1;
+      return bindAll();
     },
   });
+  for (const watch of controller.watches) watch((key) => queued.add(key));
 });
 
 const make = (name: string, spec: object = {}): void => {
@@ -57,10 +71,20 @@ const make = (name: string, spec: object = {}): void => {
   });
 };
 const reserved = () => reservedByAgent(all.world.reservations.list());
+const statusOf = (name: string) =>
+  (all.api.get(RESERVATIONS, { name }) as ReservationObject).status;
+async function drain(): Promise<void> {
+  for (const key of queued) {
+    queued.delete(key);
+    await controller.reconcile(key);
+  }
+}
+/** Decides as a timer would have it done, and writes what is queued then. */
 const reconcile = async (name = 'r') => {
-  const result = await controller.reconcile(name);
-  const { status } = all.api.get(RESERVATIONS, { name }) as ReservationObject;
-  return { result, status };
+  queued.delete(ALL_RESERVATIONS);
+  const result = await controller.reconcile(ALL_RESERVATIONS);
+  await drain();
+  return { result, status: statusOf(name) };
 };
 
 describe('a Reservation', () => {
@@ -79,7 +103,7 @@ describe('a Reservation', () => {
     });
     expect(reserved().get('node-1')).toMatchObject([{ role: 'web', reservationId: 'r' }]);
     all.pod(taskPod({ cpus: '1', annotations: { [ANNOTATION.reserved]: '{"cpus":"1"}' } }));
-    await clock.advance(1_000);
+    await clock.advance(15_000);
     expect((await reconcile()).status?.allocated).toEqual({ cpus: '1', mem: '0' });
   });
 
@@ -94,6 +118,13 @@ describe('a Reservation', () => {
     });
   });
 
+  test('is written again when it stalls, which may be between two refreshes', async () => {
+    make('r', { role: 'wbe' });
+    await drain();
+    await clock.advance(7_000);
+    expect(await controller.reconcile('r')).toEqual({ kind: 'requeueAfter', delayMs: 23_000 });
+  });
+
   test('is bound using current usage, not cached values', async () => {
     make('first', { resources: { cpus: '1' } });
     await reconcile('first');
@@ -106,27 +137,62 @@ describe('a Reservation', () => {
     });
   });
 
-  test('needs no extra ledger read and no write once it is bound', async () => {
-    for (const name of ['a', 'b']) make(name, { resources: { cpus: '1' } });
-    for (const name of ['a', 'b']) await reconcile(name);
-    await clock.advance(1_000);
-    const [before, version] = [readings, all.api.resourceVersion];
-    for (const name of ['a', 'b', 'a', 'b']) await reconcile(name);
-    expect(readings - before).toBe(1);
+  test('shares one decision with those that arrive with it, and their writes need none', async () => {
+    const names = ['a', 'b', 'c'];
+    for (const name of names) make(name, { resources: { cpus: '1' } });
+    await drain();
+    expect(names.map((name) => statusOf(name)?.boundCount)).toEqual([1, 1, 1]);
+    expect(decisions).toBe(1);
+  });
+
+  test('needs no write once it is bound', async () => {
+    make('r');
+    await drain();
+    await clock.advance(15_000);
+    const version = all.api.resourceVersion;
+    await reconcile();
     expect(all.api.resourceVersion).toBe(version);
   });
 
-  test('is rechecked sooner while unbound, and less often when there are many reservations', async () => {
+  test('is decided again at once if its spec is edited, or its status', async () => {
     make('r');
-    make('large', { resources: { cpus: '9' } });
+    await drain();
+    await all.kube.patch(RESERVATIONS, { name: 'r' }, 'merge', {
+      spec: { resources: { cpus: '3' } },
+    });
+    await drain();
+    expect(statusOf('r')).toMatchObject({ observedGeneration: 2, resources: { cpus: '3' } });
+    const object = all.api.get(RESERVATIONS, { name: 'r' }) as ReservationObject;
+    await all.kube.update(RESERVATIONS, { ...object, status: {} }, { subresource: 'status' });
+    await drain();
+    expect(statusOf('r')?.agents).toEqual(['node-1']);
+  });
+
+  test('has its status refreshed at once if its suspension changes, but not for another arrival', async () => {
+    make('r');
+    await drain();
+    all.pod(taskPod({ cpus: '1', annotations: { [ANNOTATION.reserved]: '{"cpus":"1"}' } }));
+    make('other', { role: '*', resources: { cpus: '1' } });
+    await drain();
+    expect(statusOf('r')?.allocated).toEqual({ cpus: '0' });
+    suspensions.send('r');
+    await drain();
+    expect(statusOf('r')?.allocated).toEqual({ cpus: '1' });
+  });
+
+  test('is rechecked sooner while one is unbound, and less often when there are many', async () => {
+    make('r');
     expect((await reconcile()).result).toMatchObject({ delayMs: 15_000 });
-    expect((await reconcile('large')).result).toMatchObject({ delayMs: 5_000 });
+    await clock.advance(1_000);
+    make('s', { resources: { cpus: '9' } });
+    expect((await reconcile()).result).toMatchObject({ delayMs: 4_000 });
     for (let index = 0; index < 398; index++) make(`r${index}`);
-    expect((await reconcile()).result).toMatchObject({ delayMs: 20_000 });
+    expect(await controller.reconcile(ALL_RESERVATIONS)).toMatchObject({ delayMs: 19_000 });
   });
 
   test('needs no requeue once it is deleted', async () => {
-    expect(await controller.reconcile('none')).toEqual({ kind: 'awaitChange' });
+    for (const key of ['none', ALL_RESERVATIONS])
+      expect(await controller.reconcile(key)).toEqual({ kind: 'awaitChange' });
   });
 });
 
@@ -171,6 +237,6 @@ describe('a new Reservation', () => {
 test('reads only the tasks of the agents that a reservation considers', async () => {
   for (const name of ['chosen', 'other']) all.node(name, { cpu: '4' });
   all.make(RESERVATIONS, 'one', { role: '*', agent: 'chosen', resources: { cpus: '1' } });
-  await controller.reconcile('one');
+  await drain();
   expect([...readAgents]).toEqual(['chosen']);
 });

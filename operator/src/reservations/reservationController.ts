@@ -1,6 +1,5 @@
-import { equalJson } from '../../../common/model/hash.ts';
 import { agentId } from '../../../common/model/ids.ts';
-import { lazy } from '../../../common/model/memo.ts';
+import { entryOf, lazy, memoize } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -14,23 +13,27 @@ import {
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import { nodeBacking } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
-import { roleTableOf, unknownRole } from '../capacity/roleTable.ts';
+import type { ReservedShare } from '../capacity/describeReserved.ts';
+import { gatherRoleTable, unknownRole } from '../capacity/roleTable.ts';
 import { type Channel, type Controller, ownKey, watch } from '../runtime/controller.ts';
-import { rememberFor } from '../runtime/rememberFor.ts';
 import { type ConditionValue } from '../runtime/rules/conditions.ts';
-import { withMainCondition } from '../runtime/rules/progressConditions.ts';
+import { stallsAtMs, withMainCondition } from '../runtime/rules/progressConditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
 import { timeOf } from '../tasks/podTimes.ts';
+import type { Decision } from './assumedBindings.ts';
 import type { Binding } from './binding.ts';
 import { explainSuspension } from './explainBinding.ts';
-import { type BindSources, gatherBindings } from './gatherBindings.ts';
+import type { BindSources } from './gatherBindings.ts';
 import { missingInStatus } from './missingAgents.ts';
-import { reservedByAgent } from './reservedByAgent.ts';
+import { reservedIn } from './reservedByAgent.ts';
 import { reservedShares } from './reservedShares.ts';
 import { usedByReservation } from './reservedUse.ts';
 
 export interface ReservationOptions extends BindSources {
   readonly kube: KubeApi;
+  /** Decides all bindings anew, and puts them into effect. */
+  readonly bindAll: () => Decision;
   readonly suspensions: {
     /** Returns the part in effect of each Reservation that is suspended on the agent. */
     on(agent: string): ReadonlyMap<string, Resources> | undefined;
@@ -38,89 +41,112 @@ export interface ReservationOptions extends BindSources {
   };
 }
 
-/** How long one calculation of all bindings is reused. */
-const FIGURES_MS = 500;
-/** Reconcile intervals for a bound reservation, and for a reservation that waits for an agent. */
+/** Intervals between two refreshes of all statuses: while all are bound, and while one waits. */
 const REFRESH_MS = 15_000;
 const WAITING_MS = 5_000;
-/** Maximum number of reconciles per second. With many reservations, the intervals grow. */
+/** Maximum average of refreshed statuses per second. With many reservations, the intervals grow. */
 const RECONCILES_PER_SECOND = 20;
+
+/** The key whose reconcile decides all bindings. No object can have this name. */
+export const ALL_RESERVATIONS = '*';
 
 /**
  * Binds Reservation objects to agents. Each binding is stored in the object's status, so that it
  * survives a restart.
+ *
+ * Reservations compete for room, so a decision reads all of them. If each made a decision of its
+ * own, 1,000 Reservations would cost a million steps. One key therefore decides for all, and the
+ * key of a Reservation only writes its status. Changes that arrive together share one decision.
  */
 export function createReservationController(options: ReservationOptions): Controller {
-  const { world } = options;
-  const figures = rememberFor(options.clock, FIGURES_MS, () => gather(options));
+  const { world, bindings, clock } = options;
+  const figuresAfter = memoize((_decision: Decision) => gatherFigures(options));
+  /** The Reservations whose statuses are refreshed after the next decision, even if not due. */
+  const outdated = new Set<string>();
+  let refreshedAtMs = Number.NEGATIVE_INFINITY;
+
+  function decideAll(): WorkResult {
+    if (world.reservations.size === 0) return { kind: 'awaitChange' };
+    const decision = options.bindAll();
+    const [nowMs, intervalMs] = [clock.monotonicMs(), refreshMsOf(decision)];
+    const isDue = nowMs >= refreshedAtMs + intervalMs;
+    if (isDue) refreshedAtMs = nowMs;
+    const names = isDue ? [...decision.keys()] : [...outdated];
+    outdated.clear();
+    for (const name of names) bindings.unwritten.send(name);
+    return { kind: 'requeueAfter', delayMs: refreshedAtMs + intervalMs - nowMs };
+  }
+
   return {
     name: 'reservation',
     watches: [
-      watch(world.reservations, ownKey),
-      watch(options.suspensions.changes, (name) => [name]),
-      watch(options.bindings.unwritten, (name) => [name]),
+      watch(world.reservations, (event) => {
+        if (event.kind === 'deleted') return [];
+        return bindings.passOn(event) ? ownKey(event) : [ALL_RESERVATIONS];
+      }),
+      watch(options.suspensions.changes, (name) => {
+        outdated.add(name);
+        return [ALL_RESERVATIONS];
+      }),
+      watch(bindings.unwritten, (name) => [name]),
     ],
     async reconcile(name) {
+      if (name === ALL_RESERVATIONS) return decideAll();
       const reservation = world.reservations.get({ name });
       if (reservation === undefined || world.reservations.isUnreadable({ name }))
         return { kind: 'awaitChange' };
-      let view = figures();
-      // A new or changed binding is decided from current data. The cached view is only used to
-      // refresh the usage in the status.
-      const isNew = [reservation, options.bindings.of(reservation)].some(
-        (version) => !isAsBound(version, view.bindings.get(name)),
-      );
-      if (isNew) view = gather(options);
-      const binding = view.bindings.get(name);
-      if (binding === undefined) return { kind: 'awaitChange' };
-      if (isNew) options.bindings.assume(reservation, binding);
-      await writeBinding(options, reservation, binding, view.used);
-      const isBound = binding.reason === 'Bound' || binding.reason === 'Expired';
-      const paceMs = (world.reservations.size / RECONCILES_PER_SECOND) * 1000;
-      return {
-        kind: 'requeueAfter',
-        delayMs: Math.max(isBound ? REFRESH_MS : WAITING_MS, paceMs),
-      };
+      // A version without a decision has asked for one, which queues its key again if need be.
+      const decision = bindings.decisionOn(reservation);
+      const binding = decision?.get(name);
+      if (decision === undefined || binding === undefined) return { kind: 'awaitChange' };
+      const { status } = await writeBinding(options, reservation, binding, figuresAfter(decision));
+      const stallsMs = stallsAtMs('Reservation', status?.conditions);
+      return stallsMs === undefined
+        ? { kind: 'awaitChange' }
+        : { kind: 'requeueAfter', delayMs: stallsMs - clock.nowMs() };
     },
   };
 }
 
-interface BindingsAndUsage {
-  readonly bindings: ReadonlyMap<string, Binding>;
+function refreshMsOf(decision: Decision): number {
+  const waits = decision.values().some(({ reason }) => reason !== 'Bound' && reason !== 'Expired');
+  return Math.max(waits ? WAITING_MS : REFRESH_MS, (decision.size / RECONCILES_PER_SECOND) * 1000);
+}
+
+/** What the statuses of one decision show beside their bindings. */
+interface Figures {
   /** Resources that tasks use from each reservation. */
   readonly used: ReadonlyMap<string, Resources>;
+  /** Returns the limits of a role that Reservations alone exceed. */
+  readonly exceededIn: (role: string) => readonly ReservedShare[];
 }
 
-/** Calculates the bindings and the usage of all reservations. */
-function gather(options: ReservationOptions): BindingsAndUsage {
-  const uses = options.agents();
-  const reserved = reservedByAgent(options.world.reservations.list());
+function gatherFigures(options: ReservationOptions): Figures {
+  const [uses, reservations] = [options.agents(), options.bindings.list()];
+  const reserved = reservedIn(reservations);
   const tasks = [...reserved.keys()].flatMap((name) => uses.get(agentId(name))?.ledger.tasks ?? []);
-  return {
-    bindings: gatherBindings(options, uses),
-    used: usedByReservation(reserved, tasks),
+  const exceeded = new Map<string, readonly ReservedShare[]>();
+  const gatherExceeded = (role: string) => {
+    const { limits = {}, pools = [] } =
+      specsByPath(gatherRoleTable(options.world).specs).get(role) ?? {};
+    return [{ name: undefined, limits }, ...pools]
+      .flatMap((scope) =>
+        reservedShares({ ...options, reservations }, role, scope.limits, scope.name),
+      )
+      .filter(({ isAboveLimit }) => isAboveLimit);
   };
-}
-
-/** True when the status matches the binding for the current spec. */
-function isAsBound({ metadata, status }: ReservationObject, binding: Binding | undefined): boolean {
-  return (
-    binding !== undefined &&
-    status?.observedGeneration === metadata.generation &&
-    equalJson(status?.agents, binding.agents) &&
-    equalJson(status?.resources, formatResources(binding.resources)) &&
-    [binding.reason, 'RoleNotFound', 'AwaitingQuota'].includes(
-      status?.conditions?.find((condition) => condition.type === 'Ready')?.reason ?? '',
-    )
-  );
+  return {
+    used: usedByReservation(reserved, tasks),
+    exceededIn: (role) => entryOf(exceeded, role, () => gatherExceeded(role)),
+  };
 }
 
 async function writeBinding(
   options: ReservationOptions,
   reservation: ReservationObject,
   binding: Binding,
-  used: ReadonlyMap<string, Resources>,
-): Promise<void> {
+  { used, exceededIn }: Figures,
+): Promise<ReservationObject> {
   const { world, kube, clock } = options;
   const { spec, metadata } = reservation;
   const generation = metadata.generation ?? 0;
@@ -140,10 +166,12 @@ async function writeBinding(
       ...(hasGpuConflict(spec.resources)
         ? [gpuConflictMessage('spec.resources', 'the larger applies')]
         : []),
-      ...exceededLimits(options, reservation),
+      ...pathAndAncestors(spec.role)
+        .flatMap(exceededIn)
+        .flatMap((share) => (share.reservations.includes(metadata.name) ? share.message : [])),
     ].join('; '),
   };
-  await writeStatus<ReservationObject>(kube, RESERVATIONS, reservation, {
+  return await writeStatus<ReservationObject>(kube, RESERVATIONS, reservation, {
     ...(ttlSeconds === undefined ? {} : { expiresAt: isoTime(madeAtMs + ttlSeconds * 1000) }),
     observedGeneration: generation,
     agents: [...binding.agents],
@@ -155,7 +183,7 @@ async function writeBinding(
     allocated: formatWithZeros(binding.resources, used.get(metadata.name) ?? {}),
     conditions: withMainCondition(
       reservation.status?.conditions,
-      (isBound ? unknownRole(world.roles.list(), spec.role) : undefined) ?? ready,
+      (isBound ? unknownRole(gatherRoleTable(world), spec.role) : undefined) ?? ready,
       { kind: 'Reservation', generation, nowIso: isoTime(clock.nowMs()) },
     ),
   });
@@ -167,24 +195,4 @@ function openAmong({ world, inMaintenance }: ReservationOptions, agents: readonl
     const node = world.nodes.get({ name });
     return node && nodeBacking(node, world.agents.get({ name }), maintained().has(name)) !== 'none';
   });
-}
-
-/** Describes the limits of the reservation's role, and of the roles above, that it helps to exceed. */
-function exceededLimits(
-  options: ReservationOptions,
-  { metadata, spec }: ReservationObject,
-): readonly string[] {
-  const { world } = options;
-  const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
-  return pathAndAncestors(spec.role)
-    .flatMap((path) => [
-      ...reservedShares(options, path, specs.get(path)?.limits ?? {}),
-      ...(specs.get(path)?.pools ?? []).flatMap(({ name, limits }) =>
-        reservedShares(options, path, limits, name),
-      ),
-    ])
-    .filter(
-      ({ isAboveLimit, reservations }) => isAboveLimit && reservations.includes(metadata.name),
-    )
-    .map(({ message }) => message);
 }

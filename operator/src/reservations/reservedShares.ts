@@ -1,22 +1,32 @@
+import { memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import { amountOf, min, type Resources } from '../../../common/model/resources.ts';
+import { rowsWithin } from '../../../common/model/rowsWithin.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { isNodeReady, nodeBacking } from '../capacity/agents.ts';
 import { describeReserved, type ReservedShare } from '../capacity/describeReserved.ts';
 import type { World } from '../runtime/world.ts';
 import { reservedIn } from './reservedByAgent.ts';
 
 export interface ShareSources {
-  readonly world: World;
+  readonly world: Pick<World, 'nodes' | 'agents'>;
+  readonly reservations: readonly ReservationObject[];
   readonly inMaintenance: () => ReadonlySet<string>;
   readonly suspensions?: { on(agent: string): ReadonlyMap<string, Resources> | undefined };
 }
+
+const partsIn = memoize((reservations: readonly ReservationObject[]) =>
+  [...reservedIn(reservations)].flatMap(([name, here]) =>
+    here.map((each) => ({ name, role: each.role, each })),
+  ),
+);
 
 /**
  * Finds the Reservations that count against each of these limits of a role. A suspended one counts
  * only as far as it has returned. With `pool`, the limits are those of that pool.
  */
 export function reservedShares(
-  { world: { reservations, nodes, agents }, inMaintenance, suspensions }: ShareSources,
+  { world: { nodes, agents }, reservations, inMaintenance, suspensions }: ShareSources,
   role: string,
   limits: Resources,
   pool?: string,
@@ -24,16 +34,14 @@ export function reservedShares(
   const resources = Object.keys(limits).toSorted();
   if (resources.length === 0) return [];
   const maintained = inMaintenance();
-  const counted = [...reservedIn(reservations.list())].flatMap(([name, onAgent]) => {
+  const counted = rowsWithin(partsIn(reservations), role).flatMap(({ name, each }) => {
     const node = nodes.get({ name });
     const isInPool = pool === undefined || poolOf(node?.status).name === pool;
     if (node === undefined || !isNodeReady(node) || !isInPool) return [];
+    const returned = suspensions?.on(name)?.get(each.reservationId);
+    if (returned) return { ...each, resources: min(each.resources, returned) };
     const isOpen = nodeBacking(node, agents.get({ name }), maintained.has(name)) !== 'none';
-    return onAgent.flatMap((each) => {
-      const returned = suspensions?.on(name)?.get(each.reservationId);
-      if (returned) return { ...each, resources: min(each.resources, returned) };
-      return isOpen || each.volume ? each : [];
-    });
+    return isOpen || each.volume ? each : [];
   });
   return resources.flatMap(
     (resource) =>

@@ -48,6 +48,7 @@ export interface World {
   /** The guests that this process has evicted. */
   readonly evictions: OwnEvictions;
   readonly roles: CacheReader<RoleObject>;
+  /** Indexed by `role`. */
   readonly quotas: CacheReader<QuotaObject>;
   /** Empty if the CRD is missing. A cached Node has its pool in `status.pool`. */
   readonly pools: CacheReader<PoolObject>;

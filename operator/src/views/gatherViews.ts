@@ -5,6 +5,7 @@ import type { NamespacedKey } from '../../../common/model/keys.ts';
 import { isOwnerKey } from '../../../common/model/ownerKey.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
+import { sortedWithin } from '../../../common/model/rowsWithin.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
@@ -60,7 +61,7 @@ export function shownRoles(
 ): ReadonlySet<string> {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const paths = [
-    ...specs.map(({ path }) => path),
+    ...(root === undefined ? specs : sortedWithin(specs, root)).map(({ path }) => path),
     ...usage.sums().roles.keys(),
     ...offers.map(({ role }) => role),
   ];

@@ -9,6 +9,7 @@ import {
   times,
 } from '../../../../common/model/resources.ts';
 import { commonAncestor, isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { rowsWithin } from '../../../../common/model/rowsWithin.ts';
 import {
   GUARANTEE_OCCUPIED,
   isShareWarning,
@@ -32,7 +33,6 @@ import { needsReclaim } from '../../sharing/rank.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
 import { boundAfter, type CountedClass, countCovered } from '../../sharing/taskClasses.ts';
-import { rowsWithin } from './rowsWithin.ts';
 
 // The messages have no amounts, so that they do not change with every task.
 
@@ -128,7 +128,7 @@ function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undef
   const { book, where } = scope;
   const waiting = rowsWithin(scope.waiting, path);
   if (waiting.length === 0) return undefined;
-  const guarantees = book.roles.find((spec) => spec.path === path)?.guarantees ?? {};
+  const guarantees = specsByPath(book.roles).get(path)?.guarantees ?? {};
   const unused = boundAfter(guarantees, book.heldBy(path));
   const owed = waiting.filter((tasks) => fitsIn(tasks, unused));
   if (owed.length === 0) return undefined;
@@ -236,7 +236,7 @@ const freeFor = (book: ShareBook, path: string): Resources =>
 
 /** Returns the specs of a role and its ancestors, from the lowest up. */
 const specsFrom = ({ roles }: ShareBook, path: string) =>
-  pathAndAncestors(path).flatMap((above) => roles.find((spec) => spec.path === above) ?? []);
+  pathAndAncestors(path).flatMap((above) => specsByPath(roles).get(above) ?? []);
 
 const rolesOutside = (path: string, classes: readonly CountedClass[]): readonly string[] =>
   [...new Set(classes.map(({ role }) => role))].filter((role) => !isWithin(role, path));

@@ -178,14 +178,3 @@ describe('a guarantee', () => {
     ).toEqual(['a']);
   });
 });
-
-test.each([
-  ['old', ['old']],
-  ['first', ['old', 'first']],
-])('when asked about the quota named %s, does not check the quotas after it', (name, judged) => {
-  const quotas = [quota('old', { holds: 'same' }), quota('first', {}), quota('last', { made: 1 })];
-  const quotaOf = new Map(quotas.map((each) => [rolePath(each.spec.role), each]));
-  const table = { quotaOf, withoutRole: new Set<string>() };
-  const verdicts = judgeQuotas({ table, consumed: new Map(), capacity: {} }, name);
-  expect([...verdicts.keys()]).toEqual(judged);
-});

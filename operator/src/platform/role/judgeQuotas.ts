@@ -1,4 +1,3 @@
-import { rolePath } from '../../../../common/model/ids.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
@@ -15,6 +14,7 @@ import { CHECKS_ACROSS_POOLS, type QuotaEdit } from './checksAcrossPools.ts';
 import { firstFault } from './firstFault.ts';
 import { type GuaranteeTree, GuaranteeTrees, quotaIn } from './guaranteeTrees.ts';
 import { type ClusterUse, isLive, type ScopeUse, useOfPool } from './scopeUse.ts';
+import { treesInEffect, valuesInEffect } from './treesInEffect.ts';
 
 export interface JudgeInput extends ClusterUse {
   readonly table: Pick<RoleTable, 'quotaOf' | 'withoutRole'>;
@@ -43,6 +43,8 @@ interface Candidate extends Omit<QuotaEdit, 'trees'> {
   readonly tree: GuaranteeTree;
 }
 
+const NO_VALUES: QuotaValues = { guarantees: {}, limits: {} };
+
 type Check = (candidate: Candidate, use: ScopeUse) => string | undefined;
 
 /**
@@ -64,10 +66,8 @@ const CHECKS = {
  * Returns the verdict on each quota, by object name. Quotas already in effect are counted first,
  * then new quotas, oldest first. Two quotas that do not fit together are therefore never both
  * accepted.
- * If `until` is given, stops after the quota with that name, because later quotas cannot change its
- * verdict.
  */
-export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<string, QuotaVerdict> {
+export function judgeQuotas(input: JudgeInput): ReadonlyMap<string, QuotaVerdict> {
   const verdicts = new Map<string, QuotaVerdict>();
   const values = new Map<string, QuotaValues>();
   const waiting: QuotaObject[] = [];
@@ -83,12 +83,11 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
   const rankOf = (quota: QuotaObject) => (input.accepted?.has(quota) ? 0 : 1);
   waiting.sort((left, right) => rankOf(left) - rankOf(right) || byAge(left, right));
   for (const quota of waiting) {
-    if (until !== undefined && verdicts.has(until)) break;
     const path = quota.spec.role;
     const asked = quotaAsked(quota);
     trees ??= new GuaranteeTrees(values, (pool) => isLive(input, pool));
     trees.set(path, asked);
-    const former = values.get(path) ?? { guarantees: {}, limits: {} };
+    const former = values.get(path) ?? NO_VALUES;
     const verdict = judge({ path, asked, former, trees }, input);
     verdicts.set(quota.metadata.name, verdict);
     if (verdict.kind !== 'inEffect' || withoutRole.has(path)) trees.set(path, former);
@@ -96,12 +95,31 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
   return verdicts;
 }
 
-/** Like `judgeQuotas`, for one quota. It reads the others only if there is something to decide. */
-export function judgeQuota(input: JudgeInput, quota: QuotaObject): QuotaVerdict | undefined {
-  const { name } = quota.metadata;
-  const applies = input.table.quotaOf.get(rolePath(quota.spec.role)) === quota;
-  return applies && isDecided(quota) ? { kind: 'inEffect' } : judgeQuotas(input, name).get(name);
+/**
+ * Returns the verdict on a quota that applies, if that needs no reading of the others.
+ *
+ * A refused quota is tried again every few seconds, against the amounts in effect. Only if it fits
+ * these does its place among the other waiting quotas matter. A new quota applies before it is
+ * judged, so nothing that starts after its acceptance can call that into question.
+ */
+export function judgeAlone(
+  input: JudgeInput & { readonly table: RoleTable },
+  quota: QuotaObject,
+): QuotaVerdict | undefined {
+  if (isDecided(quota)) return { kind: 'inEffect' };
+  if (isUnjudged(quota)) return input.accepted?.has(quota) ? { kind: 'inEffect' } : undefined;
+  if (quota.status?.observedGeneration !== quota.metadata.generation) return undefined;
+  const [path, asked, trees] = [quota.spec.role, quotaAsked(quota), treesInEffect(input)];
+  const former = valuesInEffect(input.table).get(path) ?? NO_VALUES;
+  trees.set(path, asked);
+  const verdict = judge({ path, asked, former, trees }, input);
+  trees.set(path, former);
+  return verdict.kind === 'refused' ? verdict : undefined;
 }
+
+/** True for a new quota: no spec of it has been accepted or refused yet. */
+export const isUnjudged = (quota: QuotaObject): boolean =>
+  !isDecided(quota) && quota.status?.inEffect === undefined;
 
 /** True when the spec is in effect, so that there is nothing to decide. */
 export const isDecided = ({ spec, status, metadata }: QuotaObject): boolean =>

@@ -1,10 +1,12 @@
+import { rolePath } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { givenRoles, namedRoleOf } from '../../../../common/schema/givenRoles.ts';
 import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { gatherRoles, isNamedRoleChange } from '../../capacity/namespaceRoles.ts';
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
-import { quotasOver, roleTableOf } from '../../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares, type ShareSources } from '../../reservations/reservedShares.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
@@ -12,7 +14,14 @@ import { type Controller, isSpecChange, watch } from '../../runtime/controller.t
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { agentsInMaintenance } from '../maintenance/windows.ts';
 import { decideGuaranteeOccupied, withShareWarning } from './decideShareWarnings.ts';
-import { isDecided, judgeQuota, type QuotaVerdict } from './judgeQuotas.ts';
+import {
+  isDecided,
+  isUnjudged,
+  type JudgeInput,
+  judgeAlone,
+  judgeQuotas,
+  type QuotaVerdict,
+} from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
 import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
 import { clusterUse, type QuotaTotals } from './scopeUse.ts';
@@ -39,7 +48,10 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
     world.quotas.list().flatMap(({ metadata, spec }) => (spec.pools ? metadata.name : []));
   const undecided = () =>
     world.quotas.list().flatMap((quota) => (isDecided(quota) ? [] : quota.metadata.name));
-  const over = (role: string) => quotasOver(world, role).map(({ metadata }) => metadata.name);
+  const over = (role: string) =>
+    pathAndAncestors(role)
+      .flatMap((path) => world.quotas.byIndex('role', path))
+      .map(({ metadata }) => metadata.name);
   return {
     name: 'quota',
     ...edits,
@@ -86,22 +98,40 @@ async function writeQuota(
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
       reservedShares(
-        { ...options, inMaintenance: () => agentsInMaintenance(world, options.clock.nowMs()) },
+        {
+          ...options,
+          reservations: world.reservations.list(),
+          inMaintenance: () => agentsInMaintenance(world, options.clock.nowMs()),
+        },
         quota.spec.role,
         limits,
         pool,
       ),
     tierUse: taskTableOf(world.pods).sums.tiers,
   };
-  // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
-  // it could get the Quota refused, although the preemption keeps the role within the limit.
-  const isNew = !isDecided(quota) && quota.status?.inEffect === undefined;
-  const verdict = judgeQuota({ ...figures, ...(isNew && clusterUse(options.totals(true))) }, quota);
-  if (verdict?.kind === 'inEffect') accepted.add(quota);
+  const applies = figures.table.quotaOf.get(rolePath(quota.spec.role)) === quota;
+  const verdict = applies
+    ? (judgeAlone(figures, quota) ?? judgeWithOthers(options, figures, quota))
+    : undefined;
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
   const plain = quotaStatus(quota, figures, verdict, nowIso);
   const warning = book && verdict && decideGuaranteeOccupied(book, quota.spec.role);
   const status = book ? withShareWarning(plain, warning, nowIso) : plain;
   await writeStatus<QuotaObject>(options.kube, QUOTAS, quota, status);
   return verdict?.kind;
+}
+
+/** Notes every Quota that is accepted on the way, so that new ones that came together are judged once. */
+function judgeWithOthers(
+  options: QuotaControllerOptions,
+  input: JudgeInput & { readonly accepted: WeakSet<QuotaObject> },
+  quota: QuotaObject,
+): QuotaVerdict | undefined {
+  // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
+  // it could get the Quota refused, although the preemption keeps the role within the limit.
+  const use = isUnjudged(quota) && clusterUse(options.totals(true));
+  const verdicts = judgeQuotas({ ...input, ...use });
+  for (const each of input.table.quotaOf.values())
+    if (verdicts.get(each.metadata.name)?.kind === 'inEffect') input.accepted.add(each);
+  return verdicts.get(quota.metadata.name);
 }

@@ -1,6 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { TIERS } from '../../../../common/model/job.ts';
-import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { PoolObject, QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -11,6 +10,7 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../../common/schema/quantity.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { QuotaScope, TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import type { ReservedShare } from '../../capacity/describeReserved.ts';
@@ -33,6 +33,7 @@ import { decideRoleRecords, deletedRoleCondition } from './decideRoleRecords.ts'
 import { GuaranteeTrees } from './guaranteeTrees.ts';
 import type { QuotaVerdict } from './judgeQuotas.ts';
 import { type ClusterUse, isLive, livePools, useOfPool } from './scopeUse.ts';
+import { treesInEffect, valuesInEffect } from './treesInEffect.ts';
 
 export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
@@ -184,23 +185,13 @@ const formatAmounts = ({ guarantees, limits }: QuotaValues) => ({
   limits: formatWithZeros(limits, limits),
 });
 
-const valuesIn = memoize(
-  (specs: RoleTable['specs']): ReadonlyMap<string, QuotaValues> =>
-    new Map(specs.map((spec) => [spec.path, spec])),
-);
-const lastTrees = memoize((_specs: RoleTable['specs']) => new Map<string, GuaranteeTrees>());
-
 function treesWith(figures: QuotaFigures, role: string, values: QuotaValues): GuaranteeTrees {
-  const { specs, withoutRole } = figures.table;
-  const build = (all: ReadonlyMap<string, QuotaValues>) =>
-    new GuaranteeTrees(all, (pool) => isLive(figures, pool));
-  const { guarantees = {}, pools } = valuesIn(specs).get(role) ?? {};
+  const { table } = figures;
+  const { guarantees = {}, pools } = specsByPath(table.specs).get(role) ?? {};
   const isCounted = equal(guarantees, values.guarantees) && equalJson(pools, values.pools);
-  if (!isCounted && !withoutRole.has(role))
-    return build(new Map(valuesIn(specs)).set(role, values));
-  const [known, live] = [lastTrees(specs), livePools(figures).join()];
-  if (!known.has(live)) known.clear();
-  return entryOf(known, live, () => build(valuesIn(specs)));
+  if (isCounted || table.withoutRole.has(role)) return treesInEffect(figures);
+  const all = new Map(valuesInEffect(table)).set(role, values);
+  return new GuaranteeTrees(all, (pool) => isLive(figures, pool));
 }
 
 function refusal(

@@ -504,3 +504,28 @@ test('a Quota is refused beside one whose acceptance is still being written', as
     'GuaranteesAboveCapacity',
   );
 });
+
+describe('Quotas that were refused for the capacity', () => {
+  const reasonsOf = (name: string) => quotaStatus(name)?.conditions?.map(({ reason }) => reason);
+  beforeEach(async () => {
+    for (const [role, cpus] of Object.entries({ a: '2', b: '7', c: '7' })) {
+      all.make(ROLES, role, { path: role });
+      all.make(QUOTAS, role, { role, guarantees: { cpus } });
+      await reconcile(`Quota/${role}`);
+    }
+  });
+
+  test('count for no other Quota while they are tried again', async () => {
+    const version = all.api.resourceVersion;
+    for (const role of ['b', 'c', 'a']) await reconcile(`Quota/${role}`);
+    expect(reasonsOf('a')).toEqual(['WithinBounds', 'InEffect']);
+    expect(all.api.resourceVersion).toBe(version);
+  });
+
+  test('get new capacity by their age, whichever is tried first', async () => {
+    all.node('node-2', { cpu: '2' });
+    for (const role of ['c', 'b']) await reconcile(`Quota/${role}`);
+    expect(reasonsOf('b')).toContain('InEffect');
+    expect(reasonsOf('c')).toContain('GuaranteesAboveCapacity');
+  });
+});

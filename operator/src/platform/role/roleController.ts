@@ -1,5 +1,6 @@
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
@@ -42,8 +43,7 @@ function predatesWeight(world: World, book: ShareBooks | undefined, path: string
   return policyOf(book.roles, path)?.weightMilli !== policyOf(specs, path)?.weightMilli;
 }
 
-const policyOf = (specs: readonly RoleSpec[], path: string) =>
-  specs.find((spec) => spec.path === path);
+const policyOf = (specs: readonly RoleSpec[], path: string) => specsByPath(specs).get(path);
 
 async function writeRole(
   options: RefreshOptions,

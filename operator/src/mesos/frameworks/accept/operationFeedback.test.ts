@@ -22,6 +22,7 @@ import {
   TEST_CONFIG,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../../test/support/operatorWorld.ts';
+import { ALL_RESERVATIONS } from '../../../reservations/reservationController.ts';
 import { createFrameworkHub, type FrameworkHub } from '../hub.ts';
 
 /**
@@ -146,6 +147,7 @@ class Master {
     this.call('ACCEPT', { offer_ids: [offer.id], operations, filters: { refuse_seconds: 0 } });
     await clock.advance(50);
     if (!this.#isAlive) return;
+    await this.hands.reconcile('reservation', ALL_RESERVATIONS);
     for (const { metadata } of reservations())
       await this.hands.reconcile('reservation', metadata.name);
     await clock.advance(50);
