@@ -1,8 +1,8 @@
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { API_VERSION, QUOTAS, RESERVATIONS, ROLES } from '../../common/schema/mezzoKinds.ts';
 
-/** Every tenth Quota and Reservation asks for this amount, which no cluster has. */
-const TOO_MUCH = '1000000';
+/** Every tenth Quota and Reservation asks for this amount, which no test cluster has. The CRD allows no more. */
+const TOO_MUCH = '100000';
 
 const pathOf = (team: number): string =>
   team % 2 === 0 ? `team-${team}` : `org-${team % 5}/unit-${team % 25}/team-${team}`;
