@@ -13,7 +13,7 @@ export const conditionOf = ({ status }: JobObject | CronObject): Condition | und
 /** Returns the message of the job's summary condition. */
 export const whyOf = (job: JobObject | CronObject): string =>
   conditionOf(job)?.message ??
-  'the operator has not observed the job yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
+  'the operator has not reported on the job yet, which can take 30 seconds in a busy cluster; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 
 /**
  * Start of the retry time that is appended to the reason in `status.pending`. The job's condition

@@ -6,6 +6,7 @@ import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
+import type { StatusPace } from '../runtime/statusPace.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -28,6 +29,7 @@ export interface ReportOptions
   extends GuestTools,
     Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption'> {
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
+  readonly pace: StatusPace;
 }
 
 type Options = ReportOptions & Pick<ExplainSources, 'whyRolloutWaits'>;
@@ -68,19 +70,20 @@ export class PodSetReports {
    * Output: `lastsMs` is set if the reason needs no refresh. The next event is due after that time.
    */
   reportGated(queue: PodSetQueue, status: PodSetStatus) {
-    const { scheduler, clock, coming } = this.#options;
+    const { scheduler, clock, coming, pace } = this.#options;
     const [oldest] = queue.tickets.values();
     if (oldest === undefined) return undefined;
     const nowMs = clock.nowMs();
     if (coming().length > 0) this.#busyAtMs = nowMs;
     const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
-    const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
+    const mergeMs = (rejection ?? status.pending) ? 0 : pace.mergeMs(queue.key);
+    const all = explainGated({ ...this.#options, rejection, status, nowMs, mergeMs }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
     const dueMs = reported.flatMap((explanation) =>
       withEvents(explanation.pods).map((pod) => this.events.report(pod, explanation)),
     );
-    if (reported[0] === undefined) return undefined;
+    if (reported[0] === undefined) return void pace.noteChange(queue.key);
     const { reason, message, heldBack, pods } = reported[0];
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
     const isGeneral =

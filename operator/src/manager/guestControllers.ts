@@ -15,6 +15,7 @@ import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import type { Controller } from '../runtime/controller.ts';
+import type { StatusPace } from '../runtime/statusPace.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
 import type { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
@@ -43,6 +44,7 @@ interface Parts {
   readonly preemption: PreemptionController;
   readonly holds: Holds;
   readonly standIns: StandIns;
+  readonly pace: StatusPace;
   readonly unplaced: UnplacedGuests;
   readonly placeholders: PlaceholderController | undefined;
 }
@@ -50,7 +52,17 @@ interface Parts {
 /** Builds the controllers of the Pods that other controllers create. */
 export function guestControllers(
   options: Options,
-  { allocation, launcher, scheduler, preemption, holds, standIns, unplaced, placeholders }: Parts,
+  {
+    allocation,
+    launcher,
+    scheduler,
+    preemption,
+    holds,
+    standIns,
+    unplaced,
+    placeholders,
+    pace,
+  }: Parts,
   podSets: PodSetWorkloads,
   workloads: Workloads,
 ): readonly Controller[] {
@@ -79,6 +91,7 @@ export function guestControllers(
       protectHolds: standIns.protect,
       snapshot: () => allocation.snapshot(),
       coming,
+      pace,
     }),
     new UnplacedController({
       ...options,

@@ -26,8 +26,9 @@ export interface RunTimeFacts {
  * Guarantees: periods begin and end at the times that the Pods record, so an outage of the operator
  * does not move them, nor does a node whose clock is wrong.
  */
-export function decideRunTime({ status, tasks, nowMs }: RunTimeFacts): RunTime {
-  const placedAt = status.placedAt ?? (tasks.length > 0 ? isoTime(nowMs) : undefined);
+export function decideRunTime(facts: RunTimeFacts): RunTime {
+  const { status, tasks, nowMs } = facts;
+  const placedAt = status.placedAt ?? firstPlacement(facts);
   const startedAt = status.startedAt ?? firstStart(tasks, placedAt, nowMs);
   const since = startedAt ?? placedAt;
   if (since === undefined) return {};
@@ -93,6 +94,16 @@ function endOf(task: TaskView): number | undefined {
   const finishedMs = timeOf(exitOf(task.pod)?.finishedAt);
   if (finishedMs === undefined) return task.terminalAtMs;
   return Math.max(task.createdAtMs, finishedMs - clockOffsetMs(task));
+}
+
+/**
+ * A busy cluster may store the placement late. A job with a limit has it stored at once, by the clock
+ * that enforces the limit.
+ */
+function firstPlacement({ spec, tasks, nowMs }: RunTimeFacts): string | undefined {
+  if (tasks.length === 0) return undefined;
+  const created = spec.maxRunSeconds === undefined ? tasks : [];
+  return isoTime(created.reduce((firstMs, task) => Math.min(firstMs, task.createdAtMs), nowMs));
 }
 
 /**

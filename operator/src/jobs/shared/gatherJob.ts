@@ -28,13 +28,14 @@ import { gatherJobPolicy } from '../../workloads/gatherJobPolicy.ts';
 import { isLeftToScheduler } from '../../workloads/leftToScheduler.ts';
 import { refusalBy, type Trial } from '../../workloads/podTrials.ts';
 import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
+import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
 import { decideGang } from '../gang/decideGang.ts';
 import { groupOf } from './groupOf.ts';
 import { gatherRoleReport, keptRoleOf, withoutGrowth } from './jobRole.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import type { JobFacts, JobPart, JobStatus, JobTemplate } from './types.ts';
 import { uidHashOf } from './uidHashOf.ts';
-import { withStoppedInstances } from './unwritten.ts';
+import { standsAlone, waitStartOf, withStoppedInstances } from './unwritten.ts';
 
 export interface GatherOptions {
   readonly world: World;
@@ -51,6 +52,8 @@ export interface GatherOptions {
   readonly queuedSinceMs?: number | undefined;
   /** True if the pending period recorded in the status has ended. */
   readonly isWaitOver?: boolean;
+  /** How long a wait must last to be reported: see `StatusPace`. */
+  readonly mergeMs?: number;
   readonly retentionMs: number;
   readonly lateCreates: LateCreates;
 }
@@ -134,7 +137,13 @@ export function gatherJob<T extends JobObject>(
   const ownFault = withRecheck(roles.fault, nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
-  const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
+  // An allowance reads in which role the job began.
+  const isAlone =
+    kind === 'AdhocJob' &&
+    roles.facts.roleReport.closed === undefined &&
+    standsAlone(object, gatherNeighbours(world, { namespace: object.metadata.namespace, nowMs }));
+  const shownSince = isAlone ? waitStartOf(object, tasks) : status.pending?.since;
+  const storedSince = options.isWaitOver === true ? undefined : shownSince;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
   const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
   const waiting = {
@@ -147,7 +156,10 @@ export function gatherJob<T extends JobObject>(
   const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
   const briefSinceMs = isReplacing ? pendingSinceMs : hold ? undefined : options.queuedSinceMs;
   const isBrief = nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
-  const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
+  // Nobody would store the report of a first wait that a busy cluster merges.
+  const isFirst = isAlone && status.conditions === undefined && tasks.length === 0;
+  const isMerged = isFirst && nowMs - pendingSinceMs < (options.mergeMs ?? 0);
+  const mayWait = fault === undefined && !isBrief && !isMerged && lacksTasks(object, placed, part);
   return {
     kind,
     key: group.jobKey,
@@ -166,6 +178,7 @@ export function gatherJob<T extends JobObject>(
     ...boundLater(object.spec, trial),
     ...(former === undefined ? {} : { former }),
     tasks,
+    isAlone,
     gang,
     fault,
     rejection: options.rejectionOf(group.jobKey),

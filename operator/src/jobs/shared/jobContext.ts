@@ -7,6 +7,7 @@ import type { Semaphore } from '../../../../common/system/semaphore.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { Source, Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import type { StatusPace } from '../../runtime/statusPace.ts';
 import type { World } from '../../runtime/world.ts';
 import type { AssumedHolds } from '../../scheduler/holds/assumedHolds.ts';
 import type { SuccessorHolds } from '../../scheduler/holds/successorHolds.ts';
@@ -17,7 +18,6 @@ import type { PodTrials } from '../../workloads/podTrials.ts';
 import { type GatherOptions, type Prepared } from './gatherJob.ts';
 import type { JobWorkloads } from './jobWorkloads.ts';
 import type { ProcessWatch } from './processWatch.ts';
-import type { StatusPace } from './statusPace.ts';
 import type { JobFacts, JobPart, JobPlan } from './types.ts';
 
 /** Dependencies shared by the ServiceJob and AdhocJob controllers. */

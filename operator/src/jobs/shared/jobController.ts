@@ -4,6 +4,7 @@ import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { refusalReason } from '../../runtime/explainRefusal.ts';
+import { STATUS_GAP_MS } from '../../runtime/statusPace.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { adoptTasks } from './adoptTasks.ts';
@@ -22,7 +23,6 @@ import {
 } from './jobWatches.ts';
 import { isOrphaning, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
 import { type Reconcile, reconcileJob } from './reconcileJob.ts';
-import { STATUS_GAP_MS } from './statusPace.ts';
 
 /**
  * Creates the controllers for one kind of job. They gather facts, decide on a plan and apply it.

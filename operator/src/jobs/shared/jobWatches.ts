@@ -10,13 +10,13 @@ import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
 import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
+import { isFiguresOnly } from '../../runtime/rules/decideStatusDelay.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';
 import { isLeftToKubelet } from './decideOrphan.ts';
-import { isFiguresOnly } from './decideStatusDelay.ts';
 import { lacksRole } from './jobRole.ts';
 
 /** Watches for jobs that are created, edited or deleted. */

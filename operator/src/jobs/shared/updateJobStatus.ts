@@ -1,13 +1,12 @@
-import { equalJson } from '../../../../common/model/hash.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import { decideStatusDelay } from '../../runtime/rules/decideStatusDelay.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
-import { decideStatusDelay, MAX_DELAY_MS } from './decideStatusDelay.ts';
 import type { JobControllerOptions } from './jobContext.ts';
 import type { JobMemory } from './jobMemory.ts';
 import { recordDropped } from './recordDropped.ts';
 import type { JobFacts, JobPlan, JobStatus } from './types.ts';
-import { isRecordAtRisk } from './unwritten.ts';
+import { isRecordAtRisk, isStartShownByPods } from './unwritten.ts';
 
 /** Reasons that are normal; events with any other reason are warnings. */
 const NORMAL_REASONS: ReadonlySet<string> = new Set([
@@ -45,13 +44,14 @@ export async function updateJobStatus<T extends JobObject>(
   const isNew = before?.reason !== condition.reason || isStuck;
   const type = NORMAL_REASONS.has(condition.reason) ? 'Normal' : 'Warning';
   const warns = isNew && type === 'Warning';
-  const change =
-    (warns && !isQueued) || isRecordAtRisk(stored, plan, facts)
-      ? 'record'
-      : decideStatusDelay({ status: stored, isQueued: memory.isQueued === true }, plan);
-  const waitMs = equalJson(stored, status) ? 0 : pace.waitMs(facts.key, MAX_DELAY_MS[change]);
+  const isBusy = pace.mergeMs(facts.key) > 0;
+  const last = { status: stored, isQueued: memory.isQueued === true };
+  const change = decideStatusDelay(last, plan, isBusy && isStartShownByPods(stored, plan, facts));
+  const isUrgent = change && ((warns && !isQueued) || isRecordAtRisk(stored, plan, facts));
+  const waitMs = pace.waitMs(facts.key, isUrgent ? { kind: 'record' } : change);
   if (waitMs === 0) await writeStatus<JobObject>(kube, ref, object, status);
-  const isNews = isNew && waitMs === 0 && !isOnItsWay(plan, before?.reason);
+  // A Normal event only repeats the condition, so a busy cluster does without it.
+  const isNews = isNew && waitMs === 0 && !isBusy && !isOnItsWay(plan, before?.reason);
   if ((warns || isNews) && memory.warned !== condition.reason)
     recorder.event(object, type, condition.reason, condition.message);
   memory.warned = warns && waitMs > 0 ? condition.reason : undefined;

@@ -1,0 +1,172 @@
+/**
+ * Says how urgent a change of a workload's status is. `StatusPace` turns that into a time.
+ *
+ * A write for each state would cost a job of two seconds four writes: pending, starting, running and
+ * its result. When hundreds of jobs start together, those writes delay their Pods. So a busy cluster
+ * stores only the result of such a job, and the other states only if they last.
+ */
+import { equalJson } from '../../../../common/model/hash.ts';
+import { RECONCILING } from '../../../../common/model/progress.ts';
+import type {
+  AdhocJobObject,
+  PodSetObject,
+  ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+
+/** How long each kind of change may stay unwritten in a busy cluster. */
+export const MAX_DELAY_MS = {
+  /** What a new leader or a deployment needs, such as a result or an eviction. */
+  record: 0,
+  /** A finished instance, and any reason that is no step of an ordinary start. */
+  news: 1_000,
+  /** A step of an ordinary start, the counts, or the cause of a wait. */
+  state: 10_000,
+  /** The progress of an update, and the details of a wait. */
+  progress: 30_000,
+  /** The numbers in the reason for a wait. */
+  figures: 60_000,
+} as const;
+
+export interface StatusChange {
+  readonly kind: keyof typeof MAX_DELAY_MS;
+  /** Identifies the state that has not been written. Another state begins its delay anew. */
+  readonly state?: string;
+}
+
+type PodSetStatus = NonNullable<PodSetObject['status']>;
+/** The fields of either kind of job, of which a PodSet has some. Any other field is a record. */
+type Status = Omit<
+  NonNullable<AdhocJobObject['status']> & NonNullable<ServiceJobObject['status']>,
+  'gang' | 'drained'
+>;
+
+interface Report {
+  readonly status: Status;
+  /** True if a new leader needs no stored end of the wait, as for instances that await their turn. */
+  readonly isQueued: boolean;
+}
+
+/**
+ * Returns the most urgent change between two statuses, or undefined if they are equal.
+ * Input: with `mergesStart`, the first report, the times of the run and the end of a wait are no records.
+ */
+export function decideStatusDelay(
+  stored: Report,
+  next: Report,
+  mergesStart = false,
+): StatusChange | undefined {
+  const [before, after] = [stored.status, next.status];
+  if (equalJson(before, after)) return undefined;
+  if (isRecord(stored, after, mergesStart)) return { kind: 'record' };
+  // The Pod of a finished task stays until the status has its result. The children of a job that has
+  // ended wait until its counts show no task.
+  const hasResult =
+    after.result !== undefined || (before.finished ?? '') !== (after.finished ?? '');
+  if (hasResult || stateOf(before, ORDINARY) !== stateOf(after, ORDINARY)) return { kind: 'news' };
+  const state = stateOf(after, IN_TRANSIT);
+  if (stateOf(before, IN_TRANSIT) !== state || isStuck(stored) !== isStuck(next))
+    return { kind: 'state', state };
+  if (after.update?.state.startsWith('ROLLING_')) return { kind: 'progress' };
+  if (!equalJson(causeOf(before), causeOf(after))) return { kind: 'state', state };
+  return { kind: equalJson(wordsOf(before), wordsOf(after)) ? 'figures' : 'progress' };
+}
+
+/**
+ * The same for a PodSet, whose Pods show a new leader since when they wait. It reports at most once a
+ * second anyway, so news need not wait.
+ */
+export function decideWaitDelay(
+  stored: PodSetStatus,
+  next: PodSetStatus,
+): StatusChange | undefined {
+  const change = decideStatusDelay(
+    { status: stored, isQueued: true },
+    { status: next, isQueued: true },
+  );
+  return change?.kind === 'news' ? { kind: 'record' } : change;
+}
+
+function isRecord(stored: Report, after: Status, mergesStart: boolean): boolean {
+  const before = stored.status;
+  // Deployments wait for Ready.
+  if (isReady(after) && !isReady(before)) return true;
+  const known = { ...before, finished: after.finished };
+  if (mergesStart) return !isFiguresOnly(withStartOf(after, known), withStartOf(after, after));
+  // A new leader reads `pending.since`.
+  const endsWait = isStuck(stored) && before.pending?.since !== after.pending?.since;
+  return endsWait || !isFiguresOnly(known, after);
+}
+
+const NO_FAILURES = { failed: '', failures: 0, settledFailures: 0 };
+
+/** Returns `status` as if it had recorded the start that `next` shows. */
+function withStartOf(next: Status, status: Status): Status {
+  const { placedAt, startedAt, waitingSince, waitedSeconds } = next;
+  const { observedGeneration, conditions, counts } = status.conditions ? status : next;
+  const times = { placedAt, startedAt, waitingSince, waitedSeconds };
+  return { ...NO_FAILURES, ...status, observedGeneration, conditions, counts, ...times };
+}
+
+/** True if two statuses differ only in fields that can be derived from the job's Pods again. */
+export const isFiguresOnly = (before: Status, next: Status): boolean =>
+  equalJson(withoutFigures(before), withoutFigures(next));
+
+const withoutFigures = ({ conditions = [], counts, update, ...rest }: Status): object => ({
+  ...rest,
+  replicas: undefined,
+  agents: rest.agents?.list,
+  pending: undefined,
+  recentFailures: undefined,
+  // Reconciling comes and goes with the reason of the main condition.
+  conditions: conditions.map(({ type }) => type).filter((type) => type !== RECONCILING),
+  counts: counts?.desired,
+  update: update && { ...update, updatedInstances: 0, replaced: '', unproven: '' },
+});
+
+const isStuck = ({ status, isQueued }: Report): boolean =>
+  status.pending !== undefined && !isQueued;
+
+const isReady = ({ conditions = [] }: Status): boolean =>
+  conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+
+/** Every replacement passes through these reasons, so they count as one state. */
+const IN_TRANSIT = ['InstancesStopping', 'InstancesPending', 'InstancesStarting', 'Updating'];
+/** The reasons of a job or a PodSet while its Pods start and run without trouble. */
+const ORDINARY = [...IN_TRANSIT, 'Running', 'AllInstancesRunning', 'Pending', 'NoPodHeldBack'];
+
+const stateOf = ({ conditions = [] }: Status, ignored: readonly string[]): string =>
+  conditions
+    .flatMap(({ status, reason }) => (ignored.includes(reason) ? [] : status + reason))
+    .join();
+
+/**
+ * Matches what changes in the reason for a wait whenever a Pod starts or ends: numbers that are no
+ * part of a name, the nearest node, and the time of the count.
+ */
+const FIGURES = /(?<![\w/.-])\d[\w.:-]*| \(nearest: [^)]*\)|; the agents were counted at [^;]*/g;
+
+/** Returns the status without the figures of its pending report. Other messages stay whole. */
+function wordsOf(status: Status) {
+  const { pending, conditions } = status;
+  if (pending?.heldBack === undefined) return status;
+  const summary = pending.summary.replaceAll(FIGURES, '');
+  return {
+    ...status,
+    conditions: conditions?.map((each) => ({
+      ...each,
+      message: each.message.replace(pending.summary, ''),
+    })),
+    pending: {
+      instances: pending.instances,
+      summary,
+      heldBack: pending.heldBack.map(({ check, cause }) => `${check} ${cause}`).sort(),
+    },
+  };
+}
+
+/** The first clause of a pending report names the cause, such as a limit. The rest has details. */
+function causeOf(status: Status): object {
+  const { counts, conditions, pending } = wordsOf(status);
+  const [cause] = pending?.summary.split('; ') ?? [];
+  return { counts, conditions, cause, instances: pending?.instances, checks: pending?.heldBack };
+}
