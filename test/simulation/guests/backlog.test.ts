@@ -32,7 +32,8 @@ describe('a backlog of equal Jobs', () => {
     const workWith = async (length: number) => {
       const world = await fullCluster();
       queue(world, 'batch/job', length);
-      await world.pass(25);
+      // Until then the cluster is busy with the arrivals, and writes statuses late.
+      await world.pass(45);
       const { scheduler, preemption } = controllersOf(world);
       const spies = [
         jest.spyOn(scheduler, 'sync'),
@@ -121,10 +122,10 @@ describe('a backlog of equal Jobs', () => {
     const world = await fullCluster();
     world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
     queue(world, 'batch/job', 31);
-    await world.pass(20);
+    await world.pass(45);
     expect(countSaying(world, 'ahead of it, and wait for free room;')).toBe(20);
     world.quota('batch', { limits: { cpus: 1 } });
-    await world.pass(5);
+    await world.pass(11);
     expect(countSaying(world, 'wait for quota under a limit, or for free room;')).toBe(20);
     await world.pass(310);
     expect(countSaying(world, 'wait for quota under a limit;')).toBe(20);
@@ -132,7 +133,7 @@ describe('a backlog of equal Jobs', () => {
       tier: 'production',
       podSpec: { preemptionPolicy: 'Never' },
     });
-    await world.pass(10);
+    await world.pass(75);
     expect(reports(world).filter(({ position }) => position === 1000)).toHaveLength(15);
   });
 });

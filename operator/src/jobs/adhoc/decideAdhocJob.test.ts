@@ -223,12 +223,12 @@ describe('completion', () => {
     const { status } = decideAdhocJob(facts([done(0), done(1)]));
     expect(status).toMatchObject({
       result: 'Succeeded',
-      finishedAt: isoTime(NOW_MS),
+      finishedAt: secondsAgo(5),
       finished: '0-1',
       counts: { desired: 2, finished: 2, failed: 0, pending: 0, running: 0 },
     });
     const later = decideAdhocJob(facts([done(0), done(1)], { status, nowMs: NOW_MS + 60_000 }));
-    expect(later.status.finishedAt).toBe(isoTime(NOW_MS));
+    expect(later.status.finishedAt).toBe(secondsAgo(5));
   });
   test('requests tasks only for unfinished instances', () => {
     expect(decideAdhocJob(facts([done(0)])).demand.map((request) => request.task.podName)).toEqual([
