@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { isoTime } from '../../common/model/timestamps.ts';
-import { EVENTS } from '../../common/schema/kubeKinds.ts';
+import { EVENTS, NAMESPACES } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, type AdhocJobObject, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import type { ProcessClock } from '../support/fakeClock.ts';
@@ -141,6 +141,19 @@ describe('in a busy cluster', () => {
     world.quota('eng', { limits: { cpus: '9' } });
     await world.clock.advance(11_000);
     expect(world.status.pending?.summary).toContain('the only agent does not fit');
+  });
+
+  test('a job that gets the role of its namespace stores that role at once, and then only its result', async () => {
+    const world = await World.busy();
+    const metadata = { name: 'apps', annotations: { 'mezzo.dev/role': 'eng' } };
+    world.api.patch(NAMESPACES, metadata, 'merge', { metadata });
+    await world.fill(3);
+    world.batch('run', '*', 1, taskOf(2));
+    await world.clock.advance(50);
+    expect(world.status.role).toBe('eng');
+    expect(world.status.pending?.summary).toContain('role eng is at its limit');
+    await world.until(() => world.status.result !== undefined);
+    expect(world.reasons).toEqual(['InstancesPending', 'AllInstancesFinished']);
   });
 
   test('a warning is stored at once, and has its event', async () => {

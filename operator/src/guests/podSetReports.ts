@@ -6,7 +6,6 @@ import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
-import type { StatusPace } from '../runtime/statusPace.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -27,9 +26,8 @@ import { whyUnreadable } from './rules/readings.ts';
 
 export interface ReportOptions
   extends GuestTools,
-    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption'> {
+    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption' | 'pace'> {
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
-  readonly pace: StatusPace;
 }
 
 type Options = ReportOptions & Pick<ExplainSources, 'whyRolloutWaits'>;
@@ -77,8 +75,7 @@ export class PodSetReports {
     if (coming().length > 0) this.#busyAtMs = nowMs;
     const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
-    const mergeMs = (rejection ?? status.pending) ? 0 : pace.mergeMs(queue.key);
-    const all = explainGated({ ...this.#options, rejection, status, nowMs, mergeMs }, queue);
+    const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
     const dueMs = reported.flatMap((explanation) =>
       withEvents(explanation.pods).map((pod) => this.events.report(pod, explanation)),

@@ -12,7 +12,6 @@ import { withBudget } from '../../placement/protectingBudget.ts';
 import type { World } from '../../runtime/world.ts';
 import { explainWaiting, type WaitingGroup } from '../../scheduler/answers/explainWaiting.ts';
 import { ownerOf } from '../../tasks/jobOfPod.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
 import { type ProbeReport, withProbeResult } from '../../tasks/probeResults.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
@@ -28,32 +27,24 @@ import { gatherJobPolicy } from '../../workloads/gatherJobPolicy.ts';
 import { isLeftToScheduler } from '../../workloads/leftToScheduler.ts';
 import { refusalBy, type Trial } from '../../workloads/podTrials.ts';
 import type { RevisionSpec } from '../../workloads/revisionSpec.ts';
-import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
 import { decideGang } from '../gang/decideGang.ts';
+import { gatherWait, type WaitOptions } from './gatherWait.ts';
 import { groupOf } from './groupOf.ts';
 import { gatherRoleReport, keptRoleOf, withoutGrowth } from './jobRole.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import type { JobFacts, JobPart, JobStatus, JobTemplate } from './types.ts';
 import { uidHashOf } from './uidHashOf.ts';
-import { standsAlone, waitStartOf, withStoppedInstances } from './unwritten.ts';
+import { withStoppedInstances } from './unwritten.ts';
 
-export interface GatherOptions {
-  readonly world: World;
+export interface GatherOptions extends WaitOptions {
   readonly snapshot: () => GatheredSnapshot;
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
   readonly preemption?: WaitingGroup['preemption'];
-  readonly nowMs: number;
-  /** Time since which instances have been pending. Used until the status records it. */
-  readonly pendingSinceMs?: number | undefined;
   /**
    * Set for a steady AdhocJob: since when its next instance has been free to start. Its pending
    * period also covers the wait for `spec.parallelism`, which needs no report.
    */
   readonly queuedSinceMs?: number | undefined;
-  /** True if the pending period recorded in the status has ended. */
-  readonly isWaitOver?: boolean;
-  /** How long a wait must last to be reported: see `StatusPace`. */
-  readonly mergeMs?: number;
   readonly retentionMs: number;
   readonly lateCreates: LateCreates;
 }
@@ -137,29 +128,19 @@ export function gatherJob<T extends JobObject>(
   const ownFault = withRecheck(roles.fault, nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
-  // An allowance reads in which role the job began.
-  const isAlone =
-    kind === 'AdhocJob' &&
-    roles.facts.roleReport.closed === undefined &&
-    standsAlone(object, gatherNeighbours(world, { namespace: object.metadata.namespace, nowMs }));
-  const shownSince = isAlone ? waitStartOf(object, tasks) : status.pending?.since;
-  const storedSince = options.isWaitOver === true ? undefined : shownSince;
-  const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
+  const wait = gatherWait(options, object, { ...roles.facts, kind, tasks });
   const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
   const waiting = {
     group: withClaims(waitingGroupOf(object, group, former), own),
-    sinceMs: pendingSinceMs,
+    sinceMs: wait.sinceMs,
     ...servedOf(status),
     preemption: options.preemption,
   };
   const report = () => withNotes(explainWaiting(cluster, waiting), prepared.waiting?.notes);
   const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
-  const briefSinceMs = isReplacing ? pendingSinceMs : hold ? undefined : options.queuedSinceMs;
-  const isBrief = nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
-  // Nobody would store the report of a first wait that a busy cluster merges.
-  const isFirst = isAlone && status.conditions === undefined && tasks.length === 0;
-  const isMerged = isFirst && nowMs - pendingSinceMs < (options.mergeMs ?? 0);
-  const mayWait = fault === undefined && !isBrief && !isMerged && lacksTasks(object, placed, part);
+  const briefSinceMs = isReplacing ? wait.sinceMs : hold ? undefined : options.queuedSinceMs;
+  const isBrief = wait.isMerged || nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
+  const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
   return {
     kind,
     key: group.jobKey,
@@ -178,12 +159,12 @@ export function gatherJob<T extends JobObject>(
     ...boundLater(object.spec, trial),
     ...(former === undefined ? {} : { former }),
     tasks,
-    isAlone,
     gang,
     fault,
     rejection: options.rejectionOf(group.jobKey),
     pendingReport: mayWait ? (reportOfHold(hold) ?? reportOf(kind, object, report)) : undefined,
-    pendingSinceMs,
+    pendingSinceMs: wait.sinceMs,
+    isAlone: wait.isAlone,
     nowMs: options.nowMs,
     ...retentionOf(options, object),
     ...late,

@@ -1,5 +1,4 @@
 /** Rules for a status that is written late. Meanwhile the Pods record starts, stops and failures. */
-import { isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import {
   decodeIndexRanges,
   encodeIndexRanges,
@@ -10,7 +9,6 @@ import { showsPassedRoom } from '../../scheduler/queue/retryWaits.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { Neighbours } from '../dependencies/rules/neighbours.ts';
 import { newestTasks } from './decideSlotPlan.ts';
 import type { JobFacts, JobPlan, JobStatus } from './types.ts';
 
@@ -59,26 +57,13 @@ export function hasUnwrittenFailure(stored: JobStatus, next: JobStatus) {
   return (task: TaskView): boolean => timeIn(next, task) > timeIn(stored, task);
 }
 
-/**
- * True for an AdhocJob whose stored start no decision reads while its Pods exist. A limit on the run
- * time, the wait for agents, and the jobs before and after a step all read it.
- */
-export const standsAlone = ({ metadata: { name }, spec }: JobObject, jobs: Neighbours): boolean =>
-  !('maxRunSeconds' in spec) &&
-  !isPerAgent({ spec }) &&
-  (spec.after ?? []).length + jobs.childrenOf(name).length + jobs.laterSteps(name).length === 0;
-
 /** True if the Pod of a job's only instance is newer than the stored wait, which has then ended. */
-const hasOutlivedWait = ({ counts, pending }: JobStatus, tasks: readonly TaskView[]): boolean =>
+export const hasOutlivedWait = (
+  { counts, pending }: JobStatus,
+  tasks: readonly TaskView[],
+): boolean =>
   counts?.desired === 1 &&
   tasks.some(({ createdAtMs }) => createdAtMs > (timeOf(pending?.since) ?? Infinity));
-
-/** Returns the start of the present wait of a job that stands alone, as far as the objects show it. */
-export function waitStartOf(job: JobObject, tasks: readonly TaskView[]): string | undefined {
-  const status: JobStatus = job.status ?? {};
-  if (status.conditions === undefined && tasks.length === 0) return job.metadata.creationTimestamp;
-  return hasOutlivedWait(status, tasks) ? undefined : status.pending?.since;
-}
 
 /** True if a new leader could read from the job's Pods when it started, and that its wait has ended. */
 export const isStartShownByPods = (

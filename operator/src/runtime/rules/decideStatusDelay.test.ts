@@ -48,7 +48,10 @@ const run = (reason: string, more: object = {}) => ({
   observedGeneration: 1,
   conditions: [{ type: 'Succeeded', status: 'Unknown', reason }],
   ...running(0, 1),
-  ...{ finished: '', failed: '', failures: 0, settledFailures: 0 },
+  finished: '',
+  failed: '',
+  failures: 0,
+  settledFailures: 0,
   ...more,
 });
 const STARTED = run('Running', { placedAt: SINCE, startedAt: SINCE });
