@@ -146,7 +146,7 @@ describe('in a busy cluster', () => {
   test('a job that gets the role of its namespace stores that role at once, and then only its result', async () => {
     const world = await World.busy();
     const metadata = { name: 'apps', annotations: { 'mezzo.dev/role': 'eng' } };
-    world.api.patch(NAMESPACES, metadata, 'merge', { metadata });
+    world.api.create(NAMESPACES, { metadata });
     await world.fill(3);
     world.batch('run', '*', 1, taskOf(2));
     await world.clock.advance(50);
