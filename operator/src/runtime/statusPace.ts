@@ -59,6 +59,10 @@ export class StatusPace {
     return Math.max(dueMs - nowMs, 0);
   }
 
+  isDelayed(key: string): boolean {
+    return this.#delays.has(key);
+  }
+
   /** Call it when the stored status is up to date, or the workload is gone. */
   forget(key: string): void {
     this.#delays.delete(key);

@@ -10,7 +10,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { tenancyOf } from '../../../../common/schema/roleAccess.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
+import { ended, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { decideJobFault } from '../../workloads/decideJobFault.ts';
@@ -334,6 +334,19 @@ describe('(describe) the search for the reason why a job is pending', () => {
     const running = { ...job({ role: '*' }), status: { counts: { running: 1 } } };
     expect(gather(running, 100)).toEqual(NOT);
     expect(gather(running, 1_000).summary).toContain('there are no agents');
+  });
+
+  test.each<[string, number, number, number, boolean]>([
+    ['runs at once in a quiet cluster', -1, 0, 0, true],
+    ['does not run before a busy cluster would store it', -1, 9_000, 10_000, false],
+    ['runs when a busy cluster stores it', -1, 10_000, 10_000, true],
+    ['does not run for an instance that has finished', 0, 0, 0, false],
+    ['runs for an instance that has failed', 1, 0, 0, true],
+  ])('of an AdhocJob %s', (_what, exitCode, waitedMs, mergeMs, runs) => {
+    const pods = exitCode < 0 ? [] : [taskPod({ kind: 'AdhocJob', status: ended(exitCode) })];
+    const options = { ...optionsAfter(waitedMs, pods), mergeMs };
+    const { pendingReport } = gatherJob('AdhocJob', job({ role: '*' }), options);
+    expect(pendingReport !== undefined).toBe(runs);
   });
 
   test('runs only for instances whose Pods are not being created yet', () => {

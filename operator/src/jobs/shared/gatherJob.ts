@@ -140,7 +140,7 @@ export function gatherJob<T extends JobObject>(
   const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
   const briefSinceMs = isReplacing ? wait.sinceMs : hold ? undefined : options.queuedSinceMs;
   const isBrief = wait.isMerged || nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
-  const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
+  const mayWait = fault === undefined && !isBrief && lacksTasks(kind, object, { placed, part });
   return {
     kind,
     key: group.jobKey,
@@ -243,11 +243,19 @@ const isRunning = ({ metadata, status = {} }: JobObject): boolean =>
  * True if instances may be pending.
  * `placed`: the job's tasks, including tasks whose Pods are being created.
  */
-function lacksTasks(job: JobObject, placed: readonly TaskView[], part?: JobPart): boolean {
+function lacksTasks(
+  kind: JobKind,
+  job: JobObject,
+  { placed, part }: { placed: readonly TaskView[]; part: JobPart | undefined },
+): boolean {
   const hasEnded = job.status !== undefined && 'result' in job.status;
-  const live = new Set(placed.filter((task) => !task.terminal).map(({ pod }) => pod.metadata.name));
+  // A finished instance of an AdhocJob needs no further task.
+  const serving = placed.filter(
+    ({ terminal, state }) => !terminal || (kind === 'AdhocJob' && state.state === 'FINISHED'),
+  );
+  const served = new Set(serving.map(({ pod }) => pod.metadata.name));
   const wanted = part ? (job.spec.instances ?? 1) - part.others.size : instancesOf(job);
-  return !hasEnded && live.size < wanted;
+  return !hasEnded && served.size < wanted;
 }
 
 /**
