@@ -12,6 +12,7 @@ import type { Prepared } from '../shared/gatherJob.ts';
 import type { JobContext } from '../shared/jobContext.ts';
 import { createJobController } from '../shared/jobController.ts';
 import type { KindControllers } from '../shared/jobQueues.ts';
+import { standsAlone } from './standsAlone.ts';
 
 interface AdhocJobReads extends Prepared {
   /** The condition that describes the job's Service, if it has one. */
@@ -21,7 +22,7 @@ interface AdhocJobReads extends Prepared {
 
 /** Runs each instance of an AdhocJob to completion, and deletes the job when it expires. */
 export function createAdhocJobController(context: JobContext): KindControllers {
-  const { world } = context;
+  const { world, clock } = context;
   const services = new ServiceReconciler('AdhocJob', context);
   const runs = new AgentRuns(context);
   return createJobController<AdhocJobObject, AdhocJobReads>({
@@ -40,6 +41,10 @@ export function createAdhocJobController(context: JobContext): KindControllers {
     prepare: async (key, job) => ({
       discoverable: await services.reconcile(key, job, { live: [], template: job.spec }),
       agents: await runs.listOf(key, job),
+      isAlone: standsAlone(
+        job,
+        gatherNeighbours(world, { namespace: job.metadata.namespace, nowMs: clock.nowMs() }),
+      ),
     }),
     decide: (facts, job, reads) =>
       withDiscoverable(

@@ -345,7 +345,7 @@ describe('(describe) the search for the reason why a job is pending', () => {
   ])('of an AdhocJob %s', (_what, exitCode, waitedMs, mergeMs, runs) => {
     const pods = exitCode < 0 ? [] : [taskPod({ kind: 'AdhocJob', status: ended(exitCode) })];
     const options = { ...optionsAfter(waitedMs, pods), mergeMs };
-    const { pendingReport } = gatherJob('AdhocJob', job({ role: '*' }), options);
+    const { pendingReport } = gatherJob('AdhocJob', job({ role: '*' }), options, { isAlone: true });
     expect(pendingReport !== undefined).toBe(runs);
   });
 

@@ -37,6 +37,7 @@ import { uidHashOf } from './uidHashOf.ts';
 import { withStoppedInstances } from './unwritten.ts';
 
 export interface GatherOptions extends WaitOptions {
+  readonly world: World;
   readonly snapshot: () => GatheredSnapshot;
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
   readonly preemption?: WaitingGroup['preemption'];
@@ -85,6 +86,8 @@ export interface Prepared {
     | { readonly claims: ClaimsVerdict; readonly notes: readonly string[] }
     | undefined;
   readonly probes?: ProbeReport;
+  /** True if the start of the job may stay unwritten: see `standsAlone`. */
+  readonly isAlone?: boolean;
   /** Set if only some of the job's slots are decided. */
   readonly part?: JobPart | undefined;
 }
@@ -128,7 +131,7 @@ export function gatherJob<T extends JobObject>(
   const ownFault = withRecheck(roles.fault, nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
-  const wait = gatherWait(options, object, { ...roles.facts, kind, tasks });
+  const wait = gatherWait(options, object, { ...roles.facts, tasks, isAlone: prepared.isAlone });
   const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
   const waiting = {
     group: withClaims(waitingGroupOf(object, group, former), own),

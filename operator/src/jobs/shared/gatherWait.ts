@@ -1,15 +1,10 @@
-import { isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
-import type { Neighbours } from '../dependencies/rules/neighbours.ts';
 import type { JobFacts, JobStatus } from './types.ts';
 import { hasOutlivedWait } from './unwritten.ts';
 
 export interface WaitOptions {
-  readonly world: World;
   readonly nowMs: number;
   /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
@@ -26,15 +21,12 @@ export interface WaitOptions {
 export function gatherWait(
   options: WaitOptions,
   job: JobObject,
-  { kind, tasks, roleReport }: Pick<JobFacts<unknown, unknown>, 'kind' | 'tasks' | 'roleReport'>,
+  facts: Pick<JobFacts<unknown, unknown>, 'tasks' | 'roleReport' | 'isAlone'>,
 ) {
-  const { world, nowMs, mergeMs = 0 } = options;
-  const { metadata, status = {} } = job;
+  const { nowMs, mergeMs = 0 } = options;
+  const [{ status = {} }, { tasks, roleReport }] = [job, facts];
   // An allowance reads whether the job has begun.
-  const isAlone =
-    kind === 'AdhocJob' &&
-    roleReport?.allowance === undefined &&
-    standsAlone(job, gatherNeighbours(world, { namespace: metadata.namespace, nowMs }));
+  const isAlone = facts.isAlone === true && roleReport?.allowance === undefined;
   const shownSince = isAlone ? waitStartOf(job, tasks) : status.pending?.since;
   const since = options.isWaitOver === true ? undefined : shownSince;
   const sinceMs = timeOf(since) ?? options.pendingSinceMs ?? nowMs;
@@ -42,15 +34,6 @@ export function gatherWait(
   const isUnreported = (status.conditions ?? roleReport?.role) === undefined && tasks.length === 0;
   return { isAlone, sinceMs, isMerged: isAlone && isUnreported && nowMs - sinceMs < mergeMs };
 }
-
-/**
- * True for an AdhocJob whose stored start no decision reads while its Pods exist. A limit on the run
- * time, the wait for agents, and the jobs before and after a step all read it.
- */
-const standsAlone = ({ metadata: { name }, spec }: JobObject, jobs: Neighbours): boolean =>
-  !('maxRunSeconds' in spec) &&
-  !isPerAgent({ spec }) &&
-  (spec.after ?? []).length + jobs.childrenOf(name).length + jobs.laterSteps(name).length === 0;
 
 /** Returns the start of the present wait of a job that stands alone, as far as the objects show it. */
 function waitStartOf(job: JobObject, tasks: readonly TaskView[]): string | undefined {

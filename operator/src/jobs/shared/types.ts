@@ -66,8 +66,8 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly part?: JobPart | undefined;
   /** True if the restarts of the plan do not begin: the update's next step decides them again. */
   readonly defersRestarts?: boolean;
-  /** True if the start of the job may stay unwritten: see `standsAlone`. */
-  readonly isAlone?: boolean;
+  /** True if the start of the job may stay unwritten: see `gatherWait`. */
+  readonly isAlone?: boolean | undefined;
   readonly gang?: GangPlan;
   readonly roleReport?: RoleReport;
   /** How many more tasks may start in a closed role, if the job asks for more than its allowance. */
