@@ -30,7 +30,7 @@ class World extends QueueWorld {
 
   static async quiet(): Promise<World> {
     const world = new World();
-    await world.until(() => 'conditions' in (world.get(ROLES, 'eng').status as object));
+    await world.until(() => world.conditionOf(ROLES, 'eng') !== undefined);
     return world;
   }
 
