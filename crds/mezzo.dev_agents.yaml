@@ -571,7 +571,9 @@ spec:
                     type: string
                     maxLength: 32
                 revocable:
-                  description: Unused capacity, as the node agent estimates it.
+                  description: >-
+                    Unused capacity, as the node agent estimates it. The operator derives revocablePublished
+                    and the condition Lending from it a moment later.
                   type: object
                   required:
                     - cpuMillis
@@ -579,7 +581,7 @@ spec:
                     - observedAt
                   properties:
                     cpuMillis:
-                      description: Milli-CPUs that revocable tasks may use.
+                      description: Idle milli-CPUs. spec.overcommit limits how many of them are lent.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
