@@ -339,6 +339,11 @@ export const POD_INDEXERS = {
   ...DAEMON_INDEXERS,
   ...RESOURCE_NAME_INDEXERS,
   node: (pod: Pod) => valuesOf(agentOfPod(pod)),
+  /** Like `node`, for the tier `revocable`. Each usage report of a node asks for these Pods. */
+  borrowerOn: (pod: Pod) =>
+    (pod.guest?.tier ?? pod.metadata.labels?.[LABEL.tier]) === 'revocable'
+      ? valuesOf(agentOfPod(pod))
+      : [],
   jobUid: (pod: Pod) => valuesOf(jobOfPod(pod)?.uid),
   /** Index by job key, so that the Pods of a deleted job can still be found. */
   job: (pod: Pod) => valuesOf(jobOfPod(pod)?.key),

@@ -152,10 +152,10 @@ export class Revoker {
 
   #tasksOn(node: string): readonly TaskView[] {
     return this.#options.world.pods
-      .byIndex('node', node)
+      .byIndex('borrowerOn', node)
       .filter(hasNode)
       .flatMap((pod) => chargedTaskOf(pod) ?? [])
-      .filter((task) => task.tier === 'revocable' && !task.terminal);
+      .filter((task) => !task.terminal);
   }
 
   #withUsage(task: TaskView): BorrowingTask {
