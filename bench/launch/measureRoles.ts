@@ -9,7 +9,7 @@ import { report } from '../harness.ts';
 import { round } from '../statistics.ts';
 import type { ApiConnection } from './benchPods.ts';
 import { readCpu } from './cpuClock.ts';
-import { REST_MS } from './operatorRequests.ts';
+import { REST_MS, readRequests, writesIn } from './operatorRequests.ts';
 import { QUIET_NODES } from './quietNodes.ts';
 import { startBundledOperator } from './taskLegs.ts';
 import { untilNone } from './until.ts';
@@ -32,20 +32,21 @@ export async function measureRoles() {
   const connection = { access: adminAccess(all.cluster), agent: new Agent({ keepAlive: true }) };
   const run = { all, connection };
   try {
-    await startBundledOperator(all, ['--lease-seconds=60']);
+    const { metricsUrl } = await startBundledOperator(all, ['--lease-seconds=60']);
     await createTeams(run, FEW);
     await deleteTeams(run);
     const few = await createTeams(run, FEW);
     await deleteTeams(run);
     const many = await createTeams(run, MANY);
-    await sleep(REST_MS);
-    const idle = await timed(run, () => sleep(IDLE_MS));
+    const settling = await roundAtRest(run, metricsUrl);
+    const idle = await roundAtRest(run, metricsUrl);
     return {
       few,
       many,
       ratioSeconds: round(many.seconds / few.seconds),
       ratioOperator: round(many.operatorSeconds / few.operatorSeconds),
-      idlePercent: round((100 * idle.operatorSeconds) / idle.seconds),
+      settling,
+      idle,
     };
   } finally {
     connection.agent.destroy();
@@ -61,6 +62,14 @@ async function timed({ all }: Run, work: () => Promise<void>) {
     seconds: round((performance.now() - startMs) / 1000),
     operatorSeconds: round((usedMs() - beforeMs) / 1000),
   };
+}
+
+/** Leaves the operator alone for one round of refreshes. */
+async function roundAtRest(run: Run, metricsUrl: string) {
+  const before = writesIn(await readRequests(metricsUrl));
+  const { seconds, operatorSeconds } = await timed(run, () => sleep(IDLE_MS));
+  const writes = writesIn(await readRequests(metricsUrl)) - before;
+  return { percent: round((100 * operatorSeconds) / seconds), writes };
 }
 
 const pathOf = ({ plural }: ResourceRef): string => `/apis/${API_VERSION}/${plural}`;
