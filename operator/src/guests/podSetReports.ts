@@ -80,7 +80,10 @@ export class PodSetReports {
     const dueMs = reported.flatMap((explanation) =>
       withEvents(explanation.pods).map((pod) => this.events.report(pod, explanation)),
     );
-    if (reported[0] === undefined) return void pace.noteChange(queue.key);
+    if (reported[0] === undefined) {
+      pace.noteChange(queue.key);
+      return undefined;
+    }
     const { reason, message, heldBack, pods } = reported[0];
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
     const isGeneral =

@@ -140,7 +140,10 @@ function heldRemark(
 function largestHolder(
   kept: QuotaLedger,
   reader: TaskGroup,
-  { amountIn, occupancy }: Pick<Simulation, 'occupancy'> & { amountIn(of: QuotaLedger): number },
+  {
+    amountIn,
+    occupancy,
+  }: Pick<Simulation, 'occupancy'> & { amountIn: (of: QuotaLedger) => number },
 ): string {
   const largest = [...Map.groupBy(kept, ({ jobKey }) => jobKey)]
     .map(([key, entries]) => ({ key, entries, amount: amountIn(entries) }))

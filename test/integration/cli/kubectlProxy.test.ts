@@ -84,7 +84,7 @@ async function expectNothingLeft(): Promise<void> {
 test('doctor reads everything as the user, through two starts of kubectl', async () => {
   answer = () => undefined;
   expect(await reportOf()).toContain('NotInstalled');
-  expect((await calls()).map(([, verb]) => verb).sort()).toEqual(['get', 'proxy']);
+  expect((await calls()).map(([, verb = '']) => verb).sort()).toEqual(['get', 'proxy']);
   expect([...users]).toStrictEqual(['ann']);
   await expectNothingLeft();
 });
