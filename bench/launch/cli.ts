@@ -7,6 +7,7 @@ import type { LegSize } from './legs.ts';
 import { measureDoctor } from './measureDoctor.ts';
 import { measureJob } from './measureJob.ts';
 import { measurePreemption } from './measurePreemption.ts';
+import { measureRoles } from './measureRoles.ts';
 import { measureTasks } from './measureTasks.ts';
 
 const PARTS = ['tasks', 'gated', 'job'];
@@ -21,7 +22,7 @@ const FLAGS = {
   },
   'only-mezzo': { type: SWITCH, help: 'Skip the comparisons for tasks and gated Pods.' },
   parts: {
-    type: someOf('PART', [...PARTS, 'doctor', 'preemption']),
+    type: someOf('PART', [...PARTS, 'doctor', 'preemption', 'roles']),
     fallback: PARTS.join(),
     help: 'Measure these parts.',
   },
@@ -40,6 +41,7 @@ async function measure(flags: Flags): Promise<object> {
     ...(parts.includes('job') && { job: await measureJob(flags) }),
     ...(parts.includes('doctor') && { doctor: await measureDoctor(flags) }),
     ...(parts.includes('preemption') && { preemption: await measurePreemption() }),
+    ...(parts.includes('roles') && { roles: await measureRoles() }),
   };
 }
 
