@@ -19,7 +19,7 @@
 - name: memoryIsNeverRevoked
   bug: no borrower is evicted from a node that lacks memory
   file: scheduler/revocation/decideRevocation.ts
-  text: need.kind === 'memory' || usedMillis >= minMillis
+  text: need.kind === 'memory' || isChosen || usedMillis >= minMillis
   replacement: need.kind === 'cpu' && usedMillis >= minMillis
   scenario: swarm
   caughtBy: 'reclaim: no borrower gives way'

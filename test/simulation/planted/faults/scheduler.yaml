@@ -24,8 +24,8 @@
 - name: preemptionCannotBeDisabled
   bug: a role preempts although its Role forbids it
   file: scheduler/mayPreempt.ts
-  text: 'enabled ? sinceMs + Math.max(minDelayMs, delaySeconds * 1000) : undefined'
-  replacement: sinceMs + Math.max(minDelayMs, delaySeconds * 1000)
+  text: 'enabled ? sinceMs + delaySeconds * 1000 : undefined'
+  replacement: sinceMs + delaySeconds * 1000
   scenario: untidy
 
 - name: holdOutlivesItsJob
@@ -220,8 +220,8 @@
 - name: requestIsIgnored
   bug: the entries of a REQUEST do not become waiting tasks
   file: scheduler/frameworks/frameworkWorkloads.ts
-  text: this.#open(id)?.request(object, needs);
-  replacement: this.#open(id)?.request(object, []);
+  text: demand?.request(object, needs);
+  replacement: demand?.request(object, []);
   scenario: sharing
 
 - name: unnamedTierPreempts
