@@ -2,6 +2,7 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { sortedWithin } from '../../../../common/model/rowsWithin.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, JobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isQuotaChange, isReservationChange } from '../../capacity/changes.ts';
@@ -47,10 +48,8 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
 ): Watch[] {
   const limitedJobsNear = (role: string): readonly string[] => {
     const [top = role] = role.split('/');
-    const limited = roleTableOf(roles.list(), quotas.list()).specs.filter(
-      (spec) =>
-        isWithin(spec.path, top) &&
-        [spec, ...(spec.pools ?? [])].some(({ limits }) => Object.keys(limits).length > 0),
+    const limited = sortedWithin(roleTableOf(roles.list(), quotas.list()).specs, top).filter(
+      (spec) => [spec, ...(spec.pools ?? [])].some(({ limits }) => Object.keys(limits).length > 0),
     );
     if (limited.length === 0) return [];
     return jobs
