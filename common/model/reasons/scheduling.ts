@@ -3,7 +3,7 @@ export const SCHEDULING_REASONS = [
   {
     title: 'Events of jobs',
     where:
-      'Besides these events, a ServiceJob or AdhocJob gets an event when its condition `Ready` or `Succeeded` changes. That event has the reason of the condition.',
+      'Besides these events, a ServiceJob or AdhocJob gets an event when its condition `Ready` or `Succeeded` changes. That event has the reason of the condition. In [a busy cluster](../guide/pending.md#how-current-are-statuses-and-messages), the job gets that event only if it is a Warning.',
     reasons: {
       Scaled: 'The desired number of instances changed.',
       TaskKilled: 'Mezzo stopped a task. The message says why.',
