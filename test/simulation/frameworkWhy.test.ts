@@ -105,6 +105,15 @@ test('names the borrowers, the unset tier and the limit', async () => {
   expect(summaries()[0]).toMatch(/^role spark is at its limit: .* one task needs 1/);
 });
 
+test('a request that has searched in vain preempts once the tier is set', async () => {
+  const { pass, summaries, request, setTier } = await arrive('Never');
+  request(entry(1));
+  await pass(10);
+  setTier('production');
+  await pass(3);
+  expect(summaries()[0]).toMatch(/^1 task is being stopped/);
+});
+
 test('each size has its own reasons', async () => {
   const { pass, summaries, request, setTier } = await arrive('Never');
   setTier('production');
