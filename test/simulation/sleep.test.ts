@@ -78,6 +78,8 @@ test('a large backlog counts the agents once in 10 s, and delays no new reason',
   // The statuses of so many jobs are up to 10 s late.
   await world.clock.advance(10_000);
   for (const report of reports()) expect(report?.summary).toMatch(/which lacks 5\d+m cpus/);
+  // Once the cluster is no longer busy, a new reason waits for no count.
+  await world.clock.advance(30_000);
   world.batch('new', 'limited', 1, production('2'));
   await world.clock.advance(500);
   expect(world.pendingOf('new')?.summary).toContain('role limited is at its limit');

@@ -104,13 +104,14 @@ export function* findRaces(
       for (const line of pair) racing.add(line);
   const evicted = new Set(evictions.map(([, line]) => line));
   // An evicted task leaves a hole that no rehearsal shows. A larger task with no room to spare may
-  // then find the free room too scattered. So may the evictor, if a third line has filled the gaps.
+  // then find the free room too scattered. So may the evictor and the evicted line, if a third line
+  // has filled the gaps.
   const hasThird = lines.length > 2;
   for (const line of lines) {
     const isLarger = (other: Line) => !fits(headOf(line).resources, headOf(other).resources);
-    const mayLoseRoom = [...evicted].some(
-      (other) => isLarger(other) && (hasThird || !mayEvict(line, other)),
-    );
+    const mayLoseRoom =
+      (hasThird && evicted.has(line)) ||
+      [...evicted].some((other) => isLarger(other) && (hasThird || !mayEvict(line, other)));
     if (mayLoseRoom && roomOf(expected.outcomeOf(line)) > 0 && !expected.hasSpareRoom(line))
       racing.add(line);
     yield;

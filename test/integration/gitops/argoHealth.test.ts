@@ -15,6 +15,7 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
+import { ALL_RESERVATIONS } from '../../../operator/src/reservations/reservationController.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
@@ -96,6 +97,7 @@ test.each<[string, string, ResourceRef, string, string, object]>([
 ])('%s is %s', async (...[, health, ref, controller, key, spec]) => {
   all.make(ref, 'node-1', spec);
   expect(await healthOf(ref)).toMatch(/^Progressing: waiting for the Mezzo operator/);
+  if (ref === RESERVATIONS) await operator.reconcile(controller, ALL_RESERVATIONS);
   await operator.reconcile(controller, key);
   expect(await healthOf(ref)).toMatch(new RegExp(`^${health}: (?!waiting for the Mezzo)`));
 });
