@@ -83,9 +83,11 @@ export class Play {
     if (workload === undefined || this.#ended.has(uid)) return;
     if (spec.nodeName !== undefined && !this.#placedMs.has(uid))
       this.#placedMs.set(uid, this.#nowMs());
-    const hasSucceeded = status?.phase === 'Succeeded';
+    const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+    // An evicted Pod has lost its work, even if kwok lets it succeed during its grace period.
+    const hasSucceeded = status?.phase === 'Succeeded' && deletionTimestamp === undefined;
     const isUnplacedAndDeleted = spec.nodeName === undefined && deletionTimestamp !== undefined;
-    if (!(hasSucceeded || status?.phase === 'Failed' || isGone || isUnplacedAndDeleted)) return;
+    if (!(hasEnded || isGone || isUnplacedAndDeleted)) return;
     this.#ended.add(uid);
     const fromMs = this.#placedMs.get(uid);
     if (fromMs !== undefined)
