@@ -12,6 +12,7 @@ import { domainsOf, draftGang } from './draftGang.ts';
 import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
+import { draftOverLowerPriorities } from './lowerPriorities.ts';
 import { isFreeNow } from './partSearch.ts';
 import type { NoPlan } from './searchAgents.ts';
 import { type Draft, spareVictims } from './spareVictims.ts';
@@ -52,7 +53,8 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
  * 2. Take the tasks one by one (`draftRoom`). Use free room if an agent has some. Otherwise search
  *    the most promising agents for victims (`searchAgents`, `searchVictims`), and choose the agent
  *    whose victims cause the least damage (`VictimOrder`). The members of a gang get room all
- *    together or not at all (`draftGang`).
+ *    together or not at all (`draftGang`). If no task gets room, one may still reclaim a guarantee
+ *    that lower priorities of its role use (`draftOverLowerPriorities`).
  * 3. Spare a victim if the plans for later tasks free enough room without it (`spareVictims`).
  * 4. If the victims take a gang below its minimum, add its other members to the victims.
  * 5. Work out what each task must wait for: victims, other terminating tasks, or rescinded offers.
@@ -88,7 +90,9 @@ export function decidePreemption(
   const beside =
     draftBesideOffers(state, wanted, draft) ??
     (forecast.bursts.anyYieldsTo(group) && draft({ ...wanted, sparesBursts: true }));
-  const drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
+  let drafted = beside && beside.drafts.length > 0 ? beside : draft(wanted);
+  if (drafted.drafts.length === 0)
+    drafted = draftOverLowerPriorities(state, group, { wanted, agents }, drafted);
   const { drafts, noPlan, changesAtMs } = drafted;
   const rules = spareVictims(state, group, drafted, wanted);
   for (const each of drafts) each.victims = withBrokenGangs(state, each.victims);
