@@ -6,6 +6,7 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Budgets } from '../../placement/preemption/budgets.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
+import { EVICTION_RULES } from '../../sharing/rank.ts';
 import { readJobOf } from '../../tasks/jobTracking.ts';
 import { evictionRefusal, killTask } from '../../tasks/killTask.ts';
 import { shownKeyOf } from '../../tasks/shownFramework.ts';
@@ -169,10 +170,13 @@ export class Evictions {
   }
 
   #lossOf({ order, task }: Eviction, openVictims: Parameters<typeof stopsGang>[2]): DueEviction {
-    const [tools, preemptor, { id, rule, instance }] = [this.#tools, this.#preemptor, order.record];
+    const [tools, preemptor, { id, instance }] = [this.#tools, this.#preemptor, order.record];
     const title = preemptor.titleOf?.(instance) ?? preemptor.key;
-    const what = `preempted by ${title} (${rule}, record ${id})`;
     const rules = rulesAgainst(order.record, tools.workloads.get(preemptor.key), task);
+    // A plan that reclaims may also preempt within its own role.
+    const isByPriority = rules.length === 1 && rules[0] === EVICTION_RULES.higherPriority;
+    const rule = isByPriority ? 'PriorityWithinRole' : order.record.rule;
+    const what = `preempted by ${title} (${rule}, record ${id})`;
     return {
       order,
       task,
