@@ -4,7 +4,7 @@ import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { job, nodes, PRODUCTION, quota, reclaiming, role, Trial } from '../support/trial.ts';
 import { onNode } from './jobs.ts';
-import { type Change, editService, TOPOLOGY } from './untidy/changes.ts';
+import { type Change, editService, type JobPlan, TOPOLOGY } from './untidy/changes.ts';
 import { readCluster } from './untidy/cluster.ts';
 
 const AT_ONCE = { sharing: { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } } as const;
@@ -44,7 +44,7 @@ describe('reclaim', () => {
     expect(trial.victims.size).toBe(2);
   });
 
-  test('a task that needs the room of lower priorities and of another role waits for the first', async () => {
+  test('a task that needs the room of lower priorities and a fair share waits for the first', async () => {
     const trial = new Trial({ sharing: AT_ONCE.sharing });
     await trial.play([...nodes(1), ...ROLES, job('b', 1), job('a', 7)]);
     await trial.play([job('high', 1, { role: 'b', cpus: 4, priority: 5 })], 20);
@@ -52,6 +52,56 @@ describe('reclaim', () => {
     expect(trial.why('high')).toMatch(/role b runs lower priorities in its share .*; stop them/);
     await trial.play([{ kind: 'delete', of: 'service', name: 'b' }], 20);
     expect(trial.split('a', 'high')).toBe('4:1');
+  });
+
+  describe('of a guarantee that lower priorities use', () => {
+    const HIGH = { role: 'b', cpus: 3, priority: 5 };
+
+    /** Role b uses 2 CPUs of its guarantee of 4, and role a borrows the other 6. */
+    async function lent(plan: Partial<JobPlan> = {}) {
+      const sharing = { ...AT_ONCE.sharing, reclaim: 'Guarantee' } as const;
+      const trial = new Trial({ sharing }, plan.isGuest);
+      await trial.play([...nodes(1), ...ROLES, quota('b', { guarantees: { cpus: 4 } })]);
+      await trial.play([job('b', 2, plan)]);
+      await trial.play([job('a', 6)]);
+      return trial;
+    }
+
+    test.each<[string, Partial<JobPlan>]>([
+      ['a job', {}],
+      ['a Deployment', { isGuest: true }],
+    ])('%s evicts as few of them as it must, and nothing is evicted in turn', async (_, plan) => {
+      const trial = await lent(plan);
+      await trial.play([job('high', 1, { ...HIGH, ...plan })], 20);
+      expect(trial.split('a', 'b', 'high')).toBe('4:1:1');
+      const { length } = trial.starts;
+      await trial.play([], 120);
+      expect([trial.split('a', 'b', 'high'), trial.starts.length]).toEqual(['4:1:1', length]);
+    });
+
+    test('each victim records its own rule', async () => {
+      const trial = await lent();
+      await trial.play([job('high', 1, HIGH)], 20);
+      const reclaimed = { rule: 'ReclaimGuarantee' };
+      expect(statusOf(trial, 'a').preempted).toMatchObject([reclaimed, reclaimed]);
+      expect(statusOf(trial, 'b').preempted).toMatchObject([{ rule: 'PriorityWithinRole' }]);
+    });
+
+    test('a new leader completes the plan after the first eviction', async () => {
+      const trial = await lent();
+      trial.api.onCommit(() => {
+        if (trial.victims.size === 1 && trial.killedMs < 0) trial.killOperator();
+      });
+      await trial.play([job('high', 1, HIGH)], 90);
+      expect(trial.killedMs).toBeGreaterThan(0);
+      expect([trial.split('a', 'b', 'high'), trial.victims.size]).toEqual(['4:1:1', 3]);
+    });
+
+    test('a task that exceeds the guarantee evicts nothing', async () => {
+      const trial = await lent();
+      await trial.play([job('high', 1, { ...HIGH, cpus: 5 })], 20);
+      expect([trial.split('a', 'b', 'high'), trial.victims.size]).toEqual(['6:2:0', 0]);
+    });
   });
 
   test('production replaces borrowers one for one, and stops at the guarantee', async () => {
