@@ -58,7 +58,7 @@ test.each<Row>([
   { when: 'the task fits into the guarantee beside them', cpus: 2, victims: 'b' },
   { when: 'it exceeds the guarantee', cpus: 5, victims: '' },
   { when: 'only a fair share would cover it', roles: [FAIR], cpus: 4, victims: '' },
-  { when: "a parent's guarantee covers it, but only a fair share could take the sibling", agents: [cpuAgent('A', 6), cpuAgent('B', 2)], roles: [FAIR, guaranteed('eng', 8)], group: { role: rolePath('eng/web') }, tasks: [own('x', 2, { role: 'eng/web' }, 'B'), task('b', 5, 'A', { role: 'eng/db' })], victims: '' },
+  { when: "a parent's guarantee covers it, but only a fair share could take the sibling", agents: [cpuAgent('A', 5), cpuAgent('B', 2), cpuAgent('C', 1)], roles: [FAIR, { ...reclaiming('FairShare', 'eng'), guarantees: { cpus: 8000 } }], group: { role: rolePath('eng/web') }, tasks: [own('x', 2, { role: 'eng/web' }, 'B'), task('b', 5, 'A', { role: 'eng/db' })], victims: '' },
   { when: 'one that it needs has its priority', tasks: [X, own('y', 1, { priority: 5 }), BORROWER], cpus: 4, victims: '' },
   { when: 'it may stop nothing', wanted: { stopsNothing: true }, victims: '' },
   { when: 'it belongs to a gang', group: { gang: { minCount: 1 } }, victims: '' },
@@ -70,7 +70,7 @@ test.each<Row>([
   { when: 'the other role borrows nothing', roles: [...ROLES, guaranteed('batch', 6)], victims: '' },
   { when: 'the task has not waited long enough', wanted: waited(400, 410), victims: '', changesAt: 430 },
   { when: 'the borrower is too young', wanted: waited(0, 100), victims: '', changesAt: 301 },
-  { when: 'its fair share will soon give it room', agents: [cpuAgent('A', 12)], tasks: [X, Y, task('b', 10)], roles: [FAIR, guaranteed('web', 4)], wanted: { ...waited(0, 1e9), fairShareVictims: 0 }, victims: '', changesAt: 1e9 + 2 },
+  { when: 'its fair share will soon give it room', agents: [cpuAgent('A', 12)], tasks: [X, Y, task('b', 10, 'A', { createdAtMs: 1000 })], roles: [FAIR, guaranteed('web', 4)], wanted: { ...waited(0, 1e9), fairShareVictims: 0 }, victims: '', changesAt: 1e9 + 2 },
   { when: 'the guarantee is in the second pool', agents: [poolAgent('B', 8, 'one', 1), poolAgent('A', 8, 'two', 2)], tasks: [own('w', 1, {}, 'B'), task('p', 7, 'B', FIXED), X, Y, BORROWER], roles: [reclaiming('Guarantee'), roleWith('web', { pools: [{ name: 'two', guarantees: { cpus: 4000 }, limits: {} }] })], victims: 'b x' },
 ])('the victims are "$victims" if $when', ({ victims, changesAt = Infinity, isBlocked = false, ...row }) => {
   const { state, plans, noPlan, changesAtMs } = decide(row);
