@@ -58,7 +58,7 @@ test.each<Row>([
   { when: 'the task fits into the guarantee beside them', cpus: 2, victims: 'b' },
   { when: 'it exceeds the guarantee', cpus: 5, victims: '' },
   { when: 'only a fair share would cover it', roles: [FAIR], cpus: 4, victims: '' },
-  { when: "a parent's guarantee covers it, but only a fair share could take the sibling", agents: [cpuAgent('A', 5), cpuAgent('B', 2), cpuAgent('C', 1)], roles: [FAIR, { ...reclaiming('FairShare', 'eng'), guarantees: { cpus: 8000 } }], group: { role: rolePath('eng/web') }, tasks: [own('x', 2, { role: 'eng/web' }, 'B'), task('b', 5, 'A', { role: 'eng/db' })], victims: '' },
+  { when: "a parent's guarantee covers it, but only a fair share could take the sibling", agents: [cpuAgent('A', 3), ...['B', 'C', 'D'].map((id) => cpuAgent(id, 2))], roles: [FAIR, { ...reclaiming('FairShare', 'eng'), guarantees: { cpus: 8000 }, limits: { cpus: 8000 } }], group: { role: rolePath('eng/web') }, tasks: [...several('x', 2, 1, 'B', { role: 'eng/web' }), ...['A', 'C', 'C', 'D', 'D'].map((agent, at) => task(`b${at}`, 1, agent, { role: 'eng/db' }))], victims: '' },
   { when: 'one that it needs has its priority', tasks: [X, own('y', 1, { priority: 5 }), BORROWER], cpus: 4, victims: '' },
   { when: 'it may stop nothing', wanted: { stopsNothing: true }, victims: '' },
   { when: 'it belongs to a gang', group: { gang: { minCount: 1 } }, victims: '' },
