@@ -6,8 +6,8 @@ import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { totalFor } from '../../capacity/roomFor.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
-import { kindsByBranch } from '../../placement/preemption/kindsByBranch.ts';
 import {
+  kindsByBranch,
   lowestGradeIn,
   type Stock,
   type TaskIndex,

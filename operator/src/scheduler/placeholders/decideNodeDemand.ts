@@ -1,3 +1,4 @@
+import { countWhile } from '../../../../common/model/countWhile.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
 import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
@@ -16,7 +17,6 @@ import {
   quotaVeto,
   withTask,
 } from '../../placement/quotaChecks.ts';
-import { countWhile } from '../queue/backlogs.ts';
 import type { PoolChoice, PoolChoices } from '../queue/decidePoolWait.ts';
 import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
 import { decidePoolAsks } from './decidePoolAsks.ts';

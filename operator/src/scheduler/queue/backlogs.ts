@@ -1,3 +1,4 @@
+import { countWhile } from '../../../../common/model/countWhile.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
@@ -159,15 +160,4 @@ function setBehind(member: Member, isBehind: boolean): boolean {
   member.isBehind = isBehind;
   addCount(member.backlog.sizes, member.demands.length, isBehind ? 1 : -1);
   return true;
-}
-
-/** Counts the items that pass a test by a binary search. Assumes: they precede all others. */
-export function countWhile<T>(items: readonly T[], passes: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (passes(items[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,9 +1,10 @@
+import { countWhile } from '../../../../common/model/countWhile.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { roundedPosition } from '../../../../common/model/queuePosition.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { byTurn, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
-import { type Backlog, type Backlogs, countWhile, FRONT, type Member } from './backlogs.ts';
+import { type Backlog, type Backlogs, FRONT, type Member } from './backlogs.ts';
 
 /** With up to this many workloads, the queues are sorted again for every lookup. */
 const FEW_WORKLOADS = 20;
