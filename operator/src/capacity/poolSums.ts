@@ -1,4 +1,4 @@
-import { entryOf, memoize } from '../../../common/model/memo.ts';
+import { entryOf, memoizePair } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import {
   isEmpty,
@@ -79,9 +79,9 @@ function byPool(total: Resources, tallies: Tallies | undefined): ReadonlyMap<str
   return isEmpty(rest) ? pools : pools.set(DEFAULT_POOL.name, rest);
 }
 
-const sumsOf = memoize((pods: Sources['pods']) =>
-  memoize((nodes: Sources['nodes']) => new PoolSums({ pods, nodes })),
+const sumsOf = memoizePair(
+  (pods: World['pods'], nodes: World['nodes']) => new PoolSums({ pods, nodes }),
 );
 
 /** Returns the one set of sums of these caches. */
-export const poolSumsOf = ({ pods, nodes }: Sources): PoolSums => sumsOf(pods)(nodes);
+export const poolSumsOf = ({ pods, nodes }: Sources): PoolSums => sumsOf(pods, nodes);

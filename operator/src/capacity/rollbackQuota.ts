@@ -9,6 +9,7 @@ import {
   isEmpty,
   NO_RESOURCES,
   type Resources,
+  resourcesOf,
   shortfall,
   subtract,
   sumOf,
@@ -218,9 +219,7 @@ export function withoutQuotaOf(
   const update = 'update' in status ? status.update : undefined;
   if (update?.held === undefined || tasks.length === 0) return undefined;
   const less = (held: typeof update.held, lost = tasks) =>
-    formatResources(
-      lost.reduce((left, task) => subtract(left, task.resources), parseResources(held)),
-    );
+    formatResources(subtract(parseResources(held), resourcesOf(lost)));
   const byPool = Map.groupBy(tasks, ({ agent }): string => poolOfAgentOrDefault(nodes, agent));
   const heldInPools = update.heldInPools?.map((part) =>
     byPool.has(part.name)

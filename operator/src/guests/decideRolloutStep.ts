@@ -1,6 +1,7 @@
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { TIME_LIMITS } from '../scheduler/holds/decideReplacement.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
+import { CREATING } from '../tasks/rules/podState.ts';
 import { type Owner, replicaSetOf } from './decideSuccession.ts';
 import { type GuestPod, type Members, serves, startOf } from './rules/members.ts';
 
@@ -106,16 +107,12 @@ function stepForUnready(unready: readonly GuestPod[], facts: RolloutFacts): Roll
   );
 }
 
-/** A container waits for these reasons while its start goes well. */
-const STARTING: ReadonlySet<string | undefined> = new Set([
-  undefined,
-  'ContainerCreating',
-  'PodInitializing',
-]);
+/** A container waits for no other reason while its start goes well. */
+const isStarting = (reason?: string): boolean => reason === undefined || CREATING.has(reason);
 
 const hasFailed = ({ status }: GuestPod): boolean =>
   [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
-    ({ restartCount = 0, state }) => restartCount > 0 || !STARTING.has(state?.waiting?.reason),
+    ({ restartCount = 0, state }) => restartCount > 0 || !isStarting(state?.waiting?.reason),
   );
 
 const WAIT: RolloutStep = { kind: 'wait' };

@@ -1,4 +1,3 @@
-import type { RolePath } from '../../../common/model/ids.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import { equal, fits } from '../../../common/model/resources.ts';
 import { isWithin, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
@@ -235,13 +234,9 @@ const partOf = (
  * its sub-roles has frameworks or allocations.
  */
 function siblingsIn(snapshot: AllocatorSnapshot, group: string | undefined): ReadonlySet<string> {
-  const paths = new Set<string>();
-  const note = (role: RolePath): void => {
-    for (const path of pathAndAncestors(role)) if (parentPath(path) === group) paths.add(path);
-  };
-  for (const framework of snapshot.frameworks) framework.roles.forEach(note);
-  for (const allocation of snapshot.allocations) note(allocation.role);
-  return paths;
+  const subscribed = snapshot.frameworks.flatMap(({ roles }) => roles);
+  const roles = new Set([...subscribed, ...snapshot.allocations.map(({ role }) => role)]);
+  return new Set([...roles].flatMap(pathAndAncestors).filter((path) => parentPath(path) === group));
 }
 
 function reweighted(before: readonly RoleSpec[], after: readonly RoleSpec[]): readonly string[] {

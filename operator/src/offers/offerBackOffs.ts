@@ -105,10 +105,8 @@ export class OfferBackOffs {
 
   /** When the next back-off ends; infinite if there is none. */
   firstEndMs(nowMs: number): number {
-    let firstMs = Number.POSITIVE_INFINITY;
-    for (const { untilMs } of this.#records.values())
-      if (untilMs > nowMs) firstMs = Math.min(firstMs, untilMs);
-    return firstMs;
+    const ends = Array.from(this.#records.values(), ({ untilMs }) => untilMs);
+    return Math.min(...ends.filter((untilMs) => untilMs > nowMs));
   }
 
   forget(framework: FrameworkId): void {

@@ -1,8 +1,8 @@
 import { isEssential } from '../../../../common/model/grade.ts';
 import { isSystemPod } from '../../../../common/model/guest.ts';
-import { TIER_RANK } from '../../../../common/model/job.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
+import { byTierAndPriority } from '../../sharing/rank.ts';
 import type { OwnerTerms } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
@@ -16,8 +16,7 @@ export const canRepay = ({ pod: { guest }, tier, reserved }: TaskView): boolean 
   isEmpty(reserved);
 
 const lowestAndYoungestFirst = (left: TaskView, right: TaskView): number =>
-  TIER_RANK[left.tier] - TIER_RANK[right.tier] ||
-  left.priority - right.priority ||
+  byTierAndPriority(right, left) ||
   right.createdAtMs - left.createdAtMs ||
   (left.key < right.key ? -1 : 1);
 

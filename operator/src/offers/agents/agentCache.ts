@@ -24,6 +24,7 @@ import type { Hold } from '../../capacity/hold.ts';
 import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
+import { Channel } from '../../runtime/controller.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -88,8 +89,9 @@ export class AgentCache {
   #totals = countTotals([], []);
   /** The agents that changed since `#totals`, with the facts that it counts. */
   readonly #counted = new Map<AgentId, AgentFacts>();
-  readonly #watchers: ((agent: AgentId) => void)[] = [];
-  readonly #followers = new Set<(agent: AgentId) => void>();
+  readonly #watchers = new Channel<AgentId>();
+  /** They must read a record later, because it is not complete when they hear of it. */
+  readonly #followers = new Channel<AgentId>();
 
   constructor(sources: AgentCacheSources) {
     this.#sources = sources;
@@ -115,18 +117,17 @@ export class AgentCache {
    */
   follow(follower: (agent: AgentId) => void): () => void {
     for (const agent of this.#records.keys()) follower(agent);
-    this.#followers.add(follower);
-    return () => this.#followers.delete(follower);
+    return this.#followers.subscribe(follower);
   }
 
   /** Like `follow`, but also calls the watcher as soon as a record becomes invalid. */
   watch(watcher: (agent: AgentId) => void): void {
-    this.#watchers.push(watcher);
-    this.#followers.add(watcher);
+    this.#watchers.subscribe(watcher);
+    this.#followers.subscribe(watcher);
   }
 
   invalidate(agent: AgentId): void {
-    for (const watcher of this.#watchers) watcher(agent);
+    this.#watchers.send(agent);
     this.#invalid.add(agent);
     this.#onlyOffers.delete(agent);
   }
@@ -228,7 +229,7 @@ export class AgentCache {
     const withoutOffers = hadOffers ? record.withoutOffers : record;
     this.#records.set(agent, { facts, ledger: record.ledger, withoutOffers });
     this.version += 1;
-    this.#notify(agent);
+    this.#followers.send(agent);
     return facts;
   }
 
@@ -301,7 +302,7 @@ export class AgentCache {
   #maybeRestore(agent: AgentId): boolean {
     const record = this.#records.get(agent)?.withoutOffers;
     if (record === undefined || Array.from(this.#sources.offersOn(agent)).length > 0) return false;
-    this.#notify(agent);
+    this.#followers.send(agent);
     this.version += 1;
     this.#records.set(agent, record);
     this.#changed.add(agent);
@@ -314,7 +315,7 @@ export class AgentCache {
     this.#noteEstimate(agent, this.#sources.world.agents.get({ name: agent }));
     const before = this.#records.get(agent);
     const now = this.#readNow(agent, isOnlyOffers ? before?.ledger : undefined);
-    this.#notify(agent);
+    this.#followers.send(agent);
     const counted = this.#counted.get(agent) ?? before?.facts ?? NO_FACTS;
     const isGone = now.facts.agent === undefined && now.facts.allocations.length === 0;
     if (isGone && now.ledger.podCount.size === 0) {
@@ -333,11 +334,6 @@ export class AgentCache {
     if (facts === before?.facts) return;
     this.#changed.add(agent);
     this.#counted.set(agent, counted);
-  }
-
-  /** Notifies the followers. They must read the record later, because it is not complete yet. */
-  #notify(agent: AgentId): void {
-    for (const follower of this.#followers) follower(agent);
   }
 
   #invalidateName(name: string | undefined): void {

@@ -160,12 +160,7 @@ const roomOf = memoize(({ agent, allocations }: PresentFacts) =>
 
 function joinLedgers(ledgers: readonly Ledger[]): Ledger {
   const joined = <T>(partOf: (ledger: Ledger) => ReadonlyMap<AgentId, T>) =>
-    lazy(() => {
-      const all = new Map<AgentId, T>();
-      for (const ledger of ledgers)
-        for (const [agent, value] of partOf(ledger)) all.set(agent, value);
-      return all;
-    });
+    lazy(() => new Map(ledgers.values().flatMap(partOf)));
   const tasks = lazy(() => concat(ledgers.map((ledger) => ledger.tasks)));
   const lost = joined((ledger) => ledger.lost);
   const foreign = joined((ledger) => ledger.foreign);

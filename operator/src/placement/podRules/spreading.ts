@@ -50,9 +50,7 @@ export class Spreading {
 
   /** Returns the number of matching Pods in the node's topology domains, summed over all rules. */
   countAt(node: SeenNode): number {
-    let sum = 0;
-    for (const rule of this.#rules) sum += rule.countAt(node);
-    return sum;
+    return this.#rules.reduce((sum, rule) => sum + rule.countAt(node), 0);
   }
 }
 

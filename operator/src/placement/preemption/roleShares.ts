@@ -1,5 +1,5 @@
 import { dominantShare } from '../../../../common/model/dominantShare.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import {
   add,
@@ -79,9 +79,9 @@ export class RoleShares {
   }
 
   #sharesOf(role: string): readonly number[] {
-    const shares = this.#shares.get(role) ?? this.#pathsOf(role).map((path) => this.#shareOf(path));
-    this.#shares.set(role, shares);
-    return shares;
+    return entryOf(this.#shares, role, () =>
+      this.#pathsOf(role).map((path) => this.#shareOf(path)),
+    );
   }
 
   #pathsOf(role: string): readonly string[] {

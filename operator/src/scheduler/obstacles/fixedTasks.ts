@@ -1,7 +1,14 @@
 import { isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { add, fits, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import {
+  add,
+  fits,
+  type Resources,
+  resourcesOf,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { totalFor } from '../../capacity/roomFor.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
@@ -104,10 +111,9 @@ export class FixedTasks {
   }
 
   #roomBeside(isFixed: (kind: TaskKind) => boolean): (here: WithStock) => Resources {
-    return memoize(({ agent, stock }) => {
-      const withheld = agent.withheld?.map(({ resources }) => resources) ?? [];
-      return subtract(withheld.reduce(add, agent.total), this.#sumOn(stock, isFixed));
-    });
+    return memoize(({ agent, stock }) =>
+      subtract(add(agent.total, resourcesOf(agent.withheld ?? [])), this.#sumOn(stock, isFixed)),
+    );
   }
 
   #sumOn({ entries }: Stock, counts: (kind: TaskKind) => boolean): Resources {

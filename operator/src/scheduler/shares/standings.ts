@@ -77,8 +77,6 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
 
 /** Counts the live Pods owned by one Pod. For example, a Spark driver owns its executors. */
 function dependantsOf({ pods }: World, key: string): number {
-  let count = 0;
-  for (const child of pods.byIndex('dependsOn', `Pod/${key}`))
-    if (!hasEnded(child) && child.metadata.deletionTimestamp === undefined) count += 1;
-  return count;
+  const children = pods.byIndex('dependsOn', `Pod/${key}`);
+  return children.filter((pod) => !hasEnded(pod) && !pod.metadata.deletionTimestamp).length;
 }
