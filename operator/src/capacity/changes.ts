@@ -53,6 +53,9 @@ export const isQuotaChange = (event: CacheEvent<QuotaObject>): boolean =>
 export const isReservationChange = (event: CacheEvent<ReservationObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, ({ status }) => [status?.agents, status?.resources]);
 
+export const isSameList = (left: readonly unknown[], right: readonly unknown[]): boolean =>
+  left.length === right.length && left.every((item, at) => item === right[at]);
+
 export const isFieldChange = <T>(event: CacheEvent<T>, field: (object: T) => unknown): boolean =>
   event.kind === 'modified' && !equalJson(field(event.object), field(event.previous));
 

@@ -19,6 +19,7 @@ import {
   isRecent,
   REVOCABLE_MAX_AGE_MS,
 } from '../../capacity/agents.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import { countTotals, NO_FACTS, needSameSums, totalsAfter } from '../../capacity/clusterTotals.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
@@ -467,10 +468,8 @@ function withFormer(before: AgentFacts, now: AgentFacts): AgentFacts {
 /** Compares two ledgers of one agent. A task's view stays the same object until its Pod changes. */
 function isSameLedger(before: Ledger, now: Ledger): boolean {
   const tasksOf = ({ tasks, lost }: Ledger) => tasks.concat(...lost.values());
-  const [former, tasks] = [tasksOf(before), tasksOf(now)];
   return (
-    former.length === tasks.length &&
-    former.every((task, index) => task === tasks[index]) &&
+    isSameList(tasksOf(before), tasksOf(now)) &&
     equalJson([...before.foreign, ...before.podCount], [...now.foreign, ...now.podCount])
   );
 }

@@ -10,6 +10,7 @@ import type {
   RoleSpec,
   SnapshotSums,
 } from '../../allocator/types.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import { type AgentChange, totalsAfter } from '../../capacity/clusterTotals.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { NO_PROMISES, type Promises } from '../../capacity/quotaLedger.ts';
@@ -127,9 +128,7 @@ function rowsOf(entries: readonly (readonly [AgentId, AgentRecord])[], former: A
 /** Returns `former` if it has the same agents. */
 function agentsOf(facts: readonly AgentFacts[], former: Agents): Agents {
   const agents = facts.map(({ agent }) => agent).filter((agent) => agent !== undefined);
-  const isSame =
-    agents.length === former.length && agents.every((agent, at) => agent === former[at]);
-  return isSame ? former : agents;
+  return isSameList(agents, former) ? former : agents;
 }
 
 const holdsAmong = ({ positions, facts }: Rows, holds: AgentCache['holds']) =>

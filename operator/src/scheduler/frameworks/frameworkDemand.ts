@@ -12,12 +12,12 @@ import {
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
 import type { OfferAnswer } from '../../offers/types.ts';
 import { mapBound } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { isSameList } from '../holds/holdTable.ts';
 import type { Demand } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
 import type { RoomBackOff } from './decideBackOff.ts';

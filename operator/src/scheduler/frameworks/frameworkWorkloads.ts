@@ -8,6 +8,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { DemandListener, Offer, OfferAnswer } from '../../offers/types.ts';
 import { Channel, type Watch, watch } from '../../runtime/controller.ts';
@@ -17,7 +18,6 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import { isOfFramework } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
-import { isSameList } from '../holds/holdTable.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import {

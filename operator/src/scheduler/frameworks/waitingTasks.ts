@@ -4,8 +4,8 @@ import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { equal, fits, isEmpty, sizeKey } from '../../../../common/model/resources.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import type { AcceptedLaunch, Offer } from '../../offers/types.ts';
-import { isSameList } from '../holds/holdTable.ts';
 import type { Need } from './needs.ts';
 
 /** A task that a framework waits for. Its number identifies its hold and its record. */

@@ -1,6 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { entryOf, removeFrom } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import { isSameList } from '../../capacity/changes.ts';
 
 /** What outdates a row besides its inputs. The function that derives the row fills this in. */
 export interface Dependencies {
@@ -21,9 +22,6 @@ interface Row extends Dependencies {
 }
 
 const newRow = (parent?: Row): Row => ({ parent, topics: [], untilMs: 0, untilWallMs: 0 });
-
-export const isSameList = (left: readonly unknown[], right: readonly unknown[]): boolean =>
-  left.length === right.length && left.every((item, at) => item === right[at]);
 
 /**
  * Keeps each request and each hold as a row, until something changes that it was derived from.

@@ -1,12 +1,12 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import { type HoldTarget, PURPOSES } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { evictedPodOf } from './decideSuccessorHold.ts';
-import { isSameList } from './holdTable.ts';
 import type { Replacement } from './replacement.ts';
 import type { ReplacementTable } from './replacementTable.ts';
 

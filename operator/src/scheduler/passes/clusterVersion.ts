@@ -1,6 +1,6 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
-import { isSameList } from '../holds/holdTable.ts';
 import { tierChangesOf } from '../shares/tierChanges.ts';
 import { pendingGroupOf } from '../workload.ts';
 import { leavingTasks } from './gatherPreemption.ts';

@@ -2,10 +2,10 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { isSameList } from '../../capacity/changes.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { agentsById } from '../../placement/clusterFigures.ts';
 import { contextAlone, fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import { isSameList } from '../holds/holdTable.ts';
 import { requirementsOf } from '../queuesOf.ts';
 
 /**
