@@ -1,6 +1,7 @@
 import { sleep } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Ledger } from '../capacity/ledger.ts';
@@ -35,10 +36,7 @@ export interface LedgerAuditOptions extends Pick<SchedulingOptions, 'clock' | 'l
 }
 
 /** The differences found since this process began. */
-export interface FoundDrifts {
-  readonly count: number;
-  readonly lastAtMs?: number;
-}
+export type FoundDrifts = OperatorHealth['drifts'];
 
 const EVERY_MS = 60_000;
 /** Limits the audit to about this many Pods per second, so large clusters are listed less often. */

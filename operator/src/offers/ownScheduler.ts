@@ -2,9 +2,7 @@ import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { Rooms } from '../allocator/rooms.ts';
 import type { TurnOptions } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
-import type { LimitUse } from '../capacity/limits.ts';
-import type { QuotaLedger } from '../capacity/quotaLedger.ts';
-import type { Placement } from '../placement/matcher.ts';
+import type { MatchInput, Placement } from '../placement/matcher.ts';
 import type { ReturnInput } from '../reservations/decideReturn.ts';
 import type { LaunchResult } from '../tasks/launcher.ts';
 import type { LaunchRequest } from './types.ts';
@@ -32,19 +30,15 @@ export interface LedgerNews {
   readonly holds: ReadonlyMap<string, readonly Hold[]>;
 }
 
-/** A *round* is a series of turns without a pause, on a ledger that has every cached change. */
-export interface Round {
+/**
+ * A *round* is a series of turns without a pause, on a ledger that has every cached change. A task
+ * that is charged must be launched before the round ends. `limits` counts it only from then on.
+ */
+export interface Round
+  extends Pick<MatchInput, 'rooms' | 'holds' | 'limits' | 'ledger' | 'charge'> {
   readonly cycle: number;
-  readonly rooms: Rooms;
-  readonly holds: readonly Hold[];
-  /** It counts the tasks of the round only once they are launched. */
-  readonly limits: LimitUse;
-  /** Returns the promises that the charged tasks have not used. */
-  readonly ledger: () => QuotaLedger;
   readonly takeTurns: (
     own: Pick<TurnOptions, 'pool' | 'roles' | 'ask' | 'defers' | 'yieldsTo'>,
   ) => boolean;
-  /** Charges a placed task to its role. The task must be launched before the round ends. */
-  readonly charge: (placement: Placement) => void;
   launch(request: LaunchRequest, placement: Placement, done: (result: LaunchResult) => void): void;
 }

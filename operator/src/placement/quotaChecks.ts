@@ -65,11 +65,8 @@ export interface QuotaVeto extends Veto {
 }
 
 interface QuotaRequest
-  extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
-  readonly jobKey?: string;
-  readonly priority?: number;
-  readonly onlyReclaims?: boolean;
-  readonly protectedBy?: string | undefined;
+  extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'>,
+    Partial<Pick<TaskGroup, 'jobKey' | 'priority' | 'onlyReclaims' | 'protectedBy'>> {
   /**
    * The agent on which the task would run. If unset, only vetoes that apply on every agent are
    * found, or on every agent of `pool`.

@@ -6,7 +6,6 @@
 import type { Guest, GuestOwner } from '../../../../common/model/guest.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import type { Tier } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { MAX_ALLOWANCES } from '../../../../common/schema/crd/podSet.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
@@ -76,11 +75,7 @@ export interface AllowanceFacts {
   readonly hasPaid: (role: RolePath) => boolean;
 }
 
-export interface Claim {
-  readonly role: RolePath;
-  readonly owner: GuestOwner;
-  readonly tier: Tier;
-}
+export type Claim = Pick<Guest, 'role' | 'owner' | 'tier'>;
 
 /** True if the closed role pays for the Pod. A Pod that has started comes before one that waits. */
 export function isCovered(pod: Pod, { role, owner, tier }: Claim, facts: AllowanceFacts): boolean {
