@@ -17,19 +17,14 @@ const allowsEverything = ({ spec }: DisruptionBudget): boolean =>
  * returns its name. Even `maxUnavailable: 1` can block forever. After one eviction, the budget
  * waits for a replacement Pod. But that Pod cannot start, because reclaim has taken its room.
  */
-export const protectingBudget = (
-  sources: Sources,
-  namespace: string,
-  labels: Readonly<Record<string, string>> = {},
-): string | undefined =>
-  blockingBudgets(sources, namespace).find(({ spec }) => selects(spec?.selector, labels))?.metadata
-    .name;
+export const protectingBudget = (...pod: Parameters<typeof budgetOver>): string | undefined =>
+  budgetOver(...pod)?.metadata.name;
+
+const budgetOver = (sources: Sources, namespace: string, labels: Pod['metadata']['labels'] = {}) =>
+  blockingBudgets(sources, namespace).find(({ spec }) => selects(spec?.selector, labels));
 
 export function budgetOfPod(sources: Sources, { metadata }: Pod): Pod['budget'] {
-  const { namespace = '', labels = {} } = metadata;
-  const budget = blockingBudgets(sources, namespace).find(({ spec }) =>
-    selects(spec?.selector, labels),
-  );
+  const budget = budgetOver(sources, metadata.namespace ?? '', metadata.labels);
   const { desiredHealthy = 0 } = budget?.status ?? {};
   return budget && desiredHealthy > 0 ? { name: budget.metadata.name, desiredHealthy } : undefined;
 }
