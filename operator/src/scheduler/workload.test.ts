@@ -1,4 +1,4 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
@@ -25,6 +25,7 @@ import { explainWaiting, type WaitingGroup } from './answers/explainWaiting.ts';
 import type { HoldSource } from './holds/holdBook.ts';
 import { Holds } from './holds/holds.ts';
 import { createPreemptionController } from './passes/preemptionController.ts';
+import { repeatPasses } from './passes/repeatPasses.ts';
 import { StartTimes } from './queue/startTimes.ts';
 import { WorkloadScheduler } from './queue/workloadScheduler.ts';
 import { isOpen } from './records/preemptionRecords.ts';
@@ -233,6 +234,22 @@ test('a workload that does not fit is given the reason why it is pending', async
     undefined,
     expect.stringContaining('too little cpus free (nearest: node-1, which lacks 4 cpus)'),
   ]);
+});
+
+test('passes go on after the first one has failed to read the stored preemptions', async () => {
+  await open('draft', 'preemptible');
+  const demo = await open('demo', 'production');
+  const read = jest.spyOn(workloads, 'preempting').mockImplementationOnce(() => {
+    throw new Error('a record cannot be read');
+  });
+  const stop = repeatPasses(leader.preemption, clock, silentLog);
+  await clock.advance(1_000);
+  expect([read.mock.results[0]?.type, demo.records.preemptions]).toEqual(['throw', []]);
+
+  read.mockRestore();
+  await clock.advance(1_000);
+  stop();
+  expect(demo.records.preemptions).toMatchObject([{ agent: 'node-1' }]);
 });
 
 test('a workload preempts a lower tier and gets the freed capacity', async () => {
