@@ -1,12 +1,16 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Demand } from '../workload.ts';
 
-type Tools = Pick<SchedulerTools, 'clock' | 'metrics'>;
+interface Tools {
+  readonly clock: Clock;
+  readonly metrics: Pick<Metrics, 'taskAssigned' | 'taskRunning'>;
+}
 
 /** Maximum size of `#starting`. When that map is full, its oldest entry is dropped. */
 const MAX_STARTING = 50_000;
