@@ -44,10 +44,9 @@ test('a launch cannot use the disk of a volume that it does not name', () => {
 test('an exclusive volume can be used once and only in full; a shared volume can be reused and is not counted', () => {
   const accepted = offered();
   const wanted = { resources: { disk: 35 }, revocable: {}, volumes: ['own', 'common'] };
-  expect(accepted.missingVolume(wanted)).toBeUndefined();
   expect(accepted.holds(wanted)).toBe(true);
   expect(accepted.take(wanted)).toEqual({ disk: 35 });
   expect(accepted.resources).toEqual({ disk: 25 });
-  expect(accepted.missingVolume(wanted)).toBe('own');
-  expect(accepted.missingVolume({ ...wanted, volumes: ['common'] })).toBeUndefined();
+  expect(accepted.holds({ ...wanted, resources: {} })).toBe(false);
+  expect(accepted.holds({ ...wanted, resources: {}, volumes: ['common'] })).toBe(true);
 });

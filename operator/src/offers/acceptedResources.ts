@@ -50,13 +50,10 @@ export class AcceptedResources {
     this.#setParts(offered.parts);
   }
 
-  /** Returns the first volume that the launch needs and the offers do not contain. */
-  missingVolume({ volumes = [] }: LaunchResources): string | undefined {
-    const here = new Set([...this.#volumes, ...this.#shared].map((part) => part.reservationId));
-    return volumes.find((name) => !here.has(name));
-  }
-
+  /** True if the offers contain the volumes and the amounts that the launch needs. */
   holds(wanted: LaunchResources): boolean {
+    const here = new Set([...this.#volumes, ...this.#shared].map((part) => part.reservationId));
+    if (wanted.volumes?.some((name) => !here.has(name))) return false;
     const plain = subtract(wanted.resources, resourcesOf(this.#ownVolumes(wanted)));
     const open = add(this.#unreserved, resourcesOf(this.#plain));
     return fits(plain, open) && fits(wanted.revocable, this.revocable);

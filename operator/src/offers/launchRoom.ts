@@ -38,7 +38,7 @@ export class LaunchRoom {
     const { task } = launch;
     const { offers, podSlots, whyOverTier } = this.#options;
     const { agent } = offers[0] as OutstandingOffer;
-    if (this.accepted.missingVolume(launch) !== undefined || !this.accepted.holds(launch)) {
+    if (!this.accepted.holds(launch)) {
       const message = `task ${task} asks for more than is left of the accepted offers on ${agent}`;
       return refuse({ kind: 'refused', task, reason: 'NotEnoughOffered', message });
     }
