@@ -269,8 +269,8 @@
 - name: guessReclaimsShare
   bug: a silent framework evicts for its fair share
   file: placement/preemption/rights.ts
-  text: this.#group.offer?.isGuess && rule !== EVICTION_RULES.guarantee
-  replacement: 'false'
+  text: this.#terms.isOnlyForGuarantee || this.#group.offer?.isGuess
+  replacement: this.#terms.isOnlyForGuarantee
   scenario: swarm
   caughtBy: 'preemption: a task is evicted on a guess'
 
