@@ -3,18 +3,9 @@ import { taskId } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
-import {
-  add,
-  fits,
-  overlaps,
-  resourcesOf,
-  subtract,
-  sumOf,
-} from '../../../common/model/resources.ts';
+import { add, overlaps, resourcesOf, subtract, sumOf } from '../../../common/model/resources.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { nodeCapacity } from '../capacity/agents.ts';
-import { ledgerOf } from '../capacity/ledger.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { pinUnplaced } from '../placement/gather/pinToPools.ts';
 import { seenNodeOf } from '../placement/gather/seenCluster.ts';
@@ -26,7 +17,6 @@ import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
 import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';
 import { STAND_INS } from '../scheduler/standIns/standIns.ts';
-import { hasNode } from '../tasks/agentOfPod.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -134,30 +124,31 @@ export class UnboundGuests {
   };
 
   #nodeOf(pod: GuestPod): NodeFacts {
-    const { world, allocation, holds } = this.#options;
-    const { agent: name, resources } = taskViewOf(pod);
+    const { world, holds } = this.#options;
+    const name = taskViewOf(pod).agent;
     const node = world.nodes.get({ name });
     if (node === undefined) return { pods: [], hasStandIn: false, hasRoom: false };
-    const { agent, ledger } = allocation.agent(node);
     return {
       pods: world.pods.byIndex('node', name),
       hasStandIn: world.pods.byIndex(STAND_INS, name).length > 0,
       hasRoom:
         nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined &&
         !takesKeptRoom(world, holds.allRequests(), taskViewOf(pod)) &&
-        !overlaps(resources, subtract(resourcesOf(ledger.tasks), agent.total)),
+        !hasLostRoom(this.#options, pod),
     };
   }
 }
 
-/** True if the Pods that are bound to the agent of a placed guest leave too little for it. */
-export function hasLostRoom({ nodes, pods }: Pick<World, 'nodes' | 'pods'>, placed: Pod): boolean {
-  const { agent, resources } = taskViewOf(placed);
-  const node = nodes.get({ name: agent });
+/** True if the tasks of a placed guest's agent, bound or not, need more than the agent has. */
+export function hasLostRoom(
+  { world, allocation }: Pick<UnboundOptions, 'world' | 'allocation'>,
+  placed: Pod,
+): boolean {
+  const { agent: name, resources } = taskViewOf(placed);
+  const node = world.nodes.get({ name });
   if (node === undefined) return false;
-  const { tasks, foreign } = ledgerOf(pods.byIndex('node', agent).filter(hasNode), []);
-  const used = sumOf([resourcesOf(tasks), ...foreign.values()]);
-  return !fits(resources, subtract(nodeCapacity(node), used));
+  const { agent, ledger } = allocation.agent(node);
+  return overlaps(resources, subtract(resourcesOf(ledger.tasks), agent.total));
 }
 
 const uidOf = ({ metadata }: Pick<GuestPod, 'metadata'>): string => metadata.uid ?? '';

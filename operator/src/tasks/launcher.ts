@@ -92,7 +92,7 @@ export interface LauncherOptions {
    * assumed Pod.
    */
   readonly observe: (pod: Pod) => void;
-  /** True if other Pods were bound in the room of a placed guest. */
+  /** True if other Pods have taken the room of a placed guest. */
   readonly hasLostRoom?: (placed: Pod) => boolean;
   /** Asked before each write, because the Pod's agent may close while the launch waits. */
   readonly whyClosed?: (placed: Pod) => LaunchFailure | undefined;
