@@ -161,6 +161,7 @@ export class ApiHarness {
         frameworkAccesses: () =>
           new Map([['waiting', { ref: FRAMEWORKS, namespace: 'apps', owner: 'alice' }]]),
         pastUse: () => ({ pools: [] }),
+        why: () => Promise.resolve([]),
         whyNoOffers: (framework) =>
           framework === 'waiting'
             ? [

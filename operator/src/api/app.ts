@@ -18,6 +18,7 @@ import { type ProbeOptions, probeRoutes } from './routes/probes.ts';
 import { usageRoutes } from './routes/usage.ts';
 import { viewRoutes } from './routes/views.ts';
 import { whatIfRoutes } from './routes/whatIf.ts';
+import { whyRoutes } from './routes/why.ts';
 import { whyNoOffersRoutes } from './routes/whyNoOffers.ts';
 
 /**
@@ -49,6 +50,7 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
   app.use(viewRoutes(context));
   app.use(journalRoutes(context));
   app.use(whatIfRoutes(context));
+  app.use(whyRoutes(context));
   app.use(whyNoOffersRoutes(context));
   app.use(usageRoutes(context));
   app.use(healthRoutes(context));

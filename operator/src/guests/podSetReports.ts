@@ -6,6 +6,7 @@ import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
+import type { StatusPace } from '../runtime/statusPace.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -26,7 +27,8 @@ import { whyUnreadable } from './rules/readings.ts';
 
 export interface ReportOptions
   extends GuestTools,
-    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption' | 'pace'> {
+    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption'> {
+  readonly pace: StatusPace;
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
 }
 
@@ -67,7 +69,7 @@ export class PodSetReports {
    * Returns the first reason in the form of the status; undefined if no Pod is held back.
    * Output: `lastsMs` is set if the reason needs no refresh. The next event is due after that time.
    */
-  reportGated(queue: PodSetQueue, status: PodSetStatus) {
+  reportGated(queue: PodSetQueue, status: PodSetStatus, isAsked: boolean) {
     const { scheduler, clock, coming, pace } = this.#options;
     const [oldest] = queue.tickets.values();
     if (oldest === undefined) return undefined;
@@ -75,7 +77,8 @@ export class PodSetReports {
     if (coming().length > 0) this.#busyAtMs = nowMs;
     const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
-    const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
+    const mergeMs = isAsked ? 0 : pace.mergeMs(queue.key);
+    const all = explainGated({ ...this.#options, rejection, status, nowMs, mergeMs }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
     const dueMs = reported.flatMap((explanation) =>
       withEvents(explanation.pods).map((pod) => this.events.report(pod, explanation)),

@@ -16,6 +16,7 @@ import type { AllocationState } from '../offers/allocationState.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import type { Controller } from '../runtime/controller.ts';
 import type { StatusPace } from '../runtime/statusPace.ts';
+import type { StatusQuestions } from '../runtime/statusQuestions.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
 import type { PlaceholderController } from '../scheduler/placeholders/placeholderController.ts';
@@ -45,6 +46,7 @@ interface Parts {
   readonly holds: Holds;
   readonly standIns: StandIns;
   readonly pace: StatusPace;
+  readonly questions: StatusQuestions;
   readonly unplaced: UnplacedGuests;
   readonly placeholders: PlaceholderController | undefined;
 }
@@ -62,6 +64,7 @@ export function guestControllers(
     unplaced,
     placeholders,
     pace,
+    questions,
   }: Parts,
   podSets: PodSetWorkloads,
   workloads: Workloads,
@@ -92,6 +95,7 @@ export function guestControllers(
       snapshot: () => allocation.snapshot(),
       coming,
       pace,
+      questions,
     }),
     new UnplacedController({
       ...options,

@@ -1,6 +1,8 @@
 import { frameworkId } from '../../../common/model/ids.ts';
+import { jobKeyOf } from '../../../common/model/job.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
+import { podSetKeysOf } from '../guests/guestBook.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { inEveryTurn, inHalfOfEachTurn } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
@@ -31,7 +33,14 @@ export interface ViewedParts {
   readonly watches: Watches;
   readonly controllers: Pick<
     ControllerSet,
-    'viewInput' | 'allocation' | 'audit' | 'frameworks' | 'preemption' | 'pastUse'
+    | 'viewInput'
+    | 'allocation'
+    | 'audit'
+    | 'frameworks'
+    | 'preemption'
+    | 'pastUse'
+    | 'workloads'
+    | 'questions'
   >;
   readonly election: LeaderElection;
   readonly quarantine: Quarantine;
@@ -80,6 +89,7 @@ export function createViews(parts: ViewedParts): Views {
     frameworks: () => liveFrameworks(watches.world),
     frameworkAccesses: () => frameworkAccesses(watches.world),
     pastUse: (role) => parts.controllers.pastUse.view(role),
+    why: (question) => presentReports(parts, question),
     whyNoOffers: (id) =>
       explainFramework({ ...parts.controllers, world: watches.world, clock }, frameworkId(id)),
     watchStalenessSeconds: () =>
@@ -88,6 +98,20 @@ export function createViews(parts: ViewedParts): Views {
     processHealth: () => processHealth(parts),
     isLeader: () => election.isLeader(),
   };
+}
+
+async function presentReports(
+  { watches: { world }, controllers: { workloads, questions } }: ViewedParts,
+  { kind, namespace, names }: Parameters<Views['why']>[0],
+) {
+  const keys = names.flatMap((name) => {
+    if (kind !== 'Pod') return jobKeyOf(kind, namespace, name);
+    const pod = world.pods.get({ namespace, name });
+    return pod ? podSetKeysOf(pod) : [];
+  });
+  const known = [...new Set(keys)].flatMap((key) => workloads.get(key) ?? []);
+  const reports = await Promise.all(known.map((workload) => questions.ask(workload)));
+  return reports.every((report) => report !== undefined) ? reports : undefined;
 }
 
 function processHealth(parts: ViewedParts): ProcessHealth {

@@ -86,6 +86,7 @@ const views = (
   frameworks: () => new Map(['f', 'f-1'].map((id) => [id, { namespace: 'data', name: 'spark' }])),
   frameworkAccesses: () => new Map(),
   pastUse: () => ({ pools: [] }),
+  why: () => Promise.resolve([]),
   whyNoOffers: () => undefined,
   watchStalenessSeconds: () => new Map([['pods', 1.5]]),
   clusterHealth: () => ({

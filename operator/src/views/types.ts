@@ -1,7 +1,9 @@
+import type { JobKind } from '../../../common/model/job.ts';
 import type { NamespacedKey } from '../../../common/model/keys.ts';
 import type { PastUseView } from '../../../common/model/pastUse.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
+import type { PresentReport } from '../../../common/schema/http/presentReports.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { Sums } from '../capacity/sums.ts';
 import type { JobSizing } from '../jobs/sizing/measurements.ts';
@@ -111,6 +113,15 @@ export interface Views {
    * undefined if it is not connected.
    */
   whyNoOffers(framework: string): readonly FrameworkReasons[] | undefined;
+  /**
+   * Returns the present reports of jobs, or of the PodSets of Pods; undefined if one is not made in
+   * time. Only the leader makes them.
+   */
+  why(question: {
+    readonly kind: JobKind | 'Pod';
+    readonly namespace: string;
+    readonly names: readonly string[];
+  }): Promise<readonly PresentReport[] | undefined>;
   /** A role's past use with its saved series. Only the leader knows it. */
   pastUse(role: string): PastUseView;
   /** Seconds since the newest event or bookmark of each watch. */

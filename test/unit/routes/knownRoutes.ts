@@ -140,6 +140,10 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
       { body: whatIf({ role: 'sales', tier: 'production' }, 'empty'), ...FILTERED },
       { body: whatIf({ role: 'finance' }), reveals: true },
     ],
+    'GET /api/why': ['ServiceJob', 'AdhocJob', 'Pod'].map((kind) => ({
+      path: `/api/why?kind=${kind}&namespace=payroll&name=any`,
+      status: 403,
+    })),
     'GET /api/why-no-offers': [{ path: `/api/why-no-offers?framework=${framework}`, status: 403 }],
     'HEAD /console/feed': [{ status: 405 }],
     'GET /console/feed': [{ until: '"position"', ...FILTERED }],

@@ -67,6 +67,18 @@ export function createGuard({ authenticator, clock, limits }: GuardOptions): Gua
   };
 }
 
+/** Creates a guard for a question that only a leader can answer, and only after its recovery. */
+export function createLeaderGuard(context: GuardOptions & Pick<RouteContext, 'leadership'>): Guard {
+  const guard = createGuard(context);
+  return async (request, response) => {
+    const leadership = context.leadership();
+    if (answeredElsewhere(leadership, request, response)) return undefined;
+    if (leadership.hub !== undefined) return await guard(request, response);
+    sendError(response, 503, 'The leader has not finished recovery');
+    return undefined;
+  };
+}
+
 function refuse(
   response: ServerResponse,
   outcome: Exclude<AuthOutcome, { readonly kind: 'principal' }>,

@@ -3,7 +3,7 @@ import { limitOf } from '../../../../common/http/rateLimit.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { seenRows } from '../feed/seenRows.ts';
-import { answeredElsewhere, createGuard, tooManyRequests } from './guard.ts';
+import { createLeaderGuard, tooManyRequests } from './guard.ts';
 
 const PATH = '/api/why-no-offers';
 /**
@@ -18,16 +18,10 @@ const BURST = 5;
  */
 export function whyNoOffersRoutes(context: RouteContext): Router {
   const { clock, views } = context;
-  const guard = createGuard(context);
+  const guard = createLeaderGuard(context);
   const limit = limitOf(clock, ANSWERS_PER_SECOND, BURST);
   const router = Router({ strict: true, caseSensitive: true });
   router.get(PATH, async (request, response) => {
-    const leadership = context.leadership();
-    if (answeredElsewhere(leadership, request, response)) return;
-    if (leadership.hub === undefined) {
-      sendError(response, 503, 'The leader has not finished recovery');
-      return;
-    }
     const principal = await guard(request, response);
     if (principal === undefined) return;
     const { framework } = request.query;

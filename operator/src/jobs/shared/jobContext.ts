@@ -8,6 +8,7 @@ import type { CacheReader } from '../../runtime/cache.ts';
 import type { Source, Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { StatusPace } from '../../runtime/statusPace.ts';
+import type { StatusQuestions } from '../../runtime/statusQuestions.ts';
 import type { World } from '../../runtime/world.ts';
 import type { AssumedHolds } from '../../scheduler/holds/assumedHolds.ts';
 import type { SuccessorHolds } from '../../scheduler/holds/successorHolds.ts';
@@ -37,6 +38,7 @@ export interface JobContext {
   readonly keepsPods: boolean;
   readonly lateCreates: GatherOptions['lateCreates'];
   readonly pace: StatusPace;
+  readonly questions: StatusQuestions;
   /**
    * Lets updates stop as many tasks concurrently as can be created. A stop takes two writes and a
    * creation one, so a slow API server replaces instances faster than it stops them.
