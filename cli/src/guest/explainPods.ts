@@ -19,6 +19,8 @@ export interface PodFacts {
   /** The events of one gated Pod, if the PodSets alone do not give its reason. */
   readonly events: readonly PodEvent[];
   readonly now: Date;
+  /** True if the operator has just reported on the PodSets. Without a reason, it admits the Pods. */
+  readonly isPresent?: boolean;
 }
 
 export const podsWait = (count: number): string =>
@@ -42,7 +44,8 @@ const NO_REASON =
 /** The operator explains a wait within this time. Most Pods are admitted before that. */
 const EXPLAINED_WITHIN_MS = 15_000;
 
-const withoutReason = ({ pods, now }: PodFacts): string =>
+const withoutReason = ({ pods, now, isPresent }: PodFacts): string =>
+  isPresent ||
   pods.every(
     ({ metadata }) =>
       now.getTime() - Date.parse(metadata.creationTimestamp ?? '') < EXPLAINED_WITHIN_MS,

@@ -1,8 +1,12 @@
-import { describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { ownedPod } from '../../../test/support/ownedPod.ts';
 import { Cluster } from '../cluster.ts';
 import { WHY_COMMAND } from '../job/whyCommand.ts';
+
+// These clusters have no operator, which the command notes each time.
+beforeAll(() => void jest.spyOn(process.stderr, 'write').mockReturnValue(true));
+afterAll(() => void jest.restoreAllMocks());
 
 const gates = [ADMISSION_GATE];
 const event = (eventTime: string, message: string) => ({

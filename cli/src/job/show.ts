@@ -45,7 +45,7 @@ export const warningLines = ({ status }: JobObject | CronObject): readonly strin
 const runningOf = (job: JobObject): string =>
   `${job.status?.counts?.running ?? 0}/${desiredInstances(job)}`;
 
-const hasEnded = ({ status }: JobObject): boolean =>
+export const hasEnded = ({ status }: JobObject): boolean =>
   !status?.counts?.running &&
   status?.conditions?.some(
     (condition) => condition.type === 'Succeeded' && condition.status !== 'Unknown',

@@ -4,14 +4,16 @@ import type { Answer, Call, CommandEntry } from '../command.ts';
 import { orOwner } from '../guest/orOwner.ts';
 import { whyPods } from '../guest/whyPods.ts';
 import type { JobObject } from '../objects.ts';
+import { OPERATOR_OPTIONS } from '../operator/askOperator.ts';
+import { presentReports, withReport } from '../operator/presentReports.ts';
 import { explainFront, type WaitingJob } from './explainFront.ts';
 import { FoundCronJob, findJob, resourceOf } from './findJob.ts';
 import { describeLastEviction } from './lastEviction.ts';
-import { explainJob, warningLines, whyOf } from './show.ts';
+import { explainJob, hasEnded, warningLines, whyOf } from './show.ts';
 
-async function why({ cluster, args: [name = ''], now }: Call): Promise<Answer> {
+async function why({ cluster, args: [name = ''], options, now }: Call): Promise<Answer> {
   try {
-    const job = await findJob(cluster, name);
+    const job = await withPresentStatus(await findJob(cluster, name), { cluster, options });
     const ofFront = await explainFront(waitingJobOf(job), async () =>
       (await cluster.list<JobObject>(resourceOf(job))).map(waitingJobOf),
     );
@@ -34,6 +36,13 @@ async function why({ cluster, args: [name = ''], now }: Call): Promise<Answer> {
   }
 }
 
+/** A result is stored at once, so the operator knows no more about a job that has ended. */
+async function withPresentStatus(job: JobObject, call: Pick<Call, 'cluster' | 'options'>) {
+  const [report] = hasEnded(job) ? [] : await presentReports(call, job.kind, [job]);
+  // The operator may still know a deleted job of the same name.
+  return report && report.metadata.uid === job.metadata.uid ? withReport(job, report) : job;
+}
+
 const unheededOf = (owner: TemplateHolder): readonly string[] =>
   decideUnheeded({ owner }).map(({ message }) => message);
 
@@ -53,7 +62,8 @@ export const WHY_COMMAND: CommandEntry = orOwner(
   {
     usage: 'job why <job>',
     does: 'why a job is in its state, and why instances wait; also takes a Pod or its owner, such as pod/web-0, deployment/web or cronjob/report',
+    options: OPERATOR_OPTIONS,
     run: why,
   },
-  whyPods,
+  (owners, call) => whyPods(owners, call, (pods) => presentReports(call, 'Pod', pods)),
 );

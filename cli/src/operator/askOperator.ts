@@ -37,6 +37,8 @@ interface Question<T> {
   readonly work: (ask: Ask) => Promise<T>;
   /** Error message if the operator has no such path. */
   readonly absent: string;
+  /** Ends the port forward and the calls. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -46,15 +48,18 @@ interface Question<T> {
  */
 export async function withOperator<T>(
   { cluster, options }: Pick<Call, 'cluster' | 'options'>,
-  { work, absent }: Question<T>,
+  { work, absent, signal }: Question<T>,
 ): Promise<T> {
   const home = homeOf({ cluster, options });
   const place = await findOperator(home);
-  if (place.kind === 'here') return await work(asking({ url: place.url, absent }));
-  const token = await tokenFor({ cluster, options }, place);
-  return await throughTunnel(home, place, (port) =>
-    work(asking({ url: `${place.scheme}://127.0.0.1:${port}`, absent, token })),
-  );
+  signal?.throwIfAborted();
+  if (place.kind === 'here') return await work(asking({ url: place.url, absent, signal }));
+  return await throughTunnel(home, { ...place, signal }, async (opening) => {
+    const [token, port] = await Promise.all([tokenFor({ cluster, options }, place), opening]);
+    return await work(
+      asking({ url: `${place.scheme}://127.0.0.1:${port}`, absent, token, signal }),
+    );
+  });
 }
 
 /**
@@ -89,21 +94,21 @@ function mayCreateToken(cluster: Cluster, account: string): Promise<boolean> {
   );
 }
 
-interface Target {
+interface Target extends Omit<Question<unknown>, 'work'> {
   readonly url: string;
   readonly token?: string;
-  readonly absent: string;
 }
 
 const PARTIAL =
   'objects that this service account may not list are left out; choose another one with --service-account or MEZZO_TOKEN\n';
 
 /** Exposed for tests. */
-export function asking({ url, token, absent }: Target): Ask {
+export function asking(target: Target): Ask {
+  const { url, absent, signal } = target;
   let isReported = false;
   return async <T>(path: string, body?: object): Promise<T> => {
     for (let tries = 1; ; tries += 1) {
-      const { status, text } = await send(new URL(path, url), token, body).catch(unreachable);
+      const { status, text } = await send(new URL(path, url), target, body).catch(unreachable);
       if (status === 200) {
         const answer = JSON.parse(text) as T & { readonly partial?: boolean };
         if (answer.partial === true && !isReported) process.stderr.write(PARTIAL);
@@ -111,7 +116,7 @@ export function asking({ url, token, absent }: Target): Ask {
         return answer;
       }
       if (status !== 429 || tries === MAX_TRIES) throw new Error(refusal(status, text, absent));
-      await sleep(BUSY_MS);
+      await sleep(BUSY_MS, undefined, { signal });
     }
   };
 }
@@ -152,7 +157,7 @@ const MAX_MS = 30_000;
 
 async function send(
   url: URL,
-  token: string | undefined,
+  { token, signal = AbortSignal.timeout(MAX_MS) }: Target,
   body: object | undefined,
 ): Promise<{ readonly status: number; readonly text: string }> {
   const options = {
@@ -161,7 +166,7 @@ async function send(
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     },
-    signal: AbortSignal.timeout(MAX_MS),
+    signal,
     // The port forward already guarantees that this is the right Pod. Its certificate cannot be
     // verified here, because it is issued for the Service name and not for 127.0.0.1.
     rejectUnauthorized: false,
@@ -178,11 +183,11 @@ async function send(
 /** Forwards a free port of this machine to a port of a Pod until `use` has ended. */
 async function throughTunnel<T>(
   cluster: Cluster,
-  { pod, port }: { readonly pod: string; readonly port: number },
-  use: (port: number) => Promise<T>,
+  { pod, port, signal }: Pick<Target, 'signal'> & { readonly pod: string; readonly port: number },
+  use: (port: Promise<number>) => Promise<T>,
 ): Promise<T> {
   const args = cluster.argsOf('port-forward', `pod/${pod}`, `:${port}`, '--address=127.0.0.1');
-  const child = spawn('kubectl', args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn('kubectl', args, { stdio: ['ignore', 'pipe', 'pipe'], signal });
   let stderr = '';
   child.stderr.on('data', (data: Buffer) => {
     stderr += data.toString();
@@ -201,7 +206,7 @@ async function throughTunnel<T>(
     });
   });
   try {
-    return await use(await Promise.race([opened, ended]));
+    return await use(Promise.race([opened, ended]));
   } finally {
     child.kill();
   }
