@@ -1,12 +1,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { tryExec } from '../../../local-cluster/support/exec.ts';
 import { kubeconfigOf } from '../../../sandbox/kubeReads.ts';
 import { until } from '../../e2e/until.ts';
 import { startTestSandbox, type TestSandbox } from '../../support/testSandbox.ts';
+
+const MEZZO = join(import.meta.dirname, '../../../cli/mezzo.mjs');
 
 const jobOf = (name: string): string =>
   JSON.stringify({
@@ -19,6 +21,7 @@ const jobOf = (name: string): string =>
 let sandbox: TestSandbox;
 let scratch: string;
 let kubectl: (...args: readonly string[]) => Promise<string>;
+let mezzo: (...args: readonly string[]) => ReturnType<typeof tryExec>;
 
 beforeAll(async () => {
   const assets = await ensureAssets(['kubectl']);
@@ -31,6 +34,9 @@ beforeAll(async () => {
     const { stdout, stderr } = await tryExec(assets.kubectl, [...flags, ...args]);
     return stdout + stderr;
   };
+  const PATH = `${dirname(assets.kubectl)}${delimiter}${process.env['PATH']}`;
+  const env = { ...process.env, PATH, KUBECONFIG: kubeconfig, KUBECACHEDIR: scratch };
+  mezzo = (...args) => tryExec(process.execPath, [MEZZO, ...args], { env });
   const events = `${sandbox.url}/kubernetes/apis/events.k8s.io/v1/events?fieldSelector=reason=SettingIgnored`;
   await until(
     'an event of each job',
@@ -55,4 +61,9 @@ test('kubectl get events selects by involvedObject.uid', async () => {
   const selector = `--field-selector=involvedObject.uid=${uid},reason=SettingIgnored`;
   const columns = '--output=jsonpath={.items[*].involvedObject.name}: {.items[*].message}';
   expect(await kubectl('get', 'events', selector, columns)).toMatch(/^two: ServiceJob two takes/);
+});
+
+test('mezzo job why gets an answer from the operator of the sandbox', async () => {
+  const stdout = expect.stringContaining('of 1 instances run');
+  expect(await mezzo('job', 'why', 'one')).toEqual({ code: 0, stdout, stderr: '' });
 });
