@@ -1,5 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { Answer } from '../../cli/src/command.ts';
 import { WHY_COMMAND } from '../../cli/src/job/whyCommand.ts';
 import type { KubeObject } from '../../cli/src/objects.ts';
 import type { AccessReviewer } from '../../common/access/accessReview.ts';
@@ -55,8 +56,10 @@ async function busyCluster({ access }: { access?: AccessReviewer } = {}) {
     return await work;
   }
   stop = () => awaited(server.close(0));
-  const why = (name: string, cluster = new ClusterInMemory({ api, url }, 'apps')) =>
-    awaited(WHY_COMMAND.run({ cluster, args: [name], options: {}, now: new Date(clock.nowMs()) }));
+  const why = async (name: string, cluster = new ClusterInMemory({ api, url }, 'apps')) =>
+    (await awaited(
+      WHY_COMMAND.run({ cluster, args: [name], options: {}, now: new Date(clock.nowMs()) }),
+    )) as Answer;
   const get = (query: string, token: string, stepMs?: number) =>
     awaited(
       fetch(`${url}/api/why?${query}`, { headers: { authorization: `Bearer ${token}` } }),

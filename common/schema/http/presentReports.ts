@@ -8,7 +8,11 @@ export const MAX_WHY_NAMES = 20;
 
 /** What the status of a job or PodSet would say if the operator wrote it now. */
 export interface PresentReport {
-  readonly metadata: Pick<PodSetObject['metadata'], 'name' | 'namespace' | 'uid'>;
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string | undefined;
+    readonly uid?: string | undefined;
+  };
   /** Only for a PodSet, because it may not be stored yet. */
   readonly spec?: PodSetObject['spec'];
   readonly status: Pick<NonNullable<PodSetObject['status']>, 'conditions' | 'pending'>;
