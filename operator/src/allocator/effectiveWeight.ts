@@ -1,15 +1,15 @@
 import { memoize } from '../../../common/model/memo.ts';
 import type { PastShare } from '../../../common/model/pastUse.ts';
+import { specsByPath } from './quotaCheck.ts';
 import type { RoleSpec } from './types.ts';
 
 const indexOf = memoize((roles: readonly RoleSpec[]) => ({
-  weights: new Map<string, number>(roles.map(({ path, weightMilli }) => [path, weightMilli])),
   past: roles.find(({ past }) => past !== undefined)?.past,
 }));
 
 /** Returns the weight as it is written. A path without a Role, such as `eng/.`, has weight 1. */
 export const writtenWeightMilli = (roles: readonly RoleSpec[], path: string): number =>
-  indexOf(roles).weights.get(path) ?? 1000;
+  specsByPath(roles).get(path)?.weightMilli ?? 1000;
 
 /**
  * Returns a path's past use, if its level has a half-life. Default: in the pool of `rolesIn`. What

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../common/model/hash.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { lazy, withGetters } from '../../../common/model/memo.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
@@ -23,6 +24,7 @@ import { engineOptionsOf } from './engine/options.ts';
 import type { QuotaColumns } from './engine/quotaColumns.ts';
 import { findDue, Run } from './engine/run.ts';
 import { leaveIdleRoles, takeTurns } from './engine/turns.ts';
+import { specsByPath } from './quotaCheck.ts';
 import { Rooms } from './rooms.ts';
 import { type ShareTree, shareTreeOf } from './shareTree.ts';
 import type {
@@ -88,7 +90,7 @@ export class IncrementalAllocator {
   readonly #beforeOffers: (AgentFacts | undefined)[] = [];
   /** The facts of agents that are gone and still have allocations. */
   readonly #gone = new Map<AgentId, AgentFacts>();
-  readonly #roles = new Map<RolePath, string>();
+  readonly #roles = new Map<RolePath, RoleSpec>();
   #specs: readonly RoleSpec[] | undefined;
   readonly #frameworks = new Map<FrameworkId, AllocatorFramework>();
   readonly #loans: LoanBook;
@@ -213,19 +215,17 @@ export class IncrementalAllocator {
     this.#specs = specs;
     const core = this.#core;
     let isChanged = false;
-    const named = new Set<RolePath>();
     for (const spec of specs) {
-      named.add(spec.path);
-      const serialized = JSON.stringify(spec);
       const known = this.#roles.get(spec.path);
-      if (known === serialized) continue;
+      if (known === spec) continue;
+      this.#roles.set(spec.path, spec);
+      if (equalJson(known, spec)) continue;
       isChanged = true;
       admitRole(core, spec);
       putRole(core, spec, known === undefined);
-      this.#roles.set(spec.path, serialized);
     }
-    for (const path of this.#roles.keys()) {
-      if (named.has(path)) continue;
+    for (const path of this.#roles.size > specs.length ? this.#roles.keys() : []) {
+      if (specsByPath(specs).has(path)) continue;
       isChanged = true;
       dropRole(core, path);
       this.#roles.delete(path);

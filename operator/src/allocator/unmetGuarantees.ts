@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { lazy } from '../../../common/model/memo.ts';
 import { amountOf, type Resources, resources } from '../../../common/model/resources.ts';
 import { comparePaths, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleConsumption, RoleSpec } from './types.ts';
@@ -10,6 +11,7 @@ interface GuaranteedRoles {
   /** The children of each role, sorted. The key of the top-level roles is undefined. */
   readonly children: ReadonlyMap<string | undefined, readonly string[]>;
   readonly resourceNames: ReadonlySet<string>;
+  readonly sum: () => Resources;
 }
 
 const trees = new WeakMap<readonly RoleSpec[], GuaranteedRoles>();
@@ -24,6 +26,7 @@ export function guaranteedRoles(roles: readonly RoleSpec[]): GuaranteedRoles {
     specs: new Map(roles.map((role) => [role.path, role])),
     children: Map.groupBy([...paths].toSorted(comparePaths), (path) => parentPath(path)),
     resourceNames: new Set(guaranteed.flatMap(({ guarantees }) => Object.keys(guarantees))),
+    sum: lazy(() => unmetGuarantees(roles, new Map())),
   };
   trees.set(roles, tree);
   return tree;
@@ -117,4 +120,4 @@ export function unmetGuarantees(
 
 /** Returns the sum of the guarantees of all roles, met or not. */
 export const sumOfGuarantees = (roles: readonly RoleSpec[]): Resources =>
-  unmetGuarantees(roles, new Map());
+  guaranteedRoles(roles).sum();

@@ -85,3 +85,12 @@ test('a new status keeps the list of policies, unless other values come into eff
   const refused = { ...asked, status: { inEffect: { generation: 7, limits: { cpus: '2' } } } };
   expect(roleTableOf(roles, [refused]).specs.at(-1)?.limits).toEqual({ cpus: 2000 });
 });
+
+test('a new Role leaves the other specs the same objects, except that of a Quota above it', () => {
+  const ops = role('ops', 'ops');
+  const eng = { ...quota('eng', 'eng', {}), spec: { role: 'eng', guarantees: { cpus: '2' } } };
+  const [, engBefore, opsBefore] = roleTableOf([ops], [eng]).specs;
+  const [, engAfter, , opsAfter] = roleTableOf([ops, role('web', 'eng/web')], [eng]).specs;
+  expect(opsAfter).toBe(opsBefore);
+  expect([engBefore?.guarantees, engAfter?.guarantees]).toEqual([{}, { cpus: 2000 }]);
+});

@@ -1,12 +1,13 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { memoize, memoizePair } from '../../../common/model/memo.ts';
-import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { sortedWithin } from '../../../common/model/rowsWithin.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
+import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 import { hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
@@ -121,20 +122,46 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
   const existing = firstByPath(roles, (role) => role.spec.path, 'Role', shadowed);
   const quotaOf = firstByPath(quotas, (quota) => quota.spec.role, 'Quota', shadowed);
   const roleOf = withDeletedRoles(existing, quotaOf.values());
-  const paths = new Set<RolePath>([DEFAULT_ROLE, ...roleOf.keys(), ...quotaOf.keys()]);
-  const known = new Set(
-    [DEFAULT_ROLE, ...existing.keys()].flatMap((path) => pathAndAncestors(path)),
-  );
-  const withoutRole = new Set([...quotaOf.keys()].filter((path) => !known.has(path)));
-  const specs = [...paths].toSorted().map((path) => ({
+  const withoutRole = pathsWithoutRole(quotaOf.keys(), existing);
+  const joined = { roleOf, quotaOf, withoutRole };
+  const paths = [...roleOf.keys()];
+  for (const path of quotaOf.keys()) if (!roleOf.has(path)) paths.push(path);
+  if (!roleOf.has(DEFAULT_ROLE) && !quotaOf.has(DEFAULT_ROLE)) paths.push(DEFAULT_ROLE);
+  const specs = paths.sort().map((path) => unchangedSpec(joined, path) ?? specOf(joined, path));
+  return { ...joined, specs, shadowed };
+}
+
+type Joined = Pick<RoleTable, 'roleOf' | 'quotaOf' | 'withoutRole'>;
+
+function pathsWithoutRole(paths: Iterable<RolePath>, roles: RoleTable['roleOf']): Set<string> {
+  const without = new Set<string>();
+  for (const path of paths) if (path !== DEFAULT_ROLE && !roles.has(path)) without.add(path);
+  if (without.size > 0)
+    for (const role of roles.keys())
+      for (const path of pathAndAncestors(role)) without.delete(path);
+  return without;
+}
+
+/** A path whose objects are the same keeps its spec, so that readers can skip it. */
+function unchangedSpec(now: Joined, path: RolePath): RoleSpec | undefined {
+  if (latest === undefined) return undefined;
+  const { roleOf, quotaOf, withoutRole, specs } = latest.table;
+  const isSame =
+    roleOf.get(path) === now.roleOf.get(path) &&
+    quotaOf.get(path) === now.quotaOf.get(path) &&
+    withoutRole.has(path) === now.withoutRole.has(path);
+  return isSame ? specsByPath(specs).get(path) : undefined;
+}
+
+function specOf({ roleOf, quotaOf, withoutRole }: Joined, path: RolePath): RoleSpec {
+  const [role, values] = [roleOf.get(path), quotaInEffect(quotaOf.get(path))];
+  return {
     path,
-    weightMilli: Math.round((roleOf.get(path)?.spec.weight ?? 1) * 1000),
-    ...(roleOf.get(path)?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
-    ...sharingOf(roleOf.get(path)),
-    ...quotaInEffect(quotaOf.get(path)),
-    ...(withoutRole.has(path) ? withoutGuarantees(quotaInEffect(quotaOf.get(path))) : {}),
-  }));
-  return { specs, roleOf, quotaOf, withoutRole, shadowed };
+    weightMilli: Math.round((role?.spec.weight ?? 1) * 1000),
+    ...(role?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
+    ...sharingOf(role),
+    ...(withoutRole.has(path) ? withoutGuarantees(values) : values),
+  };
 }
 
 const withoutGuarantees = (values: QuotaValues): QuotaValues => ({
@@ -225,7 +252,7 @@ export const quotaShown = (quota: QuotaObject): QuotaValues =>
     ? quotaInEffect(quota)
     : quotaAsked(quota);
 
-const NO_QUOTA: QuotaValues = { guarantees: {}, limits: {} };
+export const NO_QUOTA: QuotaValues = { guarantees: {}, limits: {} };
 
 const valuesOf = memoize(
   ({
@@ -268,11 +295,12 @@ function firstByPath<T extends RoleObject | QuotaObject>(
   return winners;
 }
 
-function byAge(left: RoleObject | QuotaObject, right: RoleObject | QuotaObject): number {
-  const leftKey = `${left.metadata.creationTimestamp ?? ''} ${left.metadata.name}`;
-  const rightKey = `${right.metadata.creationTimestamp ?? ''} ${right.metadata.name}`;
-  return leftKey < rightKey ? -1 : 1;
-}
+export const byAge = (
+  { metadata: left }: RoleObject | QuotaObject,
+  { metadata: right }: RoleObject | QuotaObject,
+): number =>
+  comparePaths(left.creationTimestamp ?? '', right.creationTimestamp ?? '') ||
+  comparePaths(left.name, right.name);
 
 /** True if the use exceeds a limit of the Quota, or the guarantees exceed the cluster's capacity. */
 export const reportsOverCommitted = ({ status }: QuotaObject): boolean =>

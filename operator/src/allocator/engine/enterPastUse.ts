@@ -1,5 +1,5 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { pastShareOf } from '../effectiveWeight.ts';
 import type { AverageUse, RoleSpec } from '../types.ts';
 import type { Ledger } from './ledger.ts';
@@ -11,7 +11,8 @@ export function enterPastUse(ledger: Ledger, use: AverageUse, specs: readonly Ro
   const { roles, pools } = ledger;
   const byCount = aboveExternalClients(ledger);
   const enter = (shares: Shares, row: number, average: Resources, factor = 0): void => {
-    const past = byCount.has(roles.parent[row] as number) ? 0 : fractionOf(shares, average);
+    const isZero = isEmpty(average) || byCount.has(roles.parent[row] as number);
+    const past = isZero ? 0 : fractionOf(shares, average);
     if (past === shares.past[row] && factor === shares.factor[row]) return;
     shares.factor[row] = factor;
     shares.past[row] = past;

@@ -188,11 +188,18 @@ export class ShareTable extends Shares {
   rankNames(): void {
     if (!this.#hasUnranked) return;
     this.#hasUnranked = false;
-    const rows = Int32Array.from(this.names.keys());
-    rows.sort((left, right) =>
+    // The sort starts from the former order, which has gaps where a row was used again.
+    const rows: number[] = [];
+    const unranked: number[] = [];
+    for (const row of this.names.keys()) {
+      const rank = this.#rank[row] as number;
+      if (rank > 0) rows[rank - 1] = row;
+      else unranked.push(row);
+    }
+    const sorted = [...Object.values(rows), ...unranked].sort((left, right) =>
       comparePaths(this.names[left] as string, this.names[right] as string),
     );
-    rows.forEach((row, place) => {
+    sorted.forEach((row, place) => {
       this.#rank[row] = place + 1;
     });
   }
