@@ -17,8 +17,9 @@ import {
   type RoleRecord,
 } from '../../../../common/schema/givenRoles.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
 import { shortList } from '../../capacity/rolePermissions.ts';
-import { DEFAULT_ROLE, hasLimits, type RoleTable } from '../../capacity/roleTable.ts';
+import { DEFAULT_ROLE, hasLimits, NO_QUOTA, type RoleTable } from '../../capacity/roleTable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 
 /** The roles that some namespace has, by the path of the nearest Quota with a limit. */
@@ -39,8 +40,8 @@ function rolesInUse({ roleOf, specs }: RoleTable, namespaces: readonly KubeObjec
           .flatMap(({ spec }) => spec.namespaces ?? [])
           .flatMap((name) => givenRoles(roleOf, name, undefined));
   const all = new Set(given.filter((path) => path !== DEFAULT_ROLE));
-  const limited = new Set<string>(specs.filter(hasLimits).map(({ path }) => path));
-  const nearest = (path: string) => pathAndAncestors(path).find((above) => limited.has(above));
+  const isLimited = (path: string) => hasLimits(specsByPath(specs).get(path) ?? NO_QUOTA);
+  const nearest = (path: string) => pathAndAncestors(path).find(isLimited);
   return { all, byQuota: Map.groupBy(all, nearest) };
 }
 

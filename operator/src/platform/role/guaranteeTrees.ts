@@ -23,6 +23,10 @@ export class GuaranteeTree {
     }
   }
 
+  get values(): ReadonlyMap<string, QuotaValues> {
+    return this.#values;
+  }
+
   /** Replaces the values of one role, and corrects the sums of its ancestors. */
   set(path: string, values: QuotaValues): void {
     const before = pathAndAncestors(path).map((role) => [role, this.owedTo(role)] as const);
@@ -73,19 +77,21 @@ export const quotaIn = ({ pools }: QuotaValues, pool: string): QuotaValues =>
 export class GuaranteeTrees {
   readonly cluster: GuaranteeTree;
   readonly #pools = new Map<string, GuaranteeTree>();
-  readonly #together: GuaranteeTree;
+  /** Until a quota names a pool, it would equal the tree of the cluster. */
+  #together: GuaranteeTree | undefined;
   readonly #isLive: (pool: string) => boolean;
 
   /** The guarantees of a pool that is not live take nothing from the cluster. */
   constructor(values: ReadonlyMap<string, QuotaValues>, isLive: (pool: string) => boolean) {
     this.cluster = new GuaranteeTree(values);
-    this.#together = new GuaranteeTree(values);
     this.#isLive = isLive;
     for (const [path, quota] of values) if (quota.pools !== undefined) this.set(path, quota);
   }
 
   set(path: string, values: QuotaValues): void {
     this.cluster.set(path, values);
+    if (values.pools !== undefined) this.#together ??= new GuaranteeTree(this.cluster.values);
+    if (this.#together === undefined) return;
     for (const { name } of values.pools ?? []) this.inPool(name);
     for (const [pool, tree] of this.#pools) tree.set(path, quotaIn(values, pool));
     for (const role of pathAndAncestors(path)) {
@@ -105,6 +111,6 @@ export class GuaranteeTrees {
 
   /** Returns what all guarantees need. Use in a pool also counts towards a cluster guarantee. */
   ofAll(): Resources {
-    return this.#together.ofAll();
+    return (this.#together ?? this.cluster).ofAll();
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { rolePath } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { judgeQuotas } from './judgeQuotas.ts';
 
 interface Shape {
@@ -48,11 +48,9 @@ interface Situation {
 /** Returns the fault of each role whose quota is refused. The agents have 8 CPUs. */
 function faults({ quotas, consumed }: Situation): { [role: string]: string } {
   const objects = Object.entries(quotas).map(([role, shape]) => quota(role, shape));
+  const roles = objects.map(({ metadata, spec }) => ({ metadata, spec: { path: spec.role } }));
   const verdicts = judgeQuotas({
-    table: {
-      quotaOf: new Map(objects.map((object) => [rolePath(object.spec.role), object])),
-      withoutRole: new Set(),
-    },
+    table: roleTableOf(roles, objects),
     consumed: new Map(Object.entries(consumed ?? {})),
     capacity: { cpus: 8000 },
   });

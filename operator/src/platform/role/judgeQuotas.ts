@@ -4,20 +4,20 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import {
-  type QuotaValues,
+  byAge,
+  NO_QUOTA,
   quotaAsked,
-  quotaInEffect,
   type RoleTable,
   wasAccepted,
 } from '../../capacity/roleTable.ts';
 import { CHECKS_ACROSS_POOLS, type QuotaEdit } from './checksAcrossPools.ts';
 import { firstFault } from './firstFault.ts';
-import { type GuaranteeTree, GuaranteeTrees, quotaIn } from './guaranteeTrees.ts';
+import { type GuaranteeTree, quotaIn } from './guaranteeTrees.ts';
 import { type ClusterUse, isLive, type ScopeUse, useOfPool } from './scopeUse.ts';
-import { treesInEffect, valuesInEffect } from './treesInEffect.ts';
+import { valuesIn, withTreesInEffect } from './treesInEffect.ts';
 
 export interface JudgeInput extends ClusterUse {
-  readonly table: Pick<RoleTable, 'quotaOf' | 'withoutRole'>;
+  readonly table: Pick<RoleTable, 'specs' | 'quotaOf' | 'withoutRole'>;
   /** The quotas that were accepted, although their cached status does not show it yet. */
   readonly accepted?: Pick<WeakSet<QuotaObject>, 'has'>;
 }
@@ -43,7 +43,7 @@ interface Candidate extends Omit<QuotaEdit, 'trees'> {
   readonly tree: GuaranteeTree;
 }
 
-const NO_VALUES: QuotaValues = { guarantees: {}, limits: {} };
+const IN_EFFECT: QuotaVerdict = { kind: 'inEffect' };
 
 type Check = (candidate: Candidate, use: ScopeUse) => string | undefined;
 
@@ -69,29 +69,25 @@ const CHECKS = {
  */
 export function judgeQuotas(input: JudgeInput): ReadonlyMap<string, QuotaVerdict> {
   const verdicts = new Map<string, QuotaVerdict>();
-  const values = new Map<string, QuotaValues>();
   const waiting: QuotaObject[] = [];
   const { quotaOf, withoutRole } = input.table;
-  for (const [path, quota] of quotaOf) {
-    if (isDecided(quota)) verdicts.set(quota.metadata.name, { kind: 'inEffect' });
+  for (const quota of quotaOf.values())
+    if (isDecided(quota)) verdicts.set(quota.metadata.name, IN_EFFECT);
     else waiting.push(quota);
-    // The limits of a Quota that was never accepted bind too, but they are no baseline for an edit.
-    const isNew = !wasAccepted(quota) && quota.spec.force !== true;
-    if (!isNew && !withoutRole.has(path)) values.set(path, quotaInEffect(quota));
-  }
-  let trees: GuaranteeTrees | undefined;
   const rankOf = (quota: QuotaObject) => (input.accepted?.has(quota) ? 0 : 1);
   waiting.sort((left, right) => rankOf(left) - rankOf(right) || byAge(left, right));
-  for (const quota of waiting) {
-    const path = quota.spec.role;
-    const asked = quotaAsked(quota);
-    trees ??= new GuaranteeTrees(values, (pool) => isLive(input, pool));
-    trees.set(path, asked);
-    const former = values.get(path) ?? NO_VALUES;
-    const verdict = judge({ path, asked, former, trees }, input);
-    verdicts.set(quota.metadata.name, verdict);
-    if (verdict.kind !== 'inEffect' || withoutRole.has(path)) trees.set(path, former);
-  }
+  withTreesInEffect(input, (trees, tryValues) => {
+    // The limits of a Quota that was never accepted bind too, but they are no baseline for an edit.
+    for (const quota of waiting) if (!wasAccepted(quota)) tryValues(quota.spec.role, NO_QUOTA);
+    for (const quota of waiting) {
+      const [path, asked] = [quota.spec.role, quotaAsked(quota)];
+      const former = valuesIn(trees, path);
+      tryValues(path, asked);
+      const verdict = judge({ path, asked, former, trees }, input);
+      verdicts.set(quota.metadata.name, verdict);
+      if (verdict.kind !== 'inEffect' || withoutRole.has(path)) tryValues(path, former);
+    }
+  });
   return verdicts;
 }
 
@@ -102,18 +98,16 @@ export function judgeQuotas(input: JudgeInput): ReadonlyMap<string, QuotaVerdict
  * these does its place among the other waiting quotas matter. A new quota applies before it is
  * judged, so nothing that starts after its acceptance can call that into question.
  */
-export function judgeAlone(
-  input: JudgeInput & { readonly table: RoleTable },
-  quota: QuotaObject,
-): QuotaVerdict | undefined {
-  if (isDecided(quota)) return { kind: 'inEffect' };
-  if (isUnjudged(quota)) return input.accepted?.has(quota) ? { kind: 'inEffect' } : undefined;
+export function judgeAlone(input: JudgeInput, quota: QuotaObject): QuotaVerdict | undefined {
+  if (isDecided(quota)) return IN_EFFECT;
+  if (isUnjudged(quota)) return input.accepted?.has(quota) ? IN_EFFECT : undefined;
   if (quota.status?.observedGeneration !== quota.metadata.generation) return undefined;
-  const [path, asked, trees] = [quota.spec.role, quotaAsked(quota), treesInEffect(input)];
-  const former = valuesInEffect(input.table).get(path) ?? NO_VALUES;
-  trees.set(path, asked);
-  const verdict = judge({ path, asked, former, trees }, input);
-  trees.set(path, former);
+  const [path, asked] = [quota.spec.role, quotaAsked(quota)];
+  const verdict = withTreesInEffect(input, (trees, tryValues) => {
+    const former = valuesIn(trees, path);
+    tryValues(path, asked);
+    return judge({ path, asked, former, trees }, input);
+  });
   return verdict.kind === 'refused' ? verdict : undefined;
 }
 
@@ -134,7 +128,7 @@ function judge(edit: QuotaEdit, use: ClusterUse): QuotaVerdict {
       CHECKS_ACROSS_POOLS[reason]?.(edit, use);
     if (message !== undefined) return { kind: 'refused', reason, message };
   }
-  return { kind: 'inEffect' };
+  return IN_EFFECT;
 }
 
 function faultInPools(reason: QuotaFault, edit: QuotaEdit, use: ClusterUse): string | undefined {
@@ -247,9 +241,3 @@ function guaranteesAboveCapacity(
 }
 
 const format = formatQuantity;
-
-function byAge(left: QuotaObject, right: QuotaObject): number {
-  const keyOf = ({ metadata }: QuotaObject): string =>
-    `${metadata.creationTimestamp ?? ''} ${metadata.name}`;
-  return keyOf(left) < keyOf(right) ? -1 : 1;
-}

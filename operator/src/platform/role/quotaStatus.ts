@@ -1,6 +1,5 @@
-import { equalJson } from '../../../../common/model/hash.ts';
 import { TIERS } from '../../../../common/model/job.ts';
-import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { PoolObject, QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { poolNamed } from '../../../../common/schema/poolTable.ts';
@@ -10,7 +9,6 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../../common/schema/quantity.ts';
-import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { QuotaScope, TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import type { ReservedShare } from '../../capacity/describeReserved.ts';
@@ -30,10 +28,9 @@ import { type ConditionValue, withCondition } from '../../runtime/rules/conditio
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { decidePoolNames } from './decidePoolNames.ts';
 import { decideRoleRecords, deletedRoleCondition } from './decideRoleRecords.ts';
-import { GuaranteeTrees } from './guaranteeTrees.ts';
 import type { QuotaVerdict } from './judgeQuotas.ts';
-import { type ClusterUse, isLive, livePools, useOfPool } from './scopeUse.ts';
-import { treesInEffect, valuesInEffect } from './treesInEffect.ts';
+import { type ClusterUse, livePools, useOfPool } from './scopeUse.ts';
+import { withTreesInEffect } from './treesInEffect.ts';
 
 export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
@@ -185,14 +182,13 @@ const formatAmounts = ({ guarantees, limits }: QuotaValues) => ({
   limits: formatWithZeros(limits, limits),
 });
 
-function treesWith(figures: QuotaFigures, role: string, values: QuotaValues): GuaranteeTrees {
-  const { table } = figures;
-  const { guarantees = {}, pools } = specsByPath(table.specs).get(role) ?? {};
-  const isCounted = equal(guarantees, values.guarantees) && equalJson(pools, values.pools);
-  if (isCounted || table.withoutRole.has(role)) return treesInEffect(figures);
-  const all = new Map(valuesInEffect(table)).set(role, values);
-  return new GuaranteeTrees(all, (pool) => isLive(figures, pool));
-}
+/** Adds up all guarantees with these values for a role: in the cluster, and in the role's pools. */
+const guaranteedWith = (figures: QuotaFigures, role: string, values: QuotaValues) =>
+  withTreesInEffect(figures, (trees, tryValues) => {
+    if (!figures.table.withoutRole.has(role)) tryValues(role, values);
+    const inPools = values.pools?.map(({ name }) => [name, trees.inPool(name).ofAll()] as const);
+    return { inCluster: trees.ofAll(), inPools: new Map(inPools) };
+  });
 
 function refusal(
   { reason, message }: Extract<QuotaVerdict, { kind: 'refused' }>,
@@ -224,7 +220,7 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
   const { limits, guarantees, tierLimits } = values;
   const { capacity, reservedShares, poolObjects } = figures;
   const tierUse = figures.tierUse?.get(role) ?? {};
-  const trees = treesWith(figures, role, values);
+  const { inCluster, inPools } = guaranteedWith(figures, role, values);
   const excesses = (most: Resources, pool?: string) => {
     const has = consumedIn({ role, pool }, most, figures);
     const exceeded = Object.entries(most).filter(([name, limit]) => amountOf(has, name) > limit);
@@ -239,12 +235,12 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
     ...TIERS.flatMap((tier) =>
       aboveLimits(tierLimits?.[tier] ?? {}, tierUse[tier] ?? {}, ` of tier ${tier}`),
     ),
-    ...aboveCapacity(guarantees, trees.ofAll(), capacity),
+    ...aboveCapacity(guarantees, inCluster, capacity),
     ...existing(values, poolObjects).flatMap((pool) => {
       const use = useOfPool(figures, pool.name);
       return [
         ...excesses(pool.limits, pool.name),
-        ...aboveCapacity(pool.guarantees, trees.inPool(pool.name).ofAll(), use.capacity).map(
+        ...aboveCapacity(pool.guarantees, inPools.get(pool.name) ?? {}, use.capacity).map(
           inPool(pool.name),
         ),
       ];
