@@ -7,7 +7,7 @@ import {
   type FrameworkReservationsOptions,
 } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
-import { reservedNow } from '../reservations/reservedByAgent.ts';
+import { reservedAmong } from '../reservations/reservedByAgent.ts';
 import type { World } from '../runtime/world.ts';
 
 interface Options extends FrameworkReservationsOptions {
@@ -39,7 +39,7 @@ export function wireReservations(
   return {
     forCycle: {
       frameworkReservations,
-      reservations: reservedNow(() => frameworkReservations.current()),
+      reservations: () => reservedAmong(frameworkReservations.current()),
       bindReservations: firstPick.review,
     },
     createController: () =>

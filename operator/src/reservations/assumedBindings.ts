@@ -1,10 +1,11 @@
 import { equalJson } from '../../../common/model/hash.ts';
+import { equal } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { Channel, isSpecChange } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
-import { type Binding, isBindable } from './binding.ts';
+import { amountsOf, type Binding, isBindable } from './binding.ts';
 import { missingInStatus } from './missingAgents.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 
@@ -87,8 +88,10 @@ export class AssumedBindings {
   }
 }
 
-const hasRoomOf = ({ status }: ReservationObject, { agents, resources }: Binding): boolean =>
-  equalJson(status?.agents, agents) && equalJson(status?.resources, formatResources(resources));
+const hasRoomOf = (reservation: ReservationObject, { agents, resources }: Binding): boolean =>
+  reservation.status?.resources !== undefined &&
+  equalJson(reservation.status.agents, agents) &&
+  equal(amountsOf(reservation).held, resources);
 
 /** True when the status matches the binding for the current spec. */
 function isAsBound(reservation: ReservationObject, binding: Binding): boolean {

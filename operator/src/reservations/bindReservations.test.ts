@@ -248,6 +248,17 @@ describe('a refined (child) reservation', () => {
   });
 });
 
+test('a reservation that keeps what it has reads no tasks', () => {
+  const unread = {
+    ...agent('a', 4000),
+    get taken(): never {
+      throw new Error('the tasks were read');
+    },
+  };
+  const kept = reservation('r', { selector: {} }, { on: ['a'] });
+  expect(bind([kept], [unread]).get('r')).toMatchObject({ agents: ['a'], reason: 'Bound' });
+});
+
 describe('the reservations passed to the allocator', () => {
   const shown = (reservations: readonly ReservationObject[]) =>
     [...reservedByAgent(reservations)].map(([name, list]) => [
@@ -269,6 +280,27 @@ describe('the reservations passed to the allocator', () => {
       ['a', ['ops r 2000', 'dev s 1000']],
       ['b', ['ops r 2000']],
     ]);
+  });
+  const bound = reservation('r', { selector: {} }, { on: ['a'] });
+  const withStatus = (status: ReservationObject['status']) => ({
+    ...bound,
+    status: { ...bound.status, ...status },
+  });
+  test.each<[string, readonly ReservationObject[]]>([
+    ['a status changes in other fields', [withStatus({ allocated: { cpus: '1' } })]],
+    ['a reservation arrives that is not bound yet', [bound, reservation('s', { selector: {} })]],
+  ])('stay the same object when %s', (_what, after) => {
+    const before = reservedByAgent([bound]);
+    expect(reservedByAgent(after)).toBe(before);
+  });
+  test.each<[string, ReservationObject, string, string]>([
+    ['agent', withStatus({ agents: ['b'] }), 'b', 'ops r 2000'],
+    ['amount', withStatus({ resources: { cpus: '1' } }), 'a', 'ops r 1000'],
+    ['role', reservation('r', { selector: {}, role: 'dev' }, { on: ['a'] }), 'a', 'dev r 2000'],
+    ['name', reservation('s', { selector: {} }, { on: ['a'] }), 'a', 'ops s 2000'],
+  ])('follow another %s', (_what, after, name, part) => {
+    reservedByAgent([bound]);
+    expect(shown([after])).toEqual([[name, [part]]]);
   });
   test('exclude from a parent reservation the resources that its refinements have taken', () => {
     const parts = [

@@ -9,17 +9,16 @@ import {
   max,
   min,
   type Resources,
-  shortfall,
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../common/schema/quantity.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { QuotaUse } from '../placement/quotaUse.ts';
 import {
+  amountsOf,
   type BindAgent,
   type Binding,
   type BindReason,
@@ -36,7 +35,7 @@ import {
   withSubstitutes,
 } from './missingAgents.ts';
 import { isMadeByOperation } from './operationRecords.ts';
-import { type Share, whyRefused, withShare } from './poolQuota.ts';
+import { whyRefused, withShare } from './poolQuota.ts';
 import { reservedIn } from './reservedByAgent.ts';
 import { usedByReservation } from './reservedUse.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
@@ -109,16 +108,15 @@ export function bindReservations(given: BindInput): ReadonlyMap<string, Binding>
 }
 
 function bindOne(board: Board, reservation: ReservationObject): Binding {
-  const { spec, status } = reservation;
-  const asked = parseResources(spec.resources);
+  const { asked, held: former } = amountsOf(reservation);
   const wanted = wantedBy(reservation);
   const fault = faultOf(board, reservation);
   if (fault !== undefined) return { agents: [], missing: [], resources: asked, wanted, ...fault };
   const matches = matcherOf(board, reservation);
   const binding = tryBind(board, reservation, { needed: asked, wanted, matches });
-  const former = parseResources(status?.resources);
-  const before = new Set(status?.agents);
-  if (before.size === 0 || isEmpty(former) || equal(former, asked)) return binding;
+  if (isEmpty(former) || equal(former, asked)) return binding;
+  const before = new Set(reservation.status?.agents);
+  if (before.size === 0) return binding;
   // If changed amounts do not fit, the previous ones stay in effect. The reservation does not move
   // to other agents instead, because tasks may be using it.
   const kept = tryBind(board, reservation, { needed: former, wanted, matches });
@@ -199,10 +197,10 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
     }
     const available = availableOn(board, reservation, agent, wasHere);
     if (!fits(needed, available)) {
-      nearest = nearer(nearest, { agent, available, lack: shortfall(needed, available) }, needed);
+      nearest = nearer(nearest, { agent, available }, needed);
       return;
     }
-    const share = { ...ownerOf(board, reservation), agent: agent.name, amounts: needed };
+    const share = shareOf(board, reservation, agent.name, needed);
     const why = quota && whyRefused(quota, share);
     refusal ??= why;
     if (why !== undefined) return;
@@ -224,13 +222,10 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
   return { ...base, resources: needed, ...explainBinding(search) };
 }
 
-const ownerOf = (
-  { byName }: Board,
-  reservation: ReservationObject,
-): Omit<Share, 'agent' | 'amounts'> => ({
-  reservation,
-  parentRole: byName.get(reservation.spec.parent ?? '')?.spec.role,
-});
+function shareOf(board: Board, reservation: ReservationObject, agent: string, amounts: Resources) {
+  const parentRole = board.byName.get(reservation.spec.parent ?? '')?.spec.role;
+  return { reservation, parentRole, agent, amounts };
+}
 
 /**
  * True for a volume, whose data are on its agent, and for a reservation that a Mesos call has
@@ -248,6 +243,9 @@ function matcherOf({ bindings }: Board, reservation: ReservationObject): BindReq
   return (agent) => (parent?.agents.includes(agent.name) ?? true) && selects(reservation, agent);
 }
 
+const openTo = ({ open, unrefined }: Board, { spec }: ReservationObject) =>
+  spec.parent === undefined ? open : unrefined.get(spec.parent);
+
 /**
  * Returns the resources of an agent that are available to a reservation. Resources that the
  * reservation already has may be in use by tasks, but additional resources must be free.
@@ -258,21 +256,20 @@ function availableOn(
   agent: BindAgent,
   wasHere: boolean,
 ): Resources {
-  const { spec, status } = reservation;
+  const { spec } = reservation;
   if (spec.volume !== undefined) return volumeRoom(board, { spec }, agent.name);
-  const open =
-    spec.parent === undefined
-      ? board.open.get(agent.name)
-      : board.unrefined.get(spec.parent)?.get(agent.name);
+  const open = openTo(board, reservation)?.get(agent.name);
+  const { asked, held } = amountsOf(reservation);
+  // A node that is down may report no devices, so its capacity is no reason to unbind.
+  const kept = wasHere && (isDown(agent) ? held : min(held, open ?? {}));
+  if (kept && fits(asked, kept) && fits(held, kept)) return kept;
   const taken =
     spec.parent === undefined
       ? add(agent.taken, usedOfFormer(board, reservation, agent))
       : usedOfParent(board, spec.parent, agent);
   const unused = subtract(open ?? {}, add(taken, board.claimed.on(agent.name, spec.parent)));
-  if (!wasHere) return unused;
-  const held = parseResources(status?.resources ?? spec.resources);
-  // A node that is down may report no devices, so its capacity is no reason to unbind.
-  return max(isDown(agent) ? held : min(held, open ?? {}), unused);
+  if (!kept) return unused;
+  return max(kept, unused);
 }
 
 /**
@@ -352,7 +349,6 @@ function usedBeyond(
 }
 
 function take(board: Board, reservation: ReservationObject, binding: Binding): void {
-  const { metadata, spec } = reservation;
   if (isVolume(reservation)) {
     for (const agent of binding.agents)
       for (const source of sourcesOf(reservation)) {
@@ -361,15 +357,14 @@ function take(board: Board, reservation: ReservationObject, binding: Binding): v
       }
     return;
   }
-  const from = spec.parent === undefined ? board.open : board.unrefined.get(spec.parent);
+  const from = openTo(board, reservation);
   const own = new Map<string, Resources>();
   for (const agent of binding.agents) {
     from?.set(agent, subtract(from.get(agent) ?? {}, binding.resources));
     own.set(agent, binding.resources);
-    const share = { ...ownerOf(board, reservation), agent, amounts: binding.resources };
-    board.quota &&= withShare(board.quota, share);
+    board.quota &&= withShare(board.quota, shareOf(board, reservation, agent, binding.resources));
   }
-  board.unrefined.set(metadata.name, own);
+  board.unrefined.set(reservation.metadata.name, own);
 }
 
 /**

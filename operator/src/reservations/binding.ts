@@ -1,5 +1,7 @@
-import type { Resources } from '../../../common/model/resources.ts';
+import { memoize } from '../../../common/model/memo.ts';
+import { isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
 import { reservesResources } from './operationRecords.ts';
 import { isVolume } from './volumeObjects.ts';
 
@@ -60,6 +62,17 @@ export const KEEP_MISSING_MS = 10 * 60_000;
 export const isBindable = (reservation: ReservationObject): boolean =>
   reservesResources(reservation) &&
   (isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined);
+
+/** Returns the amounts for each agent. Before the first binding, `held` is what the spec asks. */
+export const amountsOf = memoize(({ spec, status }: ReservationObject) => {
+  const [asked, stored] = [parseResources(spec.resources), parseResources(status?.resources)];
+  return {
+    asked,
+    held: status?.resources === undefined ? asked : stored,
+    least: isEmpty(stored) ? asked : min(asked, stored),
+    growth: subtract(asked, stored),
+  };
+});
 
 export const wantedBy = ({ spec }: ReservationObject): number =>
   spec.agent === undefined ? (spec.count ?? 1) : 1;

@@ -1,6 +1,6 @@
 import { add, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../common/schema/quantity.ts';
+import { amountsOf } from './binding.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { isVolume, sourcesOf } from './volumeObjects.ts';
 
@@ -28,20 +28,19 @@ export class ClaimedRoom {
   }
 
   #change(reservation: ReservationObject, combine: typeof add): void {
-    const { spec, status } = reservation;
     const parts = isVolume(reservation)
       ? sourcesOf(reservation).map((source) => ({
           parent: this.#names.has(source.reservation) ? source.reservation : undefined,
           amounts: { disk: source.bytes },
         }))
-      : [{ parent: spec.parent, amounts: parseResources(status?.resources ?? spec.resources) }];
+      : [{ parent: reservation.spec.parent, amounts: amountsOf(reservation).held }];
     for (const agent of heldAgents(reservation))
       for (const { parent, amounts } of parts)
         this.#claimed.set(keyOf(agent, parent), combine(this.on(agent, parent), amounts));
   }
 }
 
-const keyOf = (agent: string, parent = ''): string => `${agent}\n${parent}`;
+const keyOf = (agent: string, parent?: string): string => (parent ? `${agent}\n${parent}` : agent);
 
 /** A framework's reservation holds its resources from the ACCEPT on, before it has a status. */
 function heldAgents(reservation: ReservationObject): readonly string[] {

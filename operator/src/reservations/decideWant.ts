@@ -1,10 +1,9 @@
 import { memoize } from '../../../common/model/memo.ts';
-import { fits, isEmpty, min, resourcesOf, subtract } from '../../../common/model/resources.ts';
+import { fits, isEmpty, resourcesOf, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../common/schema/quantity.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { QuotaUse } from '../placement/quotaUse.ts';
-import { type BindAgent, type BindReason, selects, wantedBy } from './binding.ts';
+import { amountsOf, type BindAgent, type BindReason, selects, wantedBy } from './binding.ts';
 import { isPromised } from './bindReservations.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { whyRefused } from './poolQuota.ts';
@@ -20,11 +19,6 @@ export interface Want {
 
 /** No capacity mends these faults. */
 const HOPELESS: readonly string[] = ['Expired', 'ParentNotAbove'] satisfies BindReason[];
-
-const amountsOf = memoize(({ spec, status }: ReservationObject) => {
-  const [asked, held] = [parseResources(spec.resources), parseResources(status?.resources)];
-  return { least: isEmpty(held) ? asked : min(asked, held), growth: subtract(asked, held) };
-});
 
 const reservedOn = memoize((reserved: readonly AgentReservation[]) => resourcesOf(reserved));
 
@@ -62,7 +56,7 @@ export function mayTake(
   const isHere = status?.agents?.includes(agent.name) === true;
   if (!isHere && status?.missing?.some(({ name }) => name === agent.name)) return true;
   if (!isHere && (!lacksAgent || agent.closed !== undefined)) return false;
-  const { least, growth } = amountsOf(reservation);
+  const { asked, least, growth } = amountsOf(reservation);
   const needed = isHere ? growth : least;
   if (isEmpty(needed) || isVolume(reservation)) return !isHere;
   if (spec.parent !== undefined)
@@ -70,7 +64,7 @@ export function mayTake(
   if (!fits(needed, subtract(subtract(agent.total, agent.taken), reservedOn(reserved))))
     return false;
   const use = isPromised(reservation) ? undefined : quota();
-  const amounts = isHere ? parseResources(spec.resources) : least;
+  const amounts = isHere ? asked : least;
   return (
     !use || !whyRefused(use, { reservation, parentRole: undefined, agent: agent.name, amounts })
   );

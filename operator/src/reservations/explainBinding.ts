@@ -1,4 +1,4 @@
-import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, fits, type Resources, shortfall } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { type BindAgent, type Binding, isDown, KEEP_MISSING_MS } from './binding.ts';
@@ -62,18 +62,22 @@ const listed = (names: readonly string[]): string =>
 export interface NearestFit {
   readonly agent: BindAgent;
   readonly available: Resources;
-  readonly lack: Resources;
+  /** The sum over all resources of the fraction that is lacking. */
+  readonly partLacking: number;
 }
 
-/** Returns the agent that lacks less. */
+/** Returns the agent that lacks the smaller part of what is needed. */
 export function nearer(
   best: NearestFit | undefined,
-  next: NearestFit,
+  next: Pick<NearestFit, 'agent' | 'available'>,
   needed: Resources,
 ): NearestFit {
-  const lacking = ({ lack }: NearestFit): number =>
-    Object.keys(lack).reduce((sum, name) => sum + amountOf(lack, name) / amountOf(needed, name), 0);
-  return best === undefined || lacking(next) < lacking(best) ? next : best;
+  let partLacking = 0;
+  for (const name in needed) {
+    const amount = amountOf(needed, name);
+    partLacking += Math.max(0, amount - amountOf(next.available, name)) / amount;
+  }
+  return best === undefined || partLacking < best.partLacking ? { ...next, partLacking } : best;
 }
 
 function missingAgentMessage(spec: AgentSearch['spec'], names: readonly string[]): Explanation {
@@ -111,7 +115,8 @@ function shortfallMessage(search: AgentSearch): Explanation {
       reason: 'NoAgentMatches',
       message: `${soFar}; label more agents, or lower spec.count`,
     };
-  const { agent, available, lack } = nearest;
+  const { agent, available } = nearest;
+  const lack = shortfall(needed, available);
   const isTooLarge = !matching.some((candidate) => fits(needed, candidate.total));
   const gap = Object.keys(lack)
     .toSorted()

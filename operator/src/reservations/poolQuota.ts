@@ -1,18 +1,19 @@
 import { agentId, rolePath } from '../../../common/model/ids.ts';
 import {
   amountOf,
-  isEmpty,
+  fits,
   type Resources,
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { describeOverrun, limitsOn } from '../capacity/limits.ts';
 import { beyondConsumed, promisedIn } from '../capacity/quotaLedger.ts';
 import { poolVeto } from '../placement/quotaChecks.ts';
 import { type QuotaUse, withTask } from '../placement/quotaUse.ts';
+import { amountsOf } from './binding.ts';
 import type { Explanation } from './explainBinding.ts';
 
 /** The amounts that a reservation wants on one agent. */
@@ -24,13 +25,16 @@ export interface Share {
   readonly amounts: Resources;
 }
 
+const heldOf = ({ reservation, agent }: Share): Resources =>
+  reservation.status?.agents?.includes(agent) ? amountsOf(reservation).held : {};
+
+const addsNothing = (share: Share): boolean => fits(share.amounts, heldOf(share));
+
 /** Describes as a task what a share adds to the reservation's present binding. */
-function addedBy({ reservation: { spec, status }, agent, amounts }: Share) {
-  const bound = status?.agents?.includes(agent)
-    ? parseResources(status.resources ?? spec.resources)
-    : {};
-  const resources = subtract(amounts, bound);
-  const role = rolePath(spec.role);
+function addedBy(share: Share) {
+  const { reservation, agent, amounts } = share;
+  const resources = subtract(amounts, heldOf(share));
+  const role = rolePath(reservation.spec.role);
   return {
     role,
     agent: agentId(agent),
@@ -42,14 +46,14 @@ function addedBy({ reservation: { spec, status }, agent, amounts }: Share) {
 }
 
 export function withShare(quota: QuotaUse, share: Share): QuotaUse {
+  if (addsNothing(share)) return quota;
   const [task, role] = [addedBy(share), share.parentRole];
-  if (isEmpty(task.resources)) return quota;
   return withTask(role === undefined ? quota : withTask(quota, { ...task, role }, -1), task, 1);
 }
 
 /** Says which quota refuses a share. Amounts that are bound always stay. */
 export function whyRefused(quota: QuotaUse, share: Share): Explanation | undefined {
-  if (isEmpty(addedBy(share).resources)) return undefined;
+  if (addsNothing(share)) return undefined;
   const byPool = whyPoolRefuses(quota, share);
   if (byPool !== undefined) return { reason: 'RefusedByPoolQuota', message: byPool };
   const message = whyPromised(quota, share);

@@ -1,72 +1,77 @@
+import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
+import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { add, isEmpty, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../common/schema/quantity.ts';
 import type { AgentReservation } from '../allocator/types.ts';
+import { amountsOf } from './binding.ts';
 import { reservesResources } from './operationRecords.ts';
 import { isVolume, sourcesOf, volumeSize } from './volumeObjects.ts';
 
+type Reserved = ReadonlyMap<string, readonly AgentReservation[]>;
+
+let last: { readonly bound: readonly ReservationObject[]; readonly reserved: Reserved } | undefined;
+
 /**
  * Reservations on each agent, for the allocator. Resources of refinements and volumes are not
- * counted for their parents.
+ * counted for their parents. The result stays the same object until a binding changes, so a new
+ * Reservation or the write of a status does not make its readers start again.
  */
-export function reservedByAgent(
-  reservations: readonly ReservationObject[],
-): ReadonlyMap<string, readonly AgentReservation[]> {
-  const listed = reservations.filter(reservesResources);
-  const parted = takenOutOf(listed);
+export function reservedByAgent(reservations: readonly ReservationObject[]): Reserved {
+  const bound = reservations.filter(
+    (each) => each.status?.agents?.length && reservesResources(each),
+  );
+  const known = last?.bound.length === bound.length ? last : undefined;
+  const isSame = known?.bound.every((former, at) => isSameBinding(former, bound[at] ?? former));
+  last = { bound, reserved: known && isSame ? known.reserved : groupByAgent(bound) };
+  return last.reserved;
+}
+
+const bindingOf = ({ metadata, spec, status }: ReservationObject) => [
+  metadata.name,
+  spec,
+  status?.agents,
+  status?.resources,
+];
+
+const isSameBinding = (left: ReservationObject, right: ReservationObject): boolean =>
+  left === right || equalJson(bindingOf(left), bindingOf(right));
+
+function groupByAgent(bound: readonly ReservationObject[]): Reserved {
+  const parted = takenOutOf(bound);
   const byAgent = new Map<string, AgentReservation[]>();
-  for (const reservation of listed) {
+  for (const reservation of bound) {
     const { metadata, spec, status } = reservation;
+    const whole = boundAmounts(reservation);
     for (const agent of status?.agents ?? []) {
-      const taken = parted.get(keyOf(metadata.name, agent)) ?? {};
-      const resources = subtract(boundAmounts(reservation), taken);
+      const taken = parted.get(metadata.name)?.get(agent);
+      const resources = taken === undefined ? whole : subtract(whole, taken);
       if (isEmpty(resources)) continue;
-      const list = byAgent.get(agent) ?? [];
-      list.push({
+      entryOf(byAgent, agent, () => []).push({
         role: rolePath(spec.role),
         resources,
         reservationId: metadata.name,
         ...(spec.volume === undefined ? {} : { volume: { shared: spec.volume.shared === true } }),
       });
-      byAgent.set(agent, list);
     }
   }
   return byAgent;
 }
 
-const byList = new WeakMap<readonly ReservationObject[], ReturnType<typeof reservedByAgent>>();
+/** Like `reservedByAgent`, but reads each list of an object cache only once. */
+export const reservedIn = memoize(reservedByAgent);
 
-/** Like `reservedByAgent`, but computed once for each list of an object cache. */
-export function reservedIn(list: readonly ReservationObject[]): ReturnType<typeof reservedByAgent> {
-  const reserved = byList.get(list) ?? reservedByAgent(list);
-  byList.set(list, reserved);
-  return reserved;
-}
+/** Like `reservedIn`, for Reservations by name. */
+export const reservedAmong = memoize((byName: ReadonlyMap<string, ReservationObject>) =>
+  reservedByAgent([...byName.values()]),
+);
 
-/**
- * Returns a function that computes `reservedByAgent` for the current reservations. The result is
- * cached until they change.
- */
-export function reservedNow(
-  current: () => ReadonlyMap<string, ReservationObject>,
-): () => ReadonlyMap<string, readonly AgentReservation[]> {
-  let known: { readonly of: unknown; readonly map: ReturnType<typeof reservedByAgent> } | undefined;
-  return () => {
-    const of = current();
-    if (known?.of !== of) known = { of, map: reservedByAgent([...of.values()]) };
-    return known.map;
-  };
-}
-
-const keyOf = (reservation: string, agent: string): string => `${reservation}\n${agent}`;
-
-/** Resources that refinements and volumes take from each reservation on each agent. */
-function takenOutOf(reservations: readonly ReservationObject[]): ReadonlyMap<string, Resources> {
-  const taken = new Map<string, Resources>();
+/** Resources that refinements and volumes take, by reservation and agent. */
+function takenOutOf(reservations: readonly ReservationObject[]) {
+  const taken = new Map<string, Map<string, Resources>>();
   const take = (reservation: string, agent: string, amounts: Resources): void => {
-    const key = keyOf(reservation, agent);
-    taken.set(key, add(taken.get(key) ?? {}, amounts));
+    const byAgent = entryOf(taken, reservation, () => new Map<string, Resources>());
+    byAgent.set(agent, add(byAgent.get(agent) ?? {}, amounts));
   };
   for (const object of reservations) {
     for (const agent of object.status?.agents ?? []) {
@@ -81,6 +86,4 @@ function takenOutOf(reservations: readonly ReservationObject[]): ReadonlyMap<str
 }
 
 const boundAmounts = (reservation: ReservationObject): Resources =>
-  isVolume(reservation)
-    ? volumeSize(reservation)
-    : parseResources(reservation.status?.resources ?? reservation.spec.resources);
+  isVolume(reservation) ? volumeSize(reservation) : amountsOf(reservation).held;

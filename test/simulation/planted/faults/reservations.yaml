@@ -1,8 +1,8 @@
 - name: reservesUsedRoom
   bug: a new Reservation takes room that tasks use
   file: reservations/bindReservations.ts
-  text: if (!wasHere) return unused;
-  replacement: if (!wasHere) return open ?? {};
+  text: if (!kept) return unused;
+  replacement: if (!kept) return open ?? {};
   scenario: untidy
 
 - name: reservationLeavesClosedAgent
