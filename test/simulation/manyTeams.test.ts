@@ -11,11 +11,12 @@ beforeAll(async () => {
   [few, many] = (await measureTeams([100, 300])) as [TeamsRun, TeamsRun];
 }, 600_000);
 
-const growthOf = (phase: 'arrival' | 'rest', file = ''): number => {
-  const stepsIn = (steps: Steps) =>
-    totalOf(Object.fromEntries(Object.entries(steps).filter(([key]) => key.includes(file))));
-  return stepsIn(many[phase]) / stepsIn(few[phase]);
-};
+/** Adds up the steps of the functions whose file and name contain `where`. */
+const stepsIn = (steps: Steps, where: string): number =>
+  totalOf(Object.fromEntries(Object.entries(steps).filter(([key]) => key.includes(where))));
+
+const growthOf = (phase: 'arrival' | 'creation' | 'rest', where = ''): number =>
+  stepsIn(many[phase], where) / stepsIn(few[phase], where);
 
 test('every object gets its status, which then stays as it is', () => {
   expect(many.reasons).toEqual({
@@ -36,6 +37,22 @@ test('Reservations that arrive together are bound in linear time', () => {
   expect(growthOf('arrival', 'reservations/bindReservations.ts')).toBeLessThan(3.3);
 });
 
-test('an arrival of three times the teams costs at most six times as much', () => {
-  expect(growthOf('arrival')).toBeLessThan(6);
+test('an arrival of three times the teams costs less than five times as much', () => {
+  expect(growthOf('arrival')).toBeLessThan(4.8);
+});
+
+test('creating three times the teams one by one costs less than seven times as much', () => {
+  expect(growthOf('creation')).toBeLessThan(7);
+});
+
+test.each([
+  ['derives the policy of no other role', 'capacity/roleTable.ts sharingOf'],
+  ['parses the amounts of no other object', 'schema/quantity.ts parseAmounts'],
+])('a new object %s', (_what, where) => {
+  expect(growthOf('creation', where)).toBeLessThan(3.3);
+});
+
+test('a new Quota does not add up all guarantees again for its verdict', () => {
+  // Building the trees for each Quota takes about 14,000 steps for each.
+  expect(stepsIn(many.creation, 'role/guaranteeTrees.ts') / 300).toBeLessThan(2_000);
 });

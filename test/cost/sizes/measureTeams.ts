@@ -7,6 +7,8 @@ export interface TeamsRun {
   readonly arrival: Steps;
   /** The steps afterwards, for the same time at each size. */
   readonly rest: Steps;
+  /** The steps of a running operator, while the objects are created one after the other. */
+  readonly creation: Steps;
   /** The number of objects by kind and by the reason of their Ready condition. */
   readonly reasons: { readonly [kindAndReason: string]: number };
   /** The writes to Roles, Quotas and Reservations during the rest. */

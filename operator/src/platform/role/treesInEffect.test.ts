@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { resources } from '../../../../common/model/resources.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { GuaranteeTrees } from './guaranteeTrees.ts';
 import { withTreesInEffect } from './treesInEffect.ts';
