@@ -69,11 +69,7 @@ export function storedRole({ roleOf }: RoleTable, path: string): RoleObject | un
 }
 
 let latest:
-  | {
-      readonly roles: readonly RoleObject[];
-      readonly quotas: readonly QuotaObject[];
-      readonly table: RoleTable;
-    }
+  | { roles: readonly RoleObject[]; quotas: readonly QuotaObject[]; table: RoleTable }
   | undefined;
 
 /**
@@ -95,7 +91,7 @@ function withNewStatuses(
   return roleOf && quotaOf && { ...table, roleOf, quotaOf };
 }
 
-function withNewVersions<T extends RoleObject | QuotaObject>(
+function withNewVersions<T extends Policy>(
   winners: ReadonlyMap<RolePath, T>,
   [before, now]: readonly [readonly T[], readonly T[]],
   policyOf: (object: T) => readonly [path: string, ...unknown[]],
@@ -122,46 +118,27 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
   const existing = firstByPath(roles, (role) => role.spec.path, 'Role', shadowed);
   const quotaOf = firstByPath(quotas, (quota) => quota.spec.role, 'Quota', shadowed);
   const roleOf = withDeletedRoles(existing, quotaOf.values());
-  const withoutRole = pathsWithoutRole(quotaOf.keys(), existing);
-  const joined = { roleOf, quotaOf, withoutRole };
-  const paths = [...roleOf.keys()];
-  for (const path of quotaOf.keys()) if (!roleOf.has(path)) paths.push(path);
-  if (!roleOf.has(DEFAULT_ROLE) && !quotaOf.has(DEFAULT_ROLE)) paths.push(DEFAULT_ROLE);
-  const specs = paths.sort().map((path) => unchangedSpec(joined, path) ?? specOf(joined, path));
-  return { ...joined, specs, shadowed };
-}
-
-type Joined = Pick<RoleTable, 'roleOf' | 'quotaOf' | 'withoutRole'>;
-
-function pathsWithoutRole(paths: Iterable<RolePath>, roles: RoleTable['roleOf']): Set<string> {
-  const without = new Set<string>();
-  for (const path of paths) if (path !== DEFAULT_ROLE && !roles.has(path)) without.add(path);
-  if (without.size > 0)
-    for (const role of roles.keys())
-      for (const path of pathAndAncestors(role)) without.delete(path);
-  return without;
-}
-
-/** A path whose objects are the same keeps its spec, so that readers can skip it. */
-function unchangedSpec(now: Joined, path: RolePath): RoleSpec | undefined {
-  if (latest === undefined) return undefined;
-  const { roleOf, quotaOf, withoutRole, specs } = latest.table;
-  const isSame =
-    roleOf.get(path) === now.roleOf.get(path) &&
-    quotaOf.get(path) === now.quotaOf.get(path) &&
-    withoutRole.has(path) === now.withoutRole.has(path);
-  return isSame ? specsByPath(specs).get(path) : undefined;
-}
-
-function specOf({ roleOf, quotaOf, withoutRole }: Joined, path: RolePath): RoleSpec {
-  const [role, values] = [roleOf.get(path), quotaInEffect(quotaOf.get(path))];
-  return {
-    path,
-    weightMilli: Math.round((role?.spec.weight ?? 1) * 1000),
-    ...(role?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
-    ...sharingOf(role),
-    ...(withoutRole.has(path) ? withoutGuarantees(values) : values),
-  };
+  const paths = new Set<RolePath>([DEFAULT_ROLE, ...roleOf.keys(), ...quotaOf.keys()]);
+  const withoutRole = new Set<string>(quotaOf.keys().filter((path) => !existing.has(path)));
+  for (const role of withoutRole.size > 0 ? [DEFAULT_ROLE, ...existing.keys()] : [])
+    for (const path of pathAndAncestors(role)) withoutRole.delete(path);
+  const former = latest?.table;
+  const specs = [...paths].sort().map((path): RoleSpec => {
+    const [role, quota, lacksRole] = [roleOf.get(path), quotaOf.get(path), withoutRole.has(path)];
+    // A path whose objects are the same keeps its spec, so that readers can skip it.
+    const known =
+      former?.withoutRole.has(path) === lacksRole && specsByPath(former.specs).get(path);
+    if (known && former.roleOf.get(path) === role && former.quotaOf.get(path) === quota)
+      return known;
+    return {
+      path,
+      weightMilli: Math.round((role?.spec.weight ?? 1) * 1000),
+      ...(role?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
+      ...sharingOf(role),
+      ...(lacksRole ? withoutGuarantees(quotaInEffect(quota)) : quotaInEffect(quota)),
+    };
+  });
+  return { specs, roleOf, quotaOf, withoutRole, shadowed };
 }
 
 const withoutGuarantees = (values: QuotaValues): QuotaValues => ({
@@ -278,7 +255,9 @@ const valuesOf = memoize(
   }),
 );
 
-function firstByPath<T extends RoleObject | QuotaObject>(
+type Policy = RoleObject | QuotaObject;
+
+function firstByPath<T extends Policy>(
   objects: readonly T[],
   pathOf: (object: T) => string,
   kind: string,
@@ -295,10 +274,7 @@ function firstByPath<T extends RoleObject | QuotaObject>(
   return winners;
 }
 
-export const byAge = (
-  { metadata: left }: RoleObject | QuotaObject,
-  { metadata: right }: RoleObject | QuotaObject,
-): number =>
+export const byAge = ({ metadata: left }: Policy, { metadata: right }: Policy): number =>
   comparePaths(left.creationTimestamp ?? '', right.creationTimestamp ?? '') ||
   comparePaths(left.name, right.name);
 

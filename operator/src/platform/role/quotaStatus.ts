@@ -1,5 +1,6 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { TIERS } from '../../../../common/model/job.ts';
-import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { PoolObject, QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { poolNamed } from '../../../../common/schema/poolTable.ts';
@@ -30,7 +31,7 @@ import { decidePoolNames } from './decidePoolNames.ts';
 import { decideRoleRecords, deletedRoleCondition } from './decideRoleRecords.ts';
 import type { QuotaVerdict } from './judgeQuotas.ts';
 import { type ClusterUse, livePools, useOfPool } from './scopeUse.ts';
-import { withTreesInEffect } from './treesInEffect.ts';
+import { valuesIn, withTreesInEffect } from './treesInEffect.ts';
 
 export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
@@ -185,7 +186,9 @@ const formatAmounts = ({ guarantees, limits }: QuotaValues) => ({
 /** Adds up all guarantees with these values for a role: in the cluster, and in the role's pools. */
 const guaranteedWith = (figures: QuotaFigures, role: string, values: QuotaValues) =>
   withTreesInEffect(figures, (trees, tryValues) => {
-    if (!figures.table.withoutRole.has(role)) tryValues(role, values);
+    const { guarantees, pools } = valuesIn(trees, role);
+    const isCounted = equal(guarantees, values.guarantees) && equalJson(pools, values.pools);
+    if (!isCounted && !figures.table.withoutRole.has(role)) tryValues(role, values);
     const inPools = values.pools?.map(({ name }) => [name, trees.inPool(name).ofAll()] as const);
     return { inCluster: trees.ofAll(), inPools: new Map(inPools) };
   });
