@@ -173,6 +173,17 @@ describe('in a busy cluster', () => {
     expect(world.events).toEqual(['TaskPreempted']);
   });
 
+  test('an evicted job stores its loss and the cause of its wait, and nothing more', async () => {
+    const world = await World.busy();
+    world.batch('run', 'eng', 1);
+    await world.untilRuns();
+    world.batch('urgent', 'eng', 1, { ...taskOf(), priority: 9 });
+    await world.until(() => world.starts.includes('urgent'), 5_000);
+    expect(world.status.pending?.summary).toContain('role eng is at its limit');
+    await world.clock.advance(12_000);
+    expect(world.reasons).toEqual([undefined, 'InstancesPending']);
+  });
+
   test.each<[string, object, (world: World) => void]>([
     ['has a limit on its run time', { maxRunSeconds: 60 }, () => undefined],
     [

@@ -16,6 +16,7 @@ function paceAmong(jobs: number, kind: Kind = 'record') {
 test.each<[number, Kind, number]>([
   [21, 'progress', 1_000],
   [25, 'progress', 5_000],
+  [500, 'usage', 60_000],
   [500, 'progress', 30_000],
   [500, 'state', 10_000],
   [500, 'news', 1_000],
@@ -42,6 +43,33 @@ test('changing figures slow other figures, and do not make the cluster busy', ()
   const { pace, waitMs } = paceAmong(500, 'figures');
   expect([waitMs('figures'), pace.mergeMs('shop'), waitMs('state')]).toEqual([60_000, 0, 0]);
 });
+
+test.each<[Kind, number]>([
+  ['remarks', 60_000],
+  ['usage', 0],
+])('changes of the kind "%s" leave the cluster quiet, and slow figures by %i ms', (kind, ms) => {
+  const { pace, waitMs } = paceAmong(500, kind);
+  expect([waitMs('figures'), pace.mergeMs('shop')]).toEqual([ms, 0]);
+});
+
+test('remarks do not wait behind the figures of a backlog', () => {
+  expect(paceAmong(500, 'figures').waitMs('remarks')).toBe(0);
+});
+
+test.each<Kind>(['remarks', 'figures'])(
+  '%s wait five minutes, and ask each minute',
+  async (kind) => {
+    const { clock, pace, waitMs } = paceAmong(0);
+    const waits = [];
+    for (let minute = 0; minute <= 5; minute += 1) {
+      for (let job = 0; job < 500; job += 1) pace.noteChange(`job-${job}`);
+      for (let job = 0; job < 500; job += 1) pace.waitMs(`job-${job}`, { kind });
+      waits.push(waitMs(kind) / 1_000);
+      await clock.advance(60_000);
+    }
+    expect(waits).toEqual([60, 60, 60, 60, 60, 0]);
+  },
+);
 
 test.each<[string, Kind, number]>([
   ['does not extend the wait of counts that still differ', 'state', 1_500],

@@ -5,6 +5,14 @@ import { MAX_DELAY_MS, type StatusChange } from './rules/decideStatusDelay.ts';
 export const STATUS_GAP_MS = 1_000;
 /** A change waits `perJobMs` for each changing workload beyond `fewJobs`, so that others can join it. */
 const LIMIT = { fewJobs: 20, perJobMs: 1_000 };
+/** A caller asks again after this time at the latest, because the change may have become more urgent. */
+const MAX_WAIT_MS = 60_000;
+
+/**
+ * These changes follow from the Pods of other workloads. If they made the cluster busy, a backlog or
+ * many roles would keep it so.
+ */
+const SIDE_EFFECTS: ReadonlySet<StatusChange['kind']> = new Set(['usage', 'remarks', 'figures']);
 
 /** A change that has not been written. */
 interface Delay {
@@ -15,16 +23,16 @@ interface Delay {
 }
 
 /**
- * Limits the status writes of all jobs and PodSets together. The cluster is *busy* while more than
- * 20 of them have changed within 30 seconds. That depends only on what users do, and not on the
- * speed of the machine. Times are on the monotonic clock.
+ * Limits the status writes of all jobs, PodSets, Roles and Quotas together. The cluster is *busy* while
+ * more than 20 jobs and PodSets have changed within 30 seconds. That depends only on what users do, and
+ * not on the speed of the machine. Times are on the monotonic clock.
  */
 export class StatusPace {
   readonly #clock: Clock;
   readonly #fewJobs: number;
-  /** When each status last changed in more than its figures, the oldest first. */
+  /** When each status last changed in more than `SIDE_EFFECTS`, the oldest first. */
   readonly #changing = new Map<string, number>();
-  /** The same with figures. Those slow only each other, or a backlog would keep the cluster busy. */
+  /** When each workload last changed in anything. These slow only figures. */
   readonly #differing = new Map<string, number>();
   readonly #written = new Map<string, number>();
   readonly #delays = new Map<string, Delay>();
@@ -44,19 +52,19 @@ export class StatusPace {
     this.#note(this.#changing, key);
   }
 
-  /** Returns how long a status still waits. If the result is 0, the caller writes it. */
+  /** Returns when to ask again for a status. If the result is 0, the caller writes it. */
   waitMs(key: string, change: StatusChange | undefined): number {
     if (change === undefined) return 0;
     const nowMs = this.#clock.monotonicMs();
     const isFigures = change.kind === 'figures';
-    this.#note(this.#differing, key);
-    if (!isFigures) this.noteChange(key);
+    if (change.kind !== 'usage') this.#note(this.#differing, key);
+    if (!SIDE_EFFECTS.has(change.kind)) this.noteChange(key);
     const { firstMs, deadlines } = this.#delay(key, change, nowMs);
     const pacedMs = firstMs + this.#pacedMs(isFigures ? this.#differing : this.#changing, key);
     const gapMs = (this.#written.get(key) ?? -Infinity) + STATUS_GAP_MS;
     const dueMs = Math.min(Math.max(pacedMs, gapMs), ...deadlines);
     if (dueMs <= nowMs) this.#note(this.#written, key);
-    return Math.max(dueMs - nowMs, 0);
+    return Math.min(Math.max(dueMs - nowMs, 0), MAX_WAIT_MS);
   }
 
   isDelayed(key: string): boolean {

@@ -520,3 +520,17 @@ test.each([
     message: expect.stringMatching(message),
   });
 });
+
+test.each([
+  [true, 'the Pod of the ended task is being deleted', undefined],
+  [false, 'no room', []],
+])('an evicted instance that would fit (%s) waits because: %s', (fits, summary, heldBack) => {
+  const metadata = { deletionTimestamp: secondsAgo(2) };
+  const annotations = { [ANNOTATION.intent]: 'preempt' };
+  const task = { instance: 0, status: ended(137, secondsAgo(1)), annotations, metadata };
+  const pendingReport = { fits, summary: 'no room', heldBack: [] };
+  const { pending } = decideAdhocJob(
+    facts([task], { change: { instances: 1 }, pendingReport }),
+  ).status;
+  expect([pending?.instances, pending?.summary, pending?.heldBack]).toEqual([1, summary, heldBack]);
+});

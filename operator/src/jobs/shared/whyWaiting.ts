@@ -23,6 +23,13 @@ type Facts = Pick<
 >;
 
 /**
+ * Counts the instances that would find no room even if their ended Pods were gone. They name that
+ * cause at once, so that the status of an evicted job need not be written again a moment later.
+ */
+const vacatingWithoutRoom = (facts: Facts, { vacating = 0, blocked }: WaitingInstances): number =>
+  blocked === undefined && facts.pendingReport?.fits === false ? vacating : 0;
+
+/**
  * Explains why instances are pending and what would help. The text is also used in the job's
  * condition, and repeated events about that condition are merged.
  */
@@ -32,14 +39,15 @@ export function whyWaiting(facts: Facts, waiting: WaitingInstances): string {
   if (cause !== undefined) return cause.message;
   const backingOff = slots.filter((slot) => slot.notBeforeMs !== undefined).length;
   const lingering = slots.filter((slot) => slot.waitsForSidecars === true).length;
+  const roomless = vacatingWithoutRoom(facts, waiting);
   const reasons = [
     {
-      instances: slots.length - backingOff,
+      instances: slots.length - backingOff + roomless,
       why: blocked ?? facts.pendingReport?.summary ?? WAITING_FOR_TURN,
     },
     { instances: backingOff - lingering, why: 'backing off after failed or short-lived runs' },
     { instances: lingering, why: 'the other containers of the ended task are being stopped' },
-    { instances: vacating, why: VACATING },
+    { instances: vacating - roomless, why: VACATING },
     {
       instances: queue?.instances ?? 0,
       why: `spec.parallelism lets ${queue?.parallelism} run at once`,
@@ -70,9 +78,9 @@ export function pendingStatus(
     .toSorted((left, right) => left - right);
   const nextMs = cause === undefined ? backingOffMs[0] : cause.retryAtMs;
   const next = nextMs === undefined ? '' : `; next try at ${isoTime(nextMs)}`;
-  // The per-agent checks apply only if some instance could start now.
-  const isUpToAgents =
-    (cause ?? waiting.blocked) === undefined && backingOffMs.length < waiting.slots.length;
+  // The per-agent checks apply only if some instance waits for room.
+  const seeking = waiting.slots.length - backingOffMs.length + vacatingWithoutRoom(facts, waiting);
+  const isUpToAgents = (cause ?? waiting.blocked) === undefined && seeking > 0;
   return {
     instances: waiting.slots.length + (waiting.vacating ?? 0) + (waiting.queue?.instances ?? 0),
     since: isoTime(facts.pendingSinceMs),

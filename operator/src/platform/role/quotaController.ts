@@ -11,7 +11,6 @@ import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares, type ShareSources } from '../../reservations/reservedShares.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
-import { writeStatus } from '../../runtime/statusWriter.ts';
 import { agentsInMaintenance } from '../maintenance/windows.ts';
 import { decideGuaranteeOccupied, withShareWarning } from './decideShareWarnings.ts';
 import {
@@ -23,7 +22,14 @@ import {
   type QuotaVerdict,
 } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
-import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
+import {
+  editsFirst,
+  endRefreshes,
+  nextRefresh,
+  REFRESH_MS,
+  type RefreshOptions,
+  writeRefreshed,
+} from './refreshes.ts';
 import { clusterUse, type QuotaTotals } from './scopeUse.ts';
 
 interface QuotaControllerOptions extends RefreshOptions, Pick<ShareSources, 'suspensions'> {
@@ -76,7 +82,7 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
       // The cache replaces an invalid Quota with a substitute. The substitute is enforced but gets
       // no status.
       if (quota === undefined || world.quotas.isUnreadable({ name }))
-        return { kind: 'awaitChange' };
+        return endRefreshes(options, QUOTAS, name);
       const isRefused = (await writeQuota(options, quota, accepted)) === 'refused';
       return isRefused ? { kind: 'requeueAfter', delayMs: REFRESH_MS } : nextRefresh(world);
     },
@@ -117,7 +123,7 @@ async function writeQuota(
   const plain = quotaStatus(quota, figures, verdict, nowIso);
   const warning = book && verdict && decideGuaranteeOccupied(book, quota.spec.role);
   const status = book ? withShareWarning(plain, warning, nowIso) : plain;
-  await writeStatus<QuotaObject>(options.kube, QUOTAS, quota, status);
+  await writeRefreshed(options, QUOTAS, quota, status);
   return verdict?.kind;
 }
 

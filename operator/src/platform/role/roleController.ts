@@ -5,11 +5,17 @@ import type { RoleSpec } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import type { Controller } from '../../runtime/controller.ts';
-import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { decideUnlimitedProduction, withShareWarning } from './decideShareWarnings.ts';
-import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
+import {
+  editsFirst,
+  endRefreshes,
+  nextRefresh,
+  REFRESH_MS,
+  type RefreshOptions,
+  writeRefreshed,
+} from './refreshes.ts';
 import { roleStatus } from './roleStatus.ts';
 
 interface RoleControllerOptions extends RefreshOptions {
@@ -25,7 +31,8 @@ export function createRoleController(options: RoleControllerOptions): Controller
     ...editsFirst(world.roles),
     async reconcile(name) {
       const role = world.roles.get({ name });
-      if (role === undefined || world.roles.isUnreadable({ name })) return { kind: 'awaitChange' };
+      if (role === undefined || world.roles.isUnreadable({ name }))
+        return endRefreshes(options, ROLES, name);
       const views = options.roleViews(role.spec.path);
       const book = options.shares();
       await writeRole(options, role, { views, book });
@@ -63,5 +70,5 @@ async function writeRole(
       ? decideUnlimitedProduction(book, role.spec.path)
       : undefined;
   const status = book ? withShareWarning(plain, warning, nowIso) : plain;
-  await writeStatus<RoleObject>(options.kube, ROLES, role, status);
+  await writeRefreshed(options, ROLES, role, status);
 }

@@ -93,13 +93,19 @@ test.each<[string, string, string, ReturnType<typeof report>]>([
   ['the position', 'figures', LIMIT, report(LIMIT, { position: 2 })],
   ['the nearest node', 'figures', FULL, report(FULL.replace(': a', ': b'), { agents: 2 })],
   ['the time of a count', 'figures', FULL, report(`${FULL}; the agents were counted at ${SINCE}`)],
-  ['a further remark', 'progress', LIMIT, report(`${LIMIT}; a budget protects the victims`)],
+  ['a further remark', 'remarks', LIMIT, report(`${LIMIT}; a budget protects the victims`)],
+  ['the failed check behind a limit', 'remarks', LIMIT, report(LIMIT, { check: 'Taint' })],
   ['the role with the limit', 'state', LIMIT, report(LIMIT.replace('team-1', 'team-2'))],
   ['the failed check', 'state', FULL, report(FULL, { check: 'Insufficient:mem' })],
   ['the cause', 'state', FULL, report(LIMIT)],
 ])('in a reason, %s is of the kind "%s", for jobs and PodSets', (_what, kind, summary, next) => {
   const stored = report(summary);
   expect([kindOf(stored, next), decideWaitDelay(stored, next)?.kind]).toEqual([kind, kind]);
+});
+
+test('a failure waits no longer because a remark changes too', () => {
+  const next = { ...report(`${LIMIT}; a remark`), recentFailures: [{ pod: 'a' }] };
+  expect(kindOf(report(LIMIT), next)).toBe('progress');
 });
 
 test('the numbers in the message of a fault are no figures', () => {

@@ -21,10 +21,14 @@ export const MAX_DELAY_MS = {
   news: 1_000,
   /** A step of an ordinary start, the counts, or the cause of a wait. */
   state: 10_000,
-  /** The progress of an update, and the details of a wait. */
+  /** The progress of an update, and the list of recent failures. */
   progress: 30_000,
+  /** What a Role or a Quota uses. */
+  usage: 60_000,
+  /** What follows the cause in the reason for a wait. */
+  remarks: 300_000,
   /** The numbers in the reason for a wait. */
-  figures: 60_000,
+  figures: 300_000,
 } as const;
 
 export interface StatusChange {
@@ -68,7 +72,9 @@ export function decideStatusDelay(
     return { kind: 'state', state };
   if (after.update?.state.startsWith('ROLLING_')) return { kind: 'progress' };
   if (!equalJson(causeOf(before), causeOf(after))) return { kind: 'state', state };
-  return { kind: equalJson(wordsOf(before), wordsOf(after)) ? 'figures' : 'progress' };
+  const [said, says] = [wordsOf(before), wordsOf(after)];
+  if (!equalJson({ ...said, pending: says.pending }, says)) return { kind: 'progress' };
+  return { kind: equalJson(said.pending, says.pending) ? 'figures' : 'remarks' };
 }
 
 /**
@@ -164,9 +170,13 @@ function wordsOf(status: Status) {
   };
 }
 
-/** The first clause of a pending report names the cause, such as a limit. The rest has details. */
+/**
+ * The first clause of a pending report names the cause. The checks that the agents fail are a part of
+ * it, unless it is a limit: an agent with room would then not help.
+ */
 function causeOf(status: Status): object {
   const { counts, conditions, pending } = wordsOf(status);
-  const [cause] = pending?.summary.split('; ') ?? [];
-  return { counts, conditions, cause, instances: pending?.instances, checks: pending?.heldBack };
+  const [cause = ''] = pending?.summary.split('; ') ?? [];
+  const checks = /^role \S+ is at its limit/.test(cause) ? undefined : pending?.heldBack;
+  return { counts, conditions, cause, instances: pending?.instances, checks };
 }
