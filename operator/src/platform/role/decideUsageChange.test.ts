@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { isUsageChange } from './decideUsageChange.ts';
 
 const MORE = { cpus: '2' };
-const STORED = { observedGeneration: 1, pools: [{ name: 'gpu' }] };
+const STORED = { observedGeneration: 1, pools: [{ name: 'gpu', consumed: {}, headroom: {} }] };
 
 test.each<[string, string, boolean, object]>([
   ['Role', 'nothing', false, {}],
