@@ -1,7 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { isoTime } from '../../common/model/timestamps.ts';
 import { EVENTS, NAMESPACES } from '../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, type AdhocJobObject, ROLES } from '../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  type RoleObject,
+} from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import type { ProcessClock } from '../support/fakeClock.ts';
 import { waitFor } from '../support/waitFor.ts';
@@ -70,6 +77,14 @@ class World extends QueueWorld {
     return (this.get(ADHOC_JOBS, 'run') as AdhocJobObject).status ?? {};
   }
 
+  get usage() {
+    const [role, quota] = [
+      this.get(ROLES, 'eng') as RoleObject,
+      this.get(QUOTAS, 'eng') as QuotaObject,
+    ];
+    return { tasks: role.status?.tasks, headroom: quota.status?.headroom?.['cpus'] };
+  }
+
   get events(): readonly string[] {
     const all = [...this.api.all(EVENTS)] as { reason?: string; regarding?: { name: string } }[];
     return all.flatMap(({ reason = '', regarding }) => (regarding?.name === 'run' ? reason : []));
@@ -99,7 +114,22 @@ test('a quiet cluster reports each state of a short job at once, with its events
   expect(world.events).toEqual(['InstancesPending', 'Running', 'AllInstancesFinished']);
 });
 
+test('a quiet cluster shows what a role uses at the next refresh', async () => {
+  const world = await World.quiet();
+  await world.fill();
+  await world.clock.advance(5_100);
+  expect(world.usage).toEqual({ tasks: 1, headroom: '0' });
+});
+
 describe('in a busy cluster', () => {
+  test('what a role uses is stored later, but the headroom for a resize is not', async () => {
+    const world = await World.busy();
+    await world.fill();
+    await world.clock.advance(11_000);
+    expect(world.usage).toEqual({ tasks: 0, headroom: '0' });
+    await world.until(() => world.usage.tasks === 1, 15_000);
+  });
+
   test('a job that waits and runs briefly gets only its result, at once and with true times', async () => {
     const world = await World.busy();
     await world.fill(7);
