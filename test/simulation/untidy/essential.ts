@@ -103,6 +103,9 @@ export const reportsKeptVictim = (cluster: Cluster, job: Job, victims: readonly 
   ].some((text) => text?.includes('is within the fair share of role')) &&
   victims.some((pod) => isKeptWithinShare(cluster, job, pod, victims));
 
+export const reportsBudget = ({ status }: Job): boolean =>
+  status.pending?.summary.includes('blocked by PodDisruptionBudget') === true;
+
 /** Whether only their grades decide between the tasks of two jobs. */
 export const arePeers = (job: Job, other: Job | undefined): boolean =>
   job.tier === 'preemptible' &&

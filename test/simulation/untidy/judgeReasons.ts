@@ -249,10 +249,11 @@ function codesOf(check: string, cause: string | undefined): readonly string[] {
   return cause.startsWith('HeldFor') ? [cause] : [cause, check];
 }
 
+/** Whether a budget refuses every set of victims. Otherwise the report may name what blocks another set. */
 const waitsForBudget = (cluster: Cluster, job: Job): boolean =>
   cluster.budgets.length > 0 &&
   freeRoom(cluster, job) === undefined &&
-  legalPreemption(cluster, job) === undefined &&
+  legalPreemption(cluster, job, () => false) === undefined &&
   blockingBudgets(cluster, job).length > 0;
 
 /**

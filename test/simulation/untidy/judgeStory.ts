@@ -1,7 +1,9 @@
+import { isWithinShare } from '../swarm/judges/demands.ts';
 import type { Judge } from '../swarm/judges/judge.ts';
+import { readRest } from '../swarm/judges/restScene.ts';
 import { Run } from '../swarm/run.ts';
 import type { Change } from './changes.ts';
-import { type Cluster, isOpen } from './cluster.ts';
+import { type Cluster, isOpen, type Job, type LivePod } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { judgeGathering } from './gathered.ts';
 import { judgeReasons } from './judgeReasons.ts';
@@ -19,7 +21,8 @@ const PATIENCE_MS = 30_000;
 const LONG_PATIENCE_MS = 100_000;
 
 /** Compares each step with the reference. A *step* is the changes between two rests. */
-export function judgeUntidy({ stage, observer, findings }: Run): Judge {
+export function judgeUntidy(run: Run): Judge {
+  const { stage, observer, findings } = run;
   const preemptions = new PreemptionLog(observer);
   const placements = new PlacementLog(observer);
   const begin = () => ({
@@ -45,7 +48,8 @@ export function judgeUntidy({ stage, observer, findings }: Run): Judge {
       const ofQuotas = observer.judgeQuotas();
       const { cluster, isQuotaDue } = observer;
       if (isInMotion(cluster) || isQuotaDue) return false;
-      const found = [...ofQuotas, ...JUDGES.flatMap((judge) => judge(cluster))];
+      const ofWaiting = judgeWaiting(cluster, isWithinShareIn(run));
+      const found = [...ofQuotas, ...ofWaiting, ...JUDGES.flatMap((judge) => judge(cluster))];
       if (found.length === 0) return true;
       // A job neither searches for victims nor reports what blocks them until its pause has ended.
       const lastedMs = Math.min(quietMs, stage.facts.nowMs - observer.pauses.endMs);
@@ -57,6 +61,15 @@ export function judgeUntidy({ stage, observer, findings }: Run): Judge {
     onRest: endStep,
   };
 }
+
+/** Asks the reference of the shares. It reads the cluster itself, so the victims are matched by uid. */
+const isWithinShareIn =
+  (run: Run) =>
+  (job: Job, victims: readonly LivePod[]): boolean => {
+    const rest = readRest(run, { awaitedParents: () => [] });
+    const pods = rest.scene.pods.filter(({ uid }) => victims.some((pod) => pod.uid === uid));
+    return isWithinShare(rest, job, pods);
+  };
 
 /** Whether a Pod is about to start, to end or to be declared lost. */
 const isInMotion = ({ agents, pods }: Cluster): boolean =>
@@ -75,4 +88,4 @@ const unclosed = ({ jobs }: Cluster): readonly Finding[] =>
     })),
   );
 
-const JUDGES = [judgeWaiting, judgeReasons, judgeReservations, judgeGathering, unclosed];
+const JUDGES = [judgeReasons, judgeReservations, judgeGathering, unclosed];

@@ -1,10 +1,19 @@
-import { type Cluster, waitingCount } from './cluster.ts';
+import { type Cluster, type Job, type LivePod, waitingCount } from './cluster.ts';
+import { reportsBudget, reportsKeptVictim } from './essential.ts';
 import type { Finding } from './finding.ts';
 import { withHoldsAgainst } from './gathered.ts';
 import { describeWitness, faultsOn, freeRoom, legalPreemption } from './reference.ts';
 
-/** Finds the jobs that wait although there is free room or a legal preemption for them. */
-export function judgeWaiting(actual: Cluster): readonly Finding[] {
+/**
+ * Finds the jobs that wait although there is free room or a legal preemption for them.
+ *
+ * A report names what blocks one set of victims. If that is a budget, the report does not say whether
+ * a fair share keeps another set from the job's tier, so `isWithinShare` computes that.
+ */
+export function judgeWaiting(
+  actual: Cluster,
+  isWithinShare: (job: Job, victims: readonly LivePod[]) => boolean,
+): readonly Finding[] {
   return actual.jobs.flatMap((job): Finding[] => {
     if (waitingCount(actual, job) <= 0) return [];
     const cluster = withHoldsAgainst(actual, job);
@@ -14,7 +23,13 @@ export function judgeWaiting(actual: Cluster): readonly Finding[] {
       const message = `${waits}, but it fits on ${agent.name}`;
       return [{ oracle: 'waiting', kind: 'free room is not used', message }];
     }
-    const witness = legalPreemption(cluster, job);
+    const witness = legalPreemption(
+      cluster,
+      job,
+      (victims) =>
+        reportsKeptVictim(cluster, job, victims) ||
+        (reportsBudget(job) && isWithinShare(job, victims)),
+    );
     if (witness === undefined) return [];
     const obstacles = faultsOn(cluster, job, witness.agent).map((code) => code.split(':')[0]);
     return [

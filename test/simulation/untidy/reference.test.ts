@@ -192,7 +192,9 @@ test.each(CASES)('the reference $name', ({ cluster: differences, waiting, answer
     ...differences,
   };
   const free = freeRoom(cluster, urgent);
-  const witness = free ? { agent: free, victims: [] } : legalPreemption(cluster, urgent);
+  const witness = free
+    ? { agent: free, victims: [] }
+    : legalPreemption(cluster, urgent, () => false);
   const found = witness && [witness.agent, ...witness.victims].map(({ name }) => name).join(' ');
   expect(found ?? 'none').toBe(answer);
 });
@@ -231,7 +233,7 @@ test.each<[string, Partial<Job>, boolean]>([
   ['is due to a service that ran before', { isEstablished: true }, true],
   ['is due to a job within its guarantee', { role: 'db' }, true],
 ])('gathered room %s', (_name, more, isDue) => {
-  const findings = judgeWaiting(whileGathering(job('small', { ...SMALL, ...more })));
+  const findings = judgeWaiting(whileGathering(job('small', { ...SMALL, ...more })), () => false);
   expect(findings.map(({ kind }) => kind)).toEqual(isDue ? ['free room is not used'] : []);
 });
 
@@ -274,6 +276,34 @@ test.each<[string, Partial<Job>, Partial<Agent>, string[]]>([
     budgets: [],
   };
   expect(faultsOfPod(cluster, 'new')).toEqual(faults);
+});
+
+const BY_BUDGET = 'preemption is blocked by PodDisruptionBudget apps/low';
+const BY_SHARE = 'preemption is blocked by a Pod that is within the fair share of role ops';
+const NO_PREEMPTION = 'no preemption against Insufficient';
+
+// `urgent` must evict `low` on n1, or the only Pod of the guest `ops` on n2.
+// biome-ignore format: a table
+test.each([
+  { summary: BY_SHARE, budgetsFor: ['low'], isCovered: true, kinds: [] },
+  { summary: BY_BUDGET, budgetsFor: ['low'], isCovered: true, kinds: [] },
+  { summary: BY_BUDGET, budgetsFor: ['low'], isCovered: false, kinds: [NO_PREEMPTION] },
+  { summary: 'no agent fits', budgetsFor: ['low'], isCovered: true, kinds: [NO_PREEMPTION] },
+  { summary: BY_SHARE, budgetsFor: ['low', 'ops'], isCovered: true, kinds: ['the budget is not named'] },
+])('"$summary" with budgets for $budgetsFor, covered $isCovered, gives $kinds', (row) => {
+  const pending = { instances: 1, since: '', summary: row.summary, heldBack: [] };
+  const guest = { ...OPS, isGuest: true, isUnnamed: true, needed: 1 };
+  const cluster: Cluster = {
+    agents: [agent('n1'), agent('n2')],
+    jobs: [LOW, guest, job('urgent', { tier: 'production', status: { pending } })],
+    pods: FULL,
+    quotas: [],
+    reservations: [],
+    pools: [],
+    budgets: row.budgetsFor.map((app) => ({ name: `apps/${app}`, labels: { app }, allowed: 0 })),
+  };
+  const findings = [...judgeWaiting(cluster, () => row.isCovered), ...judgeReasons(cluster)];
+  expect(findings.map(({ kind }) => kind)).toEqual(row.kinds);
 });
 
 test.each([true, false])(

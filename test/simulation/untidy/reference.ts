@@ -16,7 +16,7 @@ import {
   sum,
   type Term,
 } from './cluster.ts';
-import { displaces, growsInto, reportsKeptVictim } from './essential.ts';
+import { displaces, growsInto } from './essential.ts';
 
 // A slow, plain answer to "where may one more task of this job run, and at whose cost?". It shares
 // no decision code with the operator, and tries every set of victims.
@@ -400,12 +400,13 @@ export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> 
   }
 }
 
-export function legalPreemption(cluster: Cluster, job: Job): Witness | undefined {
+export function legalPreemption(
+  cluster: Cluster,
+  job: Job,
+  isKept: (victims: readonly LivePod[]) => boolean,
+): Witness | undefined {
   for (const witness of waysToMakeRoom(cluster, job))
-    if (
-      refusingBudgets(cluster, witness.victims).length === 0 &&
-      !reportsKeptVictim(cluster, job, witness.victims)
-    )
+    if (refusingBudgets(cluster, witness.victims).length === 0 && !isKept(witness.victims))
       return witness;
   return undefined;
 }

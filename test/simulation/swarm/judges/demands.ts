@@ -33,6 +33,7 @@ import {
 import {
   isExemptFromDefault,
   isKeptWithinShare,
+  reportsBudget,
   reportsKeptVictim,
 } from '../../untidy/essential.ts';
 import { withHoldsOfOthers } from '../../untidy/gathered.ts';
@@ -197,8 +198,8 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
   return isAlone && !hasBudget && isPreemptible && pod.state === 'running';
 }
 
-/** Whether, in some reading of the shares, the share of a victim's role keeps it from the demand's tier. */
-function isWithinShare(rest: Rest, { job }: Demand, victims: readonly LivePod[]): boolean {
+/** Whether, in some reading of the shares, the share of a victim's role keeps it from the job's tier. */
+export function isWithinShare(rest: Rest, job: Job, victims: readonly LivePod[]): boolean {
   if (!victims.some((pod) => isKeptWithinShare(rest.scene, job, pod, victims))) return false;
   const scene = chargedScene(rest);
   const isVictim = ({ uid }: LivePod): boolean => victims.some((pod) => pod.uid === uid);
@@ -213,12 +214,11 @@ export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   const { tier, mayPreempt, framework, isUnnamed } = demand.job;
   // A framework or a part of a gang has no status that says why it waits, and a status names only one
   // obstacle. Then only the reference can tell.
-  const namesBudget = demand.job.status.pending?.summary.includes('blocked by PodDisruptionBudget');
   const isKept = (set: readonly LivePod[]): boolean =>
-    framework || isPart(rest, demand.job) || namesBudget
-      ? isWithinShare(rest, demand, set)
+    framework || isPart(rest, demand.job) || reportsBudget(demand.job)
+      ? isWithinShare(rest, demand.job, set)
       : reportsKeptVictim(scene, demand.job, set) &&
-        (!hasPlainShares(rest) || isWithinShare(rest, demand, set));
+        (!hasPlainShares(rest) || isWithinShare(rest, demand.job, set));
   const victims: LivePod[] = [];
   for (const pod of scene.pods)
     if (
