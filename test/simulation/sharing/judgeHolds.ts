@@ -1,3 +1,4 @@
+import { decodeIndexRanges } from '../../../common/model/indexRanges.ts';
 import { freeOn } from '../untidy/books.ts';
 import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
 import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
@@ -156,13 +157,27 @@ function hasLostItsStart(scene: Scene, job: SharedJob): boolean {
   return phase === 'Starting' && scene.pods.some(isLost);
 }
 
+/**
+ * Returns how many places on a node still wait for their instance. Room is gathered for a pending
+ * Pod, so its place is void once that Pod has started, on whichever node.
+ */
+function openPlacesOn(scene: Scene, gatherer: SharedJob, node: string): number {
+  const { places = [], since = '' } = gatherer.status.gathering ?? {};
+  const instances = places.flatMap(({ agent, instances: own }) =>
+    agent === node ? [...decodeIndexRanges(own)] : [],
+  );
+  const hasLeft = ({ name, instance = -1 }: LivePod): boolean =>
+    instances.includes(instance) && (scene.createdMs.get(name) ?? 0) >= Date.parse(since);
+  const started = activeTasks(scene, gatherer).filter((pod) => pod.node === node || hasLeft(pod));
+  return gatherer.places.filter((name) => name === node).length - started.length;
+}
+
 /** A gatherer has more places than waiting instances if one has finished. It needs no surplus place. */
 function freePlacesElsewhere(scene: Scene, gatherer: SharedJob, node: string): number {
   return scene.agents
     .filter(({ name }) => name !== node)
     .map((agent) => {
-      const started = activeTasks(scene, gatherer).filter((pod) => pod.node === agent.name).length;
-      const places = gatherer.places.filter((name) => name === agent.name).length - started;
+      const places = openPlacesOn(scene, gatherer, agent.name);
       const room = Math.floor(freeOn(scene, agent, 'cpus').unreserved / cpus(gatherer));
       return Math.max(0, Math.min(places, room));
     })
@@ -187,8 +202,7 @@ export const holds: SharingOracle = {
       // A gang that has timed out or lost a member gives up its places a second before their record.
       if (isBackingOff(scene, gatherer) || hasLostItsStart(scene, gatherer)) continue;
       const sinceMs = Date.parse(gatherer.status.gathering?.since ?? '');
-      const started = activeTasks(scene, gatherer).filter(({ node }) => node === pod.node).length;
-      const places = gatherer.places.filter((name) => name === pod.node).length - started;
+      const places = openPlacesOn(scene, gatherer, pod.node);
       const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
       if (
         left + cpusOfVictims(soon, gatherer, pod.node) >=
