@@ -1,6 +1,6 @@
 import { isSilent } from '../../frameworkJobs.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
-import { burstOf } from '../../sharing/bursts.ts';
+import { burstOf, passesBursts } from '../../sharing/bursts.ts';
 import { GATHER_AFTER_MS } from '../../sharing/judgeHolds.ts';
 import { dropping, leafOf } from '../../sharing/scene.ts';
 import { isWithin, sum } from '../../untidy/cluster.ts';
@@ -58,6 +58,8 @@ function isClearlyDue(rest: Rest, demand: Demand): boolean {
 export function judgeWideWork(run: Run, isPaused: (role: string) => boolean): Sampler {
   const { facts } = run.stage;
   const dueSinceMs = new Map<string, number>();
+  /** The work whose latest burst a role that was not ahead may end. It is then due after the pause. */
+  const mayLoseBurst = new Map<string, boolean>();
   return (read, calmSinceMs) => {
     const hasShortTasks = facts.live.some(({ pod }) => runMsOf(run, jobNameOf(pod)) > 0);
     const due = hasShortTasks ? demandsOf(read()).filter((each) => isClearlyDue(read(), each)) : [];
@@ -71,6 +73,9 @@ export function judgeWideWork(run: Run, isPaused: (role: string) => boolean): Sa
       ...[...run.plans.keys()].map((name) => (dueSinceMs.has(name) ? 0 : runMsOf(run, name))),
     );
     for (const { name, job } of due) {
+      const passes = (rival: Demand): boolean => passesBursts(read().scene, rival.job, job);
+      if (burstOf(job)) mayLoseBurst.set(name, demandsOf(read()).some(passes));
+      if (isPaused(job.role) && mayLoseBurst.get(name)) dueSinceMs.delete(name);
       if (!dueSinceMs.has(name) && !isPaused(job.role)) dueSinceMs.set(name, facts.nowMs);
       // Gathering begins when a task overtakes the work, and that task then runs to its end.
       const allowedMs = Math.max(GATHER_AFTER_MS, runMs) + runMs + SLACK_MS;
