@@ -107,5 +107,5 @@ test.each<Partial<ClusterSetting> & { when: string; held?: Partial<TaskGroup>; r
   const [gatherer, rival] = [groupOf('batch', 3, { jobUid: 'new', ...held }), groupOf('web', 3, more)];
   const state = sharedState({ agents: [A], tasks: running('batch'), ...cluster }, [[gatherer, 1], [groupOf('web', 3), 4]]);
   const instance = state.forecast.place(gatherer, cluster.agents?.[0] ?? A);
-  expect(wouldBeReclaimed(state, instance, { groups: () => [rival], mayEndFirst: () => [] })).toBe(is);
+  expect(wouldBeReclaimed(state, instance, { groups: () => [rival], canRun: () => true }, () => [])).toBe(is);
 });

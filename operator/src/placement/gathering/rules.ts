@@ -178,6 +178,8 @@ export function rightsAsWhole(state: PreemptionState, group: TaskGroup, terms: T
 /** The waiting work that could reclaim a task for which room is gathered. */
 export interface Reclaimers {
   readonly groups: () => readonly TaskGroup[];
+  /** A job that runs all the tasks that the cluster can hold needs room again when one of them ends. */
+  readonly canRun: (group: TaskGroup, stay: (task: TaskView) => boolean) => boolean;
   /** Set if the gatherer is about to get a burst. */
   readonly hasBurst?: true;
 }
@@ -191,11 +193,8 @@ export interface Reclaimers {
 export function wouldBeReclaimed(
   state: PreemptionState,
   instance: Placed,
-  {
-    groups,
-    hasBurst,
-    mayEndFirst,
-  }: Reclaimers & { readonly mayEndFirst: () => readonly TaskView[] },
+  { groups, canRun, hasBurst }: Reclaimers,
+  mayEndFirst: () => readonly TaskView[],
 ): boolean {
   const { forecast } = state;
   const { group, agent } = instance;
@@ -214,7 +213,10 @@ export function wouldBeReclaimed(
     const ended = ending().filter((task) => task.role === rival.role);
     for (const task of ended) forecast.toggle(task);
     const rights = rightsAsWhole(state, rival, { pool });
-    const mayReclaim = rights.taker !== undefined && rights.mayDisplace(instance, { hasBurst });
+    const mayReclaim =
+      rights.taker !== undefined &&
+      rights.mayDisplace(instance, { hasBurst }) &&
+      canRun(rival, (task) => !forecast.isGone(task));
     for (const _task of ended) forecast.undo();
     return mayReclaim && forecast.agentsFor(rival).some(({ id }) => id === agent.id);
   });

@@ -14,7 +14,13 @@ import {
 } from '../../../../test/support/preemptionState.ts';
 import { booksOf, reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { isOvertaken, mayUseGathered, precedes, wouldBeReclaimed } from '../gathering/rules.ts';
+import {
+  isOvertaken,
+  mayUseGathered,
+  precedes,
+  type Reclaimers,
+  wouldBeReclaimed,
+} from '../gathering/rules.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import { hasVictims } from './hasVictims.ts';
 import { keepsSuccessorFromTier } from './protection.ts';
@@ -247,7 +253,7 @@ test.each<Case & { is: boolean }>([
 });
 
 // biome-ignore format: a table
-test.each<Case & { held?: Partial<TaskGroup>; hasBurst?: true; endsFirst?: boolean; is: boolean }>([
+test.each<Case & { held?: Partial<TaskGroup>; hasBurst?: true; endsFirst?: boolean; runsAtMost?: number; is: boolean }>([
   { when: 'it would borrow from a waiting role', is: true },
   { when: 'it is within its share', tasks: [], is: false },
   { when: 'it is production', held: { tier: 'production' }, is: false },
@@ -256,11 +262,15 @@ test.each<Case & { held?: Partial<TaskGroup>; hasBurst?: true; endsFirst?: boole
   { when: 'the other role cannot use the agent', group: { constraints: [{ attribute: 'hostname', operator: 'In', values: ['B'] }] }, is: false },
   { when: 'the other role has its share', tasks: [task('a', 6), task('b', 6, OWN)], is: false },
   { when: 'it may lose that share first', tasks: [task('a', 6), task('b', 6, OWN)], endsFirst: true, is: true },
-])('room for a task of 6 CPUs is gathered in vain if $when: $is', ({ held, hasBurst, endsFirst, is, ...row }) => {
+  { when: 'the other job runs all the tasks that it can', tasks: [task('a', 6), task('b', 1, OWN)], runsAtMost: 1, is: false },
+  { when: 'one of these may end first', tasks: [task('a', 6), task('b', 1, OWN)], runsAtMost: 1, endsFirst: true, is: true },
+  { when: 'that job can run a further task', tasks: [task('a', 6), task('b', 1, OWN)], runsAtMost: 2, is: true },
+])('room for a task of 6 CPUs is gathered in vain if $when: $is', ({ held, hasBurst, endsFirst, runsAtMost = Infinity, is, ...row }) => {
   const gatherer = groupOf('batch', 6, held);
   const { state, group, tasks } = situation({ tasks: [task('a', 6)], others: [gatherer], ...row });
-  const reclaimers = { groups: () => [gatherer, group], ...(hasBurst && { hasBurst }), mayEndFirst: () => (endsFirst ? tasks : []) };
-  expect(wouldBeReclaimed(state, state.forecast.place(gatherer, AGENT), reclaimers)).toBe(is);
+  const canRun: Reclaimers['canRun'] = ({ role }, stay) => tasks.filter((each) => each.role === role && stay(each)).length < runsAtMost;
+  const reclaimers = { groups: () => [gatherer, group], canRun, ...(hasBurst && { hasBurst }) };
+  expect(wouldBeReclaimed(state, state.forecast.place(gatherer, AGENT), reclaimers, () => (endsFirst ? tasks : []))).toBe(is);
   expect(state.forecast.hasLeaving).toBe(false);
 });
 

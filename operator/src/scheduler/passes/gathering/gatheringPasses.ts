@@ -172,23 +172,21 @@ export class GatheringPasses {
   #outlook(pass: Pass): Outlook {
     const { clock, workloads, shares } = this.#tools;
     const nowMs = clock.nowMs();
+    const mayReclaim = ({ tasks: [{ group, sinceMs }], tasks, stopsNothing }: Contender) =>
+      !stopsNothing &&
+      needsReclaim(group) &&
+      (nowMs - sinceMs >= GATHER_AFTER_MS ||
+        workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs)) &&
+      shares.runnable(group, tasks.length, () => false) > 0;
     const groups = lazy(() => {
-      const waiting = pass
-        .contenders()
-        .flatMap(({ tasks: [{ group, sinceMs }], tasks, stopsNothing }) =>
-          !stopsNothing &&
-          needsReclaim(group) &&
-          (nowMs - sinceMs >= GATHER_AFTER_MS ||
-            workloads.get(group.jobKey)?.framework?.mayHaveWaitedBefore(sinceMs)) &&
-          shares.runnable(group, tasks.length) > 0
-            ? group
-            : [],
-        );
-      return [...Map.groupBy(waiting, ({ role }) => role).values()].flatMap((ofRole) =>
-        ofRole.slice(0, RECLAIMERS_PER_ROLE),
-      );
+      const waiting = pass.contenders().filter(mayReclaim);
+      const byRole = Map.groupBy(waiting, ({ tasks }) => tasks[0].group.role).values();
+      const asked = [...byRole].flatMap((ofRole) => ofRole.slice(0, RECLAIMERS_PER_ROLE));
+      return asked.map(({ tasks }) => tasks[0].group);
     });
-    return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups } };
+    const canRun: Outlook['reclaimers']['canRun'] = (group, stay) =>
+      shares.runnable(group, group.gang?.minCount ?? 1, stay) > 0;
+    return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups, canRun } };
   }
 
   /** Begins to gather room for at most one group, and updates `NextInLine`. */

@@ -80,7 +80,7 @@ export function placesInput(
     forecast,
     hasEnding: ({ id }) => hasVictims()(id) || endingAmong(index.stockOn(id).tasks).length > 0,
     wouldBeReclaimed: (instance, mayEndFirst) =>
-      wouldBeReclaimed(state, instance, { ...reclaimers, mayEndFirst }),
+      wouldBeReclaimed(state, instance, reclaimers, mayEndFirst),
     group,
     nowMs,
     endOf: (task) =>
