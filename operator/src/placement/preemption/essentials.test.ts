@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { GRADE } from '../../../../common/model/grade.ts';
+import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { serviceKey } from '../../../../test/support/placement/serviceKey.ts';
 import { cpuTask } from '../../../../test/support/placement/smallCluster.ts';
 import { type TaskSetting, waitingGroup } from '../../../../test/support/preemptionState.ts';
@@ -14,6 +16,14 @@ const replica = (name: string, more: TaskSetting = {}) =>
   cpuTask(name, 1, 'A', { job: 's', isService: true, ...more });
 const [A, B, C] = ['a', 'b', 'c'].map((name) => replica(name)) as [TaskView, TaskView, TaskView];
 const UNREADY = replica('u', { readySinceMs: undefined });
+const launching = (pod: Partial<Pod>): TaskView => ({
+  ...replica('l', { readySinceMs: undefined }),
+  pod: { ...UNREADY.pod, ...pod },
+});
+const UNCREATED = launching({ metadata: { name: 'l', namespace: 'apps' } });
+const GATED = launching({
+  spec: { ...UNREADY.pod.spec, schedulingGates: [{ name: ADMISSION_GATE }] },
+});
 const underBudget = (task: TaskView, desiredHealthy: number): TaskView => ({
   ...task,
   pod: { ...task.pod, budget: { name: 'pdb', desiredHealthy } },
@@ -26,6 +36,10 @@ test.each<{ when: string; tasks: TaskView[]; terms?: OwnerTerms; removed?: TaskV
   { when: 'another serves', tasks: [A, B], grade: 'spare', isMargin: true },
   { when: 'the other is not ready', tasks: [A, UNREADY], grade: 'exempt', isMargin: false },
   { when: 'it is not ready itself', tasks: [UNREADY, replica('v', { readySinceMs: undefined })], grade: 'spare', isMargin: true },
+  { when: 'it is not ready, and the other has no Pod yet', tasks: [UNREADY, UNCREATED], grade: 'exempt', isMargin: false },
+  { when: 'it is not ready, and the other still has its gate', tasks: [UNREADY, GATED], grade: 'exempt', isMargin: false },
+  { when: 'it still has its gate, and the other has no Pod yet', tasks: [GATED, UNCREATED], grade: 'spare', isMargin: true },
+  { when: 'only one with a gate is a victim', tasks: [UNREADY, A, GATED, UNCREATED], removed: [GATED], beside: [UNCREATED], grade: 'spare', isMargin: true },
   { when: 'the other is a victim', tasks: [A, B], removed: [B], grade: 'exempt', isMargin: false },
   { when: 'the other is about to be one', tasks: [UNREADY, A], beside: [A], grade: 'exempt', isMargin: false },
   { when: 'a victim is named twice', tasks: [A, B, C], removed: [B], beside: [B, replica('x', { job: 'other' })], grade: 'spare', isMargin: true },

@@ -9,6 +9,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { byPrecedence, type TaskClass } from '../../sharing/taskClasses.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import type { OwnerTerms, Quorum, Stake } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
@@ -23,12 +24,13 @@ export interface GradedClass extends TaskClass {
 export class Members {
   readonly tasks = new Set<TaskView>();
   readonly byAgent = new Map<AgentId, number>();
-  ready = 0;
+  /** How many tasks have reached each stage of `stageOf`. */
+  readonly reached: [number, number, number] = [0, 0, 0];
 
   change(task: TaskView, by: 1 | -1): void {
     if (this.tasks.has(task) === (by === 1)) return;
     this.tasks[by === 1 ? 'add' : 'delete'](task);
-    if (isServing(task)) this.ready += by;
+    for (const stage of [0, 1, 2] as const) if (stage <= stageOf(task)) this.reached[stage] += by;
     addCount(this.byAgent, task.agent, by);
   }
 }
@@ -59,6 +61,10 @@ export const gradingQuorumsOf = (stake: Stake): readonly Quorum[] =>
 /** Whether a task counts as available in its service. */
 export const isServing = (task: TaskView): boolean =>
   task.readySinceMs !== undefined && !task.deleting && !task.terminal;
+
+/** Returns 0 while a task's launch is unconfirmed and may fail, 2 while the task serves, and else 1. */
+export const stageOf = (task: TaskView): 0 | 1 | 2 =>
+  task.pod.metadata.uid === undefined || hasAdmissionGate(task.pod) ? 0 : isServing(task) ? 2 : 1;
 
 /**
  * Counts the members of each quorum, and the essential tasks of each class. It singles out no replica:
