@@ -173,9 +173,8 @@ export const withoutGuarantees = (scene: Scene): Scene => ({
 /** Whether the job could not start even if it had the cluster to itself. */
 export function isHopeless(scene: Scene, job: SharedJob): boolean {
   const alone = activeTasks(scene, job).length > 0 ? { ...job, gang: undefined } : job;
-  return (
-    job.instances < quorum(alone) || !hasRoom({ ...withoutGuarantees(scene), pods: [] }, alone)
-  );
+  const empty = { ...withoutGuarantees(scene), pods: [], jobs: [job] };
+  return job.instances < quorum(alone) || !hasRoom(empty, alone);
 }
 
 /**
