@@ -2,6 +2,7 @@ import type { PodRecord } from './podRecord.ts';
 
 export const IN_A_ROW = 3;
 export const FIRST_PAUSE_MS = 300_000;
+const ONE_GPU = 1000;
 
 /** The Pods with GPUs that one node has rejected in a row. */
 interface Streak {
@@ -17,13 +18,17 @@ const hasAnswer = ({ pod }: PodRecord): boolean =>
 /** Follows from the Pods when the GPUs of a node may be paused. */
 export class Rejections {
   readonly #streaks: Streak[] = [];
+  /** When a node first accepted a Pod with so many GPUs. Rejections of such Pods count from then on. */
+  readonly #provenMs = new Map<number, number>();
 
   note(before: PodRecord | undefined, after: PodRecord, nowMs: number): void {
     const { node, pod, amounts, stopped } = after;
     if (!amounts.gpus || !before || hasAnswer(before) || !hasAnswer(after)) return;
     const streak = this.#openOn(node);
     if (pod.status?.reason !== 'UnexpectedAdmissionError') {
-      if (streak && !stopped && !pod.status?.reason) streak.endedMs = nowMs;
+      if (stopped || pod.status?.reason) return;
+      if (streak) streak.endedMs = nowMs;
+      if (!this.#provenMs.has(amounts.gpus)) this.#provenMs.set(amounts.gpus, nowMs);
     } else if (streak) streak.rejected.push(after);
     else this.#streaks.push({ node, rejected: [after], endedMs: Infinity });
   }
@@ -40,6 +45,15 @@ export class Rejections {
       if (node !== name || firstMs === undefined) return false;
       return sinceMs <= Math.min(endedMs, lastMs + (lastMs - firstMs) + FIRST_PAUSE_MS);
     });
+  }
+
+  /** Whether the node's first pause has begun since `sinceMs`. Source: docs/reference/broken-nodes.md. */
+  isNewlyPaused(name: string, sinceMs: number): boolean {
+    const countedMs = this.on(name).map(({ amounts: { gpus = 0 }, endedMs = 0 }) =>
+      Math.max(endedMs, gpus === ONE_GPU ? 0 : (this.#provenMs.get(gpus) ?? Infinity)),
+    );
+    const beganMs = countedMs.toSorted((left, right) => left - right)[IN_A_ROW - 1] ?? Infinity;
+    return sinceMs <= beganMs && beganMs < Infinity;
   }
 
   #openOn(name: string): Streak | undefined {

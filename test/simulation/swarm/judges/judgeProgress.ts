@@ -152,7 +152,11 @@ function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
   // The places of the other members were last checked in the pass before the start.
   const checkedMs = startMs - facts.lagMs - REACTION_MS;
   const hasLostNode = facts.nodeNames
-    .filter((node) => !facts.isOpen(node) && facts.hasChanged(node, checkedMs, 'for the worse'))
+    .filter(
+      (node) =>
+        (!facts.isOpen(node) && facts.hasChanged(node, checkedMs, 'for the worse')) ||
+        (gang.missing.some(({ gpus }) => gpus) && facts.rejections.isNewlyPaused(node, checkedMs)),
+    )
     .flatMap((node) => facts.nodeVersions(node, checkedMs))
     .some((node) => couldHoldMissingPart(node, gang));
   return {
