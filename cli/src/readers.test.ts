@@ -27,5 +27,5 @@ test('the help of a command has its long text, and that of a group has the argum
   const helpOf = (word: string) =>
     mezzo.commands.find((command) => command.name() === word)?.helpInformation();
   expect(helpOf('usage')).toContain('spreadsheet');
-  expect(helpOf('job')).toContain('why <job>');
+  expect(helpOf('job')).toContain('why [options] <job>');
 });

@@ -12,7 +12,6 @@ import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
 import { tryEach } from '../runtime/tryEach.ts';
-import type { World } from '../runtime/world.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
 import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';

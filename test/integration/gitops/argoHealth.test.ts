@@ -15,10 +15,10 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
-import { ALL_RESERVATIONS } from '../../../operator/src/reservations/reservationController.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
+import { ALL_RESERVATIONS } from '../../../operator/src/reservations/reservationController.ts';
 import { ControllersByHand } from '../../support/controllers.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING } from '../../support/operatorWorld.ts';
