@@ -16,7 +16,8 @@ const nowhere = (zone: string) => ({
 async function busyWorld(smallNodes: number): Promise<QueueWorld> {
   const world = new QueueWorld({ team: {}, limited: {}, other: {} });
   world.nodes('large', 2, { cpu: '8' }).nodes('small', smallNodes);
-  await world.startLeader({ recounts: false });
+  // These tests are about the pace of counting, so no status waits for other jobs.
+  await world.startLeader({ recounts: false, config: { fewChangingJobs: Infinity } });
   world.quota('limited', { limits: { cpus: '2' } });
   world.service('small', 'limited', 1, production('100m'));
   for (const name of ['first', 'second']) world.service(name, 'other', 1, production('5'));
@@ -75,11 +76,8 @@ test('a large backlog counts the agents once in 10 s, and delays no new reason',
   await world.clock.advance(20_000);
   expect(examine.mock.calls.length).toBeLessThan(2.2 * agents * jobs);
   examine.mockRestore();
-  // The statuses of so many jobs are up to 10 s late.
   await world.clock.advance(10_000);
   for (const report of reports()) expect(report?.summary).toMatch(/which lacks 5\d+m cpus/);
-  // Once the cluster is no longer busy, a new reason waits for no count.
-  await world.clock.advance(30_000);
   world.batch('new', 'limited', 1, production('2'));
   await world.clock.advance(500);
   expect(world.pendingOf('new')?.summary).toContain('role limited is at its limit');
