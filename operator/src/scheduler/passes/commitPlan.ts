@@ -37,12 +37,13 @@ export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Prom
   });
 }
 
-const reclaimedBy = (planned: readonly PlannedTask[]): number =>
-  planned.flatMap(({ plan }) => (plan.rule === 'ReclaimFairShare' ? plan.victims : [])).length;
+const reclaimedBy = (planned: readonly PlannedTask[]) =>
+  planned.flatMap(({ plan: { rule, victims } }) =>
+    rule === 'ReclaimFairShare' ? victims.map(({ pod }) => pod.metadata) : [],
+  );
 
 async function commit(tools: PlanTools, plan: Plan, isValid: Promise<boolean>): Promise<Committed> {
-  const { workloads, clock } = tools;
-  const { planned, state, isWhole } = plan;
+  const [{ workloads, clock }, { planned, state, isWhole }] = [tools, plan];
   const jobKey = planned[0]?.task.group.jobKey ?? '';
   const { agreed, refusal } =
     isWhole || planned.some(needsRecord)
