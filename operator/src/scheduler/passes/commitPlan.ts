@@ -18,13 +18,14 @@ import type { PlanTools } from './planTools.ts';
 
 /**
  * Makes a plan take effect, as far as the API server accepts it in dry runs. It holds the room at
- * once, and records the plan in one write. It changes no Pod: the preemption controller evicts the
- * victims later. The pass need not await the result.
+ * once, which sets the workload apart from its backlog, and records the plan in one write. It changes
+ * no Pod: the preemption controller evicts the victims later. The pass need not await the result.
  */
 export async function commitPlan(tools: PlanTools, pass: Pass, plan: Plan): Promise<Committed> {
   const { openPlans, holds, pace } = tools;
   const rooms = plan.planned.flatMap((entry) => roomsOf(tools, entry));
-  if (rooms.length === 0) return { stored: [] };
+  if (rooms[0] === undefined) return { stored: [] };
+  tools.scheduler.backlogs.leave(rooms[0].jobKey);
   const forget = pace.note(reclaimedBy(plan.planned));
   pass.dropState();
   return await openPlans.during(plan, rooms, async (isValid) => {
