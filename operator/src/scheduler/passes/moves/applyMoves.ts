@@ -11,7 +11,7 @@ import type { TaskMove } from '../../workload.ts';
 import { commitPlan } from '../commitPlan.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
-import type { PlannedTask } from '../plan.ts';
+import type { Committed, PlannedTask } from '../plan.ts';
 import type { PlanTools } from '../planTools.ts';
 import { earnsEviction } from './decideDestination.ts';
 import type { MovePlan, PlannedMove } from './decideMoves.ts';
@@ -27,15 +27,12 @@ interface Moves {
   readonly readyByMs: number;
 }
 
-/**
- * Stores moves like preemptions, after the same dry runs. It changes no Pod.
- * Output: the reason, if the API server would refuse an eviction.
- */
+/** Stores moves like preemptions, after the same dry runs. It changes no Pod. */
 export async function applyMoves(
   tools: PlanTools,
   pass: Pass,
   { state, tasks, plans, isWhole, readyByMs }: Moves,
-): Promise<string | undefined> {
+): Promise<Committed> {
   const { forecast } = state;
   const numberOf = numbering(tools);
   const planned = plans.map(({ group, agent, moves }, at): PlannedTask => {
@@ -64,7 +61,7 @@ export async function applyMoves(
       },
     };
   });
-  return (await commitPlan(tools, pass, { planned, state, isWhole })).refusal;
+  return await commitPlan(tools, pass, { planned, state, isWhole });
 }
 
 /**

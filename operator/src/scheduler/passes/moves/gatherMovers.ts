@@ -116,12 +116,14 @@ export async function gatherMovedClaims(
  * The workloads in `spared`, and those that are part of another move, keep their tasks.
  */
 export function gatherMovers(
-  { world, workloads, clock }: Sources,
+  { world, workloads, clock, holds }: PlanTools,
   waiting: TaskGroup,
   { claims, spared = [], tried = [] }: { readonly claims: ClaimsByTask } & Partial<MovePause>,
 ): Pick<MoveQuestion, 'moverOf' | 'whyFixed'> {
   const busy = new Set([waiting.jobKey, ...spared]);
   for (const { waiter, move } of openMoves(workloads)) busy.add(waiter.key).add(move.job);
+  for (const { jobKey, movesFor } of holds.assumed.list)
+    if (movesFor) busy.add(movesFor.jobKey).add(jobKey);
   const unstoppable = new Map<string, { readonly why: string | undefined }>();
   const whyNotNow = (workload: Workload, { task, order }: Mover): string | undefined => {
     if (order === 'OneByOne')

@@ -105,8 +105,8 @@ export class MovePasses {
     });
   }
 
-  /** Searches for moves for the waiting workloads of a tier, before these may preempt. */
-  async begin(pass: Pass, tier: Tier, version: number): Promise<void> {
+  /** Searches for moves for a tier's workloads, before they may preempt. `follow` awaits the writes. */
+  async begin(pass: Pass, tier: Tier, version: number, follow: (write: Promise<void>) => void) {
     const { backlogs } = this.#tools.scheduler;
     const due = headsFirst(this.#due(pass, tier, version), (key) => backlogs.of(key));
     // A member that finds moves leaves its backlog. One that finds none has searched for all.
@@ -114,20 +114,24 @@ export class MovePasses {
     const claims = lazy(() => pass.call(gatherMovedClaims(this.#tools, this.#options.readClaims)));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
     await tryEach(due, async (next) => {
-      if (pass.visits >= maxVisits) return;
+      if (pass.visits >= maxVisits || !this.#tools.openPlans.admit(next.tasks)) return;
       if (pass.isSliceOver) await pass.yield();
       const { group, sinceMs } = next.tasks[0];
       const nowMs = this.#tools.clock.nowMs();
       const mayPreempt = hasVictims(pass.state(), group, { times: { sinceMs, nowMs } }).now;
-      const before = this.whyNot(group.jobKey);
-      const search: Search = { version, atMs: nowMs, mayPreempt, why: before };
+      const search: Search = { version, atMs: nowMs, mayPreempt, why: this.whyNot(group.jobKey) };
       this.#searches.set(group.jobKey, search);
       if (!mayPreempt && nowMs < sinceMs + this.#options.afterMs) return;
       const equal = failed.get(backlogs.of(group.jobKey));
-      search.why = equal ? equal.why : await this.#tryToMove(pass, next, search, await claims());
+      if (equal) this.#explain(group, search, equal.why);
+      else follow(this.#tryToMove(pass, next, search, await claims()));
       if (backlogs.of(group.jobKey)) failed.set(backlogs.of(group.jobKey), search);
-      if (search.why !== before) this.#tools.workloads.get(group.jobKey)?.requestReport();
     });
+  }
+
+  #explain({ jobKey }: TaskGroup, last: Search, why: string | undefined): void {
+    if (why !== last.why) this.#tools.workloads.get(jobKey)?.requestReport();
+    last.why = why;
   }
 
   /** Ends a pass: wakes the workloads whose tasks have begun or ceased to move. */
@@ -199,18 +203,12 @@ export class MovePasses {
       );
   }
 
-  /** Returns the reason, if no move is made although other tasks are in the way. */
-  async #tryToMove(
-    pass: Pass,
-    next: Contender,
-    { mayPreempt, atMs: nowMs }: Search,
-    claims: ClaimsByTask,
-  ) {
-    const tools = this.#tools;
-    const { group } = next.tasks[0];
+  /** Decides at once. If no move is made although other tasks are in the way, notes the reason. */
+  async #tryToMove(pass: Pass, next: Contender, last: Search, claims: ClaimsByTask): Promise<void> {
+    const [tools, { group }] = [this.#tools, next.tasks[0]];
     const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
-    const { why, ...earlier } = decideMovePause(records, nowMs);
-    if (why !== undefined) return why;
+    const { why, ...earlier } = decideMovePause(records, last.atMs);
+    if (why !== undefined) return this.#explain(group, last, why);
     const search = () => {
       const state = pass.state();
       const waiting = withoutPlace(pass.latest(next)?.tasks ?? [], state.gathered.of(group.jobKey));
@@ -222,15 +220,16 @@ export class MovePasses {
       return { ...decision, state, tasks, isWhole: whole !== undefined };
     };
     const first = search();
-    if (first.plans.length === 0) return first.why;
+    if (first.plans.length === 0) return this.#explain(group, last, first.why);
     // Other work may have run since the pass read the cluster.
     pass.refresh();
     const found = search();
-    if (found.plans.length === 0) return undefined;
-    tools.scheduler.backlogs.leave(group.jobKey);
-    const readyByMs = nowMs + PATIENCE_MS[mayPreempt ? 'beforePreemption' : 'usual'];
-    const refusal = await applyMoves(tools, pass, { ...found, readyByMs });
-    return refusal && `moving tasks is blocked ${refusal}`;
+    if (found.plans.length === 0) return this.#explain(group, last, undefined);
+    const readyByMs = last.atMs + PATIENCE_MS[last.mayPreempt ? 'beforePreemption' : 'usual'];
+    const { refusal, isOutdated } = await applyMoves(tools, pass, { ...found, readyByMs });
+    // Without a new search, the workload would preempt where a move suffices.
+    if (isOutdated) this.#searches.delete(group.jobKey);
+    this.#explain(group, last, refusal && `moving tasks is blocked ${refusal}`);
   }
 
   #decide(
