@@ -48,6 +48,12 @@ export class AssumedBindings {
     return this.#decisions.get(cached);
   }
 
+  /** Returns the binding that was last decided for the cached version of a Reservation. */
+  readonly formerOf = ({ metadata }: ReservationObject): Binding | undefined => {
+    const cached = this.#cache.get(metadata);
+    return cached && this.decisionOn(cached)?.get(metadata.name);
+  };
+
   /** Puts all bindings into effect, and then has the new ones written. Returns true if one has changed. */
   adopt(decision: Decision): boolean {
     const before = this.list();
@@ -55,8 +61,9 @@ export class AssumedBindings {
     for (const [name, binding] of decision) {
       const cached = this.#cache.get({ name });
       if (cached === undefined || this.#cache.isUnreadable({ name })) continue;
-      const isMoved = !hasRoomOf(this.of(cached), binding);
-      const isSameReason = this.decisionOn(cached)?.get(name)?.reason === binding.reason;
+      const former = this.decisionOn(cached)?.get(name);
+      const isMoved = former !== binding && !hasRoomOf(this.of(cached), binding);
+      const isSameReason = former?.reason === binding.reason;
       if (isMoved) this.#assume(cached, binding);
       if (isMoved || !(isSameReason || isAsBound(cached, binding))) unwritten.push(name);
       this.#decisions.set(cached, decision);

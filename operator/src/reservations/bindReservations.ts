@@ -13,7 +13,6 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
-import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { QuotaUse } from '../placement/quotaUse.ts';
@@ -23,6 +22,7 @@ import {
   type Binding,
   type BindReason,
   isDown,
+  isExpired,
   selects,
   wantedBy,
 } from './binding.ts';
@@ -38,6 +38,7 @@ import { isMadeByOperation } from './operationRecords.ts';
 import { whyRefused, withShare } from './poolQuota.ts';
 import { reservedIn } from './reservedByAgent.ts';
 import { usedByReservation } from './reservedUse.ts';
+import { type FormerBinding, standingBindings } from './standingBindings.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
 
 export interface BindInput {
@@ -46,6 +47,8 @@ export interface BindInput {
   readonly nowMs: number;
   /** The present use, which includes the bindings in the statuses. Unset if there is no Quota. */
   readonly quota?: QuotaUse | undefined;
+  /** If set, the bindings that stand are taken over, and only the others are decided. */
+  readonly formerOf?: FormerBinding | undefined;
 }
 
 /** Capacity left while reservations are bound one after the other. */
@@ -57,7 +60,7 @@ interface Board {
   readonly preferred: () => readonly BindAgent[];
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
-  /** Resources held by the reservations that are not decided yet. */
+  /** Resources held by the reservations that stand, or are not decided yet. */
   readonly claimed: ClaimedRoom;
   readonly bindings: Map<string, Binding>;
   /** Resources that no refinement or volume has taken, by reservation and agent. */
@@ -86,11 +89,12 @@ export function bindReservations(given: BindInput): ReadonlyMap<string, Binding>
     preferred: lazy(() => input.agents.toSorted(byPreference)),
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
     claimed: new ClaimedRoom(input.reservations),
-    bindings: new Map(),
+    bindings: standingBindings(reservations, cluster, given.formerOf),
     unrefined: new Map(),
     byName: new Map(input.reservations.map((object) => [object.metadata.name, object])),
   };
   const ordered = reservations
+    .filter(({ metadata }) => !board.bindings.has(metadata.name))
     .map((reservation) => {
       const { creationTimestamp = '', name } = reservation.metadata;
       const age = `${creationTimestamp} ${name}`;
@@ -143,7 +147,7 @@ function faultOf(
   reservation: ReservationObject,
 ): { readonly reason: BindReason; readonly message: string } | undefined {
   const { spec } = reservation;
-  if (isExpired(board.input, reservation))
+  if (isExpired(reservation, board.input.nowMs))
     return { reason: 'Expired', message: 'it has expired (spec.ttlSeconds)' };
   if (spec.parent === undefined || isVolume(reservation)) return undefined;
   const parent = board.byName.get(spec.parent);
@@ -386,10 +390,4 @@ function depthOf(
     at = byName.get(at.spec.parent);
   }
   return depth;
-}
-
-function isExpired(input: BindInput, reservation: ReservationObject): boolean {
-  const { ttlSeconds } = reservation.spec;
-  if (ttlSeconds === undefined) return false;
-  return input.nowMs >= parseTime(reservation.metadata.creationTimestamp ?? '') + ttlSeconds * 1000;
 }

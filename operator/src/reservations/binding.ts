@@ -1,5 +1,6 @@
 import { memoize } from '../../../common/model/memo.ts';
 import { isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
+import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { reservesResources } from './operationRecords.ts';
@@ -76,6 +77,10 @@ export const amountsOf = memoize(({ spec, status }: ReservationObject) => {
 
 export const wantedBy = ({ spec }: ReservationObject): number =>
   spec.agent === undefined ? (spec.count ?? 1) : 1;
+
+export const isExpired = ({ spec, metadata }: ReservationObject, nowMs: number): boolean =>
+  spec.ttlSeconds !== undefined &&
+  nowMs >= parseTime(metadata.creationTimestamp ?? '') + spec.ttlSeconds * 1000;
 
 export const selects = ({ spec }: ReservationObject, { name, labels }: BindAgent): boolean =>
   spec.agent === undefined

@@ -11,6 +11,7 @@ import {
   gatherQuotaUse,
 } from './gatherBindings.ts';
 import { reservedIn } from './reservedByAgent.ts';
+import type { FormerBinding } from './standingBindings.ts';
 
 interface Sources extends BindSources {
   readonly mayAct: () => boolean;
@@ -42,13 +43,16 @@ export class FirstPick {
   /** Binds what fits now. Returns true if a binding has changed. */
   readonly review = (): boolean => {
     if (this.#isReviewing || !this.#sources.mayAct()) return false;
-    const decision = this.#withoutReviews(() => this.#mayServeAny() && this.#gather());
-    return decision !== false && this.#sources.bindings.adopt(decision);
+    const { bindings } = this.#sources;
+    const decision = this.#withoutReviews(
+      () => this.#mayServeAny() && this.#gather(bindings.formerOf),
+    );
+    return decision !== false && bindings.adopt(decision);
   };
 
-  /** Decides all bindings anew, and puts them into effect. */
-  readonly bindAll = (): Decision => {
-    const decision = this.#withoutReviews(() => this.#gather());
+  /** Decides all bindings, and puts them into effect. Without `formerOf`, none is taken over. */
+  readonly bindAll = (formerOf?: FormerBinding): Decision => {
+    const decision = this.#withoutReviews(() => this.#gather(formerOf));
     this.#sources.bindings.adopt(decision);
     return decision;
   };
@@ -63,8 +67,8 @@ export class FirstPick {
     }
   }
 
-  #gather(): Decision {
-    return gatherBindings(this.#sources, this.#sources.agents());
+  #gather(formerOf: FormerBinding | undefined): Decision {
+    return gatherBindings(this.#sources, this.#sources.agents(), formerOf);
   }
 
   #mayServeAny(): boolean {

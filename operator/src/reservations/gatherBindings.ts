@@ -14,6 +14,7 @@ import type { World } from '../runtime/world.ts';
 import type { AssumedBindings, Decision } from './assumedBindings.ts';
 import { type BindAgent, isBindable } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
+import type { FormerBinding } from './standingBindings.ts';
 import { volumeSize } from './volumeObjects.ts';
 
 interface AgentUses {
@@ -35,13 +36,18 @@ export interface BindSources {
 }
 
 /** Decides the bindings of all reservations from the present state. */
-export function gatherBindings(options: BindSources, uses: AgentUses): Decision {
+export function gatherBindings(
+  options: BindSources,
+  uses: AgentUses,
+  formerOf?: FormerBinding,
+): Decision {
   const quota = gatherQuotaUse(options);
   return bindReservations({
     reservations: options.bindings.list().filter(isBindable),
     agents: options.world.nodes.list().map(bindAgentReader(options, uses)),
     nowMs: options.clock.nowMs(),
     quota,
+    formerOf,
   });
 }
 

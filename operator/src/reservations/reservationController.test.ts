@@ -54,9 +54,9 @@ beforeEach(() => {
   controller = createReservationController({
     ...sources,
     suspensions: { on: () => undefined, changes: suspensions },
-    bindAll() {
+    bindAll(formerOf) {
       decisions += 1;
-      return bindAll();
+      return bindAll(formerOf);
     },
   });
   for (const watch of controller.watches) watch((key) => queued.add(key));

@@ -29,11 +29,12 @@ import { missingInStatus } from './missingAgents.ts';
 import { reservedIn } from './reservedByAgent.ts';
 import { reservedShares } from './reservedShares.ts';
 import { usedByReservation } from './reservedUse.ts';
+import type { FormerBinding } from './standingBindings.ts';
 
 export interface ReservationOptions extends BindSources {
   readonly kube: KubeApi;
-  /** Decides all bindings anew, and puts them into effect. */
-  readonly bindAll: () => Decision;
+  /** Decides all bindings, and puts them into effect. Without `formerOf`, none is taken over. */
+  readonly bindAll: (formerOf?: FormerBinding) => Decision;
   readonly suspensions: {
     /** Returns the part in effect of each Reservation that is suspended on the agent. */
     on(agent: string): ReadonlyMap<string, Resources> | undefined;
@@ -57,24 +58,26 @@ export const ALL_RESERVATIONS = '*';
  * Reservations compete for room, so a decision reads all of them. If each made a decision of its
  * own, 1,000 Reservations would cost a million steps. One key therefore decides for all, and the
  * key of a Reservation only writes its status. Changes that arrive together share one decision.
+ * Only a refresh searches again for the bindings that stand.
  */
 export function createReservationController(options: ReservationOptions): Controller {
   const { world, bindings, clock } = options;
   const figuresAfter = memoize((_decision: Decision) => gatherFigures(options));
   /** The Reservations whose statuses are refreshed after the next decision, even if not due. */
   const outdated = new Set<string>();
-  let refreshedAtMs = Number.NEGATIVE_INFINITY;
+  let [refreshedAtMs, intervalMs] = [Number.NEGATIVE_INFINITY, REFRESH_MS];
 
   function decideAll(): WorkResult {
     if (world.reservations.size === 0) return { kind: 'awaitChange' };
-    const decision = options.bindAll();
-    const [nowMs, intervalMs] = [clock.monotonicMs(), refreshMsOf(decision)];
+    const nowMs = clock.monotonicMs();
     const isDue = nowMs >= refreshedAtMs + intervalMs;
+    const decision = options.bindAll(isDue || outdated.size > 0 ? undefined : bindings.formerOf);
+    intervalMs = refreshMsOf(decision);
     if (isDue) refreshedAtMs = nowMs;
     const names = isDue ? [...decision.keys()] : [...outdated];
     outdated.clear();
     for (const name of names) bindings.unwritten.send(name);
-    return { kind: 'requeueAfter', delayMs: refreshedAtMs + intervalMs - nowMs };
+    return { kind: 'requeueAfter', delayMs: Math.max(0, refreshedAtMs + intervalMs - nowMs) };
   }
 
   return {
