@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { rolePath } from '../model/ids.ts';
 import { givenRoles, type Roles } from './givenRoles.ts';
 
@@ -42,4 +42,11 @@ test('the roles of all namespaces cost reads in proportion to their number', () 
     return reads;
   }
   expect(readsFor(100)).toBe(10 * readsFor(10));
+});
+
+test('a namespace that names no role makes no list of the labels of all roles', () => {
+  const roles = rolesOf({ web: ['shop'] });
+  const keys = jest.spyOn(roles, 'keys');
+  expect(givenRoles(roles, 'shop', undefined)).toEqual(['web']);
+  expect(keys).not.toHaveBeenCalled();
 });

@@ -85,7 +85,8 @@ export function givenRoles(
   namedRole: string | undefined,
 ): readonly RolePath[] {
   const listing = rolesListing(roles, namespace);
-  const named = namedRole === '*' ? rolePath('*') : findRole(roles, namedRole ?? '');
+  const found = namedRole === undefined ? undefined : findRole(roles, namedRole);
+  const named = namedRole === '*' ? rolePath('*') : found;
   const existing = listing.filter((path) => !isDeletedRole(roles.get(path)));
   if (named === undefined || !allowsNamespace(roles.get(named)?.spec.namespaces ?? [], namespace))
     return existing.length > 0 ? existing : listing;
