@@ -5,10 +5,11 @@ import { measureTeams, type TeamsRun } from '../cost/sizes/measureTeams.ts';
 // Each team has a Role, a Quota and a Reservation. With three times the teams, a walk over all
 // objects for each object grows ninefold. See test/cost/README.md.
 
+let fewest: TeamsRun;
 let few: TeamsRun;
 let many: TeamsRun;
 beforeAll(async () => {
-  [few, many] = (await measureTeams([100, 300])) as [TeamsRun, TeamsRun];
+  [fewest, few, many] = (await measureTeams([30, 100, 300])) as [TeamsRun, TeamsRun, TeamsRun];
 }, 600_000);
 
 /** Adds up the steps of the functions whose file and name contain `where`. */
@@ -41,8 +42,15 @@ test('an arrival of three times the teams costs less than five times as much', (
   expect(growthOf('arrival')).toBeLessThan(4.8);
 });
 
-test('creating three times the teams one by one costs less than seven times as much', () => {
-  expect(growthOf('creation')).toBeLessThan(7);
+test('creating three times the teams one by one costs less than six times as much', () => {
+  expect(growthOf('creation')).toBeLessThan(6);
+});
+
+test.each([
+  ['searches for nodes', 'reservations/bindReservations.ts tryBind'],
+  ['explains a shortage', 'reservations/explainBinding.ts shortfallMessage'],
+])('with ten times the teams, their creation %s about ten times as often', (_what, where) => {
+  expect(stepsIn(many.creation, where) / stepsIn(fewest.creation, where)).toBeLessThan(11);
 });
 
 test.each([

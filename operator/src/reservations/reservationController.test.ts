@@ -180,6 +180,20 @@ describe('a Reservation', () => {
     expect(statusOf('r')?.allocated).toEqual({ cpus: '1' });
   });
 
+  test('loses a node that has shrunk at the next refresh, however many others arrive', async () => {
+    make('r', { resources: { cpus: '3' } });
+    await drain();
+    const { status } = nodeOf('node-1', { cpu: '2', memory: '4Gi', pods: '10' });
+    const shrunk = { ...all.api.get(NODES, { name: 'node-1' }), status };
+    all.api.update(NODES, shrunk, { subresource: 'status' });
+    for (let second = 1; second <= 15; second++) {
+      await clock.advance(1_000);
+      make(`other-${second}`, { resources: { mem: '1Mi' } });
+      await drain();
+    }
+    expect(statusOf('r')?.agents).toEqual([]);
+  });
+
   test('is rechecked sooner while one is unbound, and less often when there are many', async () => {
     make('r');
     expect((await reconcile()).result).toMatchObject({ delayMs: 15_000 });
