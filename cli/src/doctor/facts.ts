@@ -55,6 +55,8 @@ export interface Work {
   readonly updateStartedAt?: string | undefined;
   /** The number of tasks that it may keep in `*`, if that role has closed for its namespace. */
   readonly allowedTasks?: number | undefined;
+  /** The settings without effect of a job that has not ended. */
+  readonly unheeded?: readonly Unheeded[];
 }
 
 /** The state of a Pod that belongs to a service. */

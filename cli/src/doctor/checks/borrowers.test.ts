@@ -4,6 +4,7 @@ import { HEALTHY } from '../../../../test/support/doctorFacts.ts';
 import { ownedPod } from '../../../../test/support/ownedPod.ts';
 import { decideReport } from '../decideReport.ts';
 import type { Facts } from '../facts.ts';
+import { workOf } from '../gather/gatherSnapshot.ts';
 import { templateOf } from '../gather/gatherTemplates.ts';
 import { podFactOf } from '../podFact.ts';
 
@@ -74,5 +75,26 @@ test('names a workload once for each cause, and tells borrowing from other setti
   ]);
   expect(causesOf('SettingIgnored')).toEqual([
     'Job apps/train: Mezzo does not manage namespace apps',
+  ]);
+});
+
+test("names Mezzo's own jobs whose labels have no effect, until they end", () => {
+  const workWith = (title: string, labels: Record<string, string>, more = {}) => {
+    const [kind = '', name = ''] = title.split('/');
+    const metadata = { namespace: 'apps', name, labels };
+    return workOf({ apiVersion: API_VERSION, kind, metadata, ...more });
+  };
+  const work = [
+    workWith('ServiceJob/web', REVOCABLE),
+    workWith('ServiceJob/repeats', REVOCABLE, { spec: { tier: 'revocable' } }),
+    workWith('AdhocJob/ended', REVOCABLE, { status: { result: 'Succeeded' } }),
+    workWith('CronJob/nightly', { 'mezzo.dev/role': 'ml' }, { spec: { jobTemplate: {} } }),
+    workWith('PodSet/made-by-mezzo', REVOCABLE),
+  ];
+  expect(casesOf('RevocableButNotBorrowing', { work })).toEqual([
+    'ServiceJob apps/web: ServiceJob web takes its settings from its spec, so mezzo.dev/tier=revocable has no effect; set spec.tier instead',
+  ]);
+  expect(casesOf('SettingIgnored', { work })).toEqual([
+    'CronJob apps/nightly: CronJob nightly takes its settings from its spec, so mezzo.dev/role=ml has no effect; set spec.jobTemplate.spec.role instead',
   ]);
 });

@@ -7,10 +7,10 @@ export const unheededCheck = (of: Unheeded['of'], words: Pick<Check, 'name' | 'p
     ...words,
     severity: 'warning',
     remedy: 'Follow the advice for each workload.',
-    needs: ['pods', 'templates'],
-    find({ pods, templates }) {
+    needs: ['pods', 'templates', 'work'],
+    find({ pods, templates, work }) {
       const cases = new Map<string, Case>();
-      for (const { title: where, unheeded = [] } of [...templates, ...pods])
+      for (const { title: where, unheeded = [] } of [...work, ...templates, ...pods])
         for (const { message: detail } of unheeded.filter((each) => each.of === of))
           cases.set(`${where} ${detail}`, { where, detail });
       return [...cases.values()];

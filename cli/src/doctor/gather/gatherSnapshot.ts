@@ -1,6 +1,7 @@
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { GuestOwner } from '../../../../common/model/guest.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
+import { decideUnheeded } from '../../../../common/schema/decideUnheeded.ts';
 import { HEALTH_PATH, type OperatorHealth } from '../../../../common/schema/http/operatorHealth.ts';
 import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -200,7 +201,8 @@ interface PodEvent extends KubeObject {
   readonly involvedObject: { readonly name: string };
 }
 
-export const WORK_KINDS = [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, POD_SETS, FRAMEWORKS];
+const JOB_KINDS = [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS];
+export const WORK_KINDS = [...JOB_KINDS, POD_SETS, FRAMEWORKS];
 
 interface WorkObject extends KubeObject {
   readonly spec?: {
@@ -219,22 +221,24 @@ interface WorkObject extends KubeObject {
   };
 }
 
-export const workOf = ({
-  kind,
-  metadata: { name, namespace = '' },
-  spec = {},
-  status,
-}: WorkObject): Work => ({
-  title: titleOf(namespace, (kind === 'PodSet' && spec.owner) || { kind, name }),
-  kind,
-  namespace,
-  roles: (spec.roles ?? [spec.role ?? spec.jobTemplate?.spec?.role ?? '*']).map((role) =>
-    reportedRoleOf({ spec: { role }, status }),
-  ),
-  tier: spec.tier,
-  conditions: status?.conditions ?? [],
-  pending: status?.pending,
-  hasEnded: status?.result !== undefined || status?.completed === true,
-  allowedTasks: status?.allowance?.role === undefined ? status?.allowance?.tasks : undefined,
-  updateStartedAt: status?.update?.startedAt,
-});
+export function workOf(object: WorkObject): Work {
+  const { kind, metadata, spec = {}, status } = object;
+  const { name, namespace = '' } = metadata;
+  const hasEnded = status?.result !== undefined || status?.completed === true;
+  const isJob = JOB_KINDS.some((each) => each.kind === kind);
+  return {
+    title: titleOf(namespace, (kind === 'PodSet' && spec.owner) || { kind, name }),
+    kind,
+    namespace,
+    roles: (spec.roles ?? [spec.role ?? spec.jobTemplate?.spec?.role ?? '*']).map((role) =>
+      reportedRoleOf({ spec: { role }, status }),
+    ),
+    tier: spec.tier,
+    conditions: status?.conditions ?? [],
+    pending: status?.pending,
+    hasEnded,
+    allowedTasks: status?.allowance?.role === undefined ? status?.allowance?.tasks : undefined,
+    updateStartedAt: status?.update?.startedAt,
+    unheeded: isJob && !hasEnded ? decideUnheeded({ owner: object }) : [],
+  };
+}
