@@ -118,14 +118,16 @@ export class Cluster {
 
   /** Gives `work` a reader whose reads share one kubectl. */
   async withReader<T>(work: (reader: Reader) => Promise<T>): Promise<T> {
+    // On Windows, Node cannot open a Unix socket.
+    if (process.platform === 'win32') return await work(this);
     const proxy = startProxy(this.argsOf());
     try {
       return await work({
-        getRaw: async (path) => (await proxy?.read(path)) ?? (await this.getRaw(path)),
+        getRaw: (path) => proxy.read(path),
         namespace: () => this.namespace(),
       });
     } finally {
-      proxy?.stop();
+      proxy.stop();
     }
   }
 

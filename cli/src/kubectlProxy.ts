@@ -1,20 +1,20 @@
 import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
-import { get, type IncomingMessage } from 'node:http';
+import { get, type IncomingMessage, STATUS_CODES } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text as textOf } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { explain } from './kubectl.ts';
 
 /**
  * One `kubectl proxy` for many reads. Otherwise each read starts kubectl and the user's login plugin,
- * and opens a connection, which costs far more than a short list does.
+ * and opens a connection, which costs far more than a short list does. Mezzo's own client cannot
+ * replace it, because that client does not support every kubeconfig that kubectl accepts.
  */
 export interface KubectlProxy {
-  /**
-   * Returns the body of a GET. Errors: those of `kubectl get --raw` for a refused or missing path.
-   * After any other failure it returns undefined: kubectl itself then retries, or names the cause.
-   */
-  read(path: string): Promise<string | undefined>;
+  /** Returns the body of a GET. Errors: those of `kubectl get --raw`; the proxy has not started. */
+  read(path: string): Promise<string>;
   stop(): void;
 }
 
@@ -22,66 +22,59 @@ export interface KubectlProxy {
  * Runs kubectl until the shell's input closes, and then removes the folder `$0`. The input closes
  * however this process ends, so no proxy outlives it.
  */
-const TETHER = `trap : INT TERM HUP; kubectl "$@" & exec >&-; read _; kill -9 $!; wait; rm -rf "$0"`;
+const TETHER = `trap : INT TERM HUP; kubectl "$@" & exec >&- 2>&-; read _; kill -9 $!; wait; rm -rf "$0"`;
 
 /**
  * Starts the proxy with kubectl's `flags`. Whoever reaches it reads as the user, so it listens on a
- * socket in a private folder, and never on a port. Returns undefined if there can be no such socket.
+ * socket in a private folder, and never on a port.
  */
-export function startProxy(flags: readonly string[]): KubectlProxy | undefined {
-  const folder = process.platform === 'win32' ? undefined : privateFolder();
-  if (folder === undefined) return undefined;
+export function startProxy(flags: readonly string[]): KubectlProxy {
+  const folder = mkdtempSync(join(tmpdir(), 'mezzo-'));
   const socketPath = join(folder, 'api');
   const own = [
     `--unix-socket=${socketPath}`,
     '--reject-methods=POST,PUT,PATCH,DELETE',
     '--append-server-path',
   ];
-  const child = spawn('/bin/sh', ['-c', TETHER, folder, 'proxy', ...own, ...flags], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-  });
-  // kubectl prints a line when it listens. If it has ended instead, each read fails at once.
-  const started = new Promise((resolve) => {
-    child.stdout.on('data', resolve).on('end', resolve);
-    child.on('error', resolve);
+  const child = spawn('/bin/sh', ['-c', TETHER, folder, 'proxy', ...own, ...flags]);
+  // kubectl prints a line when it listens. It closes its error output only when it ends.
+  const failure = new Promise<string | undefined>((resolve) => {
+    child.stdout.on('data', () => resolve(undefined));
+    child.on('error', ({ message }) => resolve(message));
+    void textOf(child.stderr).then(resolve);
   });
   return {
     async read(path) {
-      const reply = await started.then(() => send(socketPath, path)).catch(() => undefined);
-      return reply && bodyOf(reply);
+      const stderr = await failure;
+      if (stderr !== undefined) throw new Error(`kubectl proxy failed: ${explain({ stderr })}`);
+      return await send(socketPath, path);
     },
     stop: () => child.stdin.end(),
   };
 }
 
-function privateFolder(): string | undefined {
-  try {
-    return mkdtempSync(join(tmpdir(), 'mezzo-'));
-  } catch {
-    return undefined;
+/** How often kubectl repeats a read whose answer has `Retry-After`. The proxy leaves that to us. */
+const MAX_RETRIES = 10;
+
+async function send(socketPath: string, path: string): Promise<string> {
+  for (let retries = 0; ; retries += 1) {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      get({ socketPath, path, agent: false }, resolve).on('error', reject);
+    });
+    const text = Buffer.concat((await response.toArray()) as Buffer[]).toString();
+    const { statusCode = 0, headers } = response;
+    if (statusCode === 200) return text;
+    const waitSeconds = Number(headers['retry-after']);
+    if (Number.isNaN(waitSeconds) || retries === MAX_RETRIES) throw refusal(statusCode, text);
+    await sleep(waitSeconds * 1_000);
   }
 }
 
-interface Reply {
-  readonly status: number | undefined;
-  readonly text: string;
-}
-
-async function send(socketPath: string, path: string): Promise<Reply> {
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    get({ socketPath, path, agent: false }, resolve).on('error', reject);
-  });
-  const chunks = (await response.toArray()) as Buffer[];
-  return { status: response.statusCode, text: Buffer.concat(chunks).toString() };
-}
-
-function bodyOf({ status, text }: Reply): string | undefined {
-  if (status === 200) return text;
-  const message = messageOf(text);
-  if (status === 404) throw refusal('NotFound', message ?? text);
-  // Without a message, the refusal is not that of an API server.
-  if (status === 403 && message !== undefined) throw refusal('Forbidden', message);
-  return undefined;
+/** Returns the error that kubectl would print. */
+function refusal(status: number, text: string): Error {
+  const reason = STATUS_CODES[status]?.replaceAll(' ', '') ?? status;
+  const cause = { stderr: `Error from server (${reason}): ${messageOf(text) ?? text}` };
+  return new Error(explain(cause), { cause });
 }
 
 function messageOf(text: string): string | undefined {
@@ -90,9 +83,4 @@ function messageOf(text: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function refusal(reason: string, message: string): Error {
-  const cause = { stderr: `Error from server (${reason}): ${message}` };
-  return new Error(explain(cause), { cause });
 }

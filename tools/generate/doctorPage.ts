@@ -24,7 +24,7 @@ serious UnknownRole: Namespaces set a role that they cannot use. If they are man
 A finding lists at most three of the affected objects; \`-o wide\` and \`-o json\` list all. Run the printed \`helm\` commands in a checkout of the installed version.
 
 The command lists Pods, Deployments, StatefulSets, events, [signs of an autoscaler](other-programs.md#node-autoscalers), RBAC rules, admission policies and Mezzo's objects in the whole cluster, and [calls the operator](../concepts/access.md). It reads no Secret.
-While it reads, it runs \`kubectl proxy\` on a Unix socket that only you can open. Where that fails, and on Windows, it starts kubectl for each list, which is slower.
+While it reads, it runs \`kubectl proxy\` on a Unix socket in the temporary folder, which only you can open. On Windows, it starts kubectl for each list, which is slower.
 It expects the CRDs, policies and gate that the installed release lists in the annotation \`mezzo.dev/contents\` of the operator's ClusterRoleBinding and FlowSchema.
 
 If a permission is missing or the operator is down, the command lists the checks that could not run. It exits with 1 if one of those checks is serious.`;

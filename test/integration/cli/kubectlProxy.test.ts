@@ -29,7 +29,10 @@ beforeEach(async () => {
     if (given === 'never') return;
     const [code, reason] = given ?? (url.includes('?') ? [200] : [404, 'NotFound']);
     const status = { apiVersion: 'v1', kind: 'Status', status: 'Failure', code, reason };
-    response.writeHead(code, { 'content-type': 'application/json' });
+    response.writeHead(code, {
+      'content-type': 'application/json',
+      ...(code === 429 && { 'retry-after': '1' }),
+    });
     response.end(
       JSON.stringify(reason ? { ...status, message: `it is ${reason}` } : { items: [] }),
     );
@@ -89,7 +92,7 @@ test('doctor reads everything as the user, through two starts of kubectl', async
   await expectNothingLeft();
 });
 
-test('its report is the same without a proxy, also for reads that fail', async () => {
+test('its report says why a read has failed', async () => {
   const failures: Record<string, Answer> = {
     customresourcedefinitions: [403, 'Forbidden'],
     poddisruptionbudgets: [403, 'Forbidden'],
@@ -105,7 +108,31 @@ test('its report is the same without a proxy, also for reads that fail', async (
   expect(report).toContain('could not read the CRDs: it is Forbidden');
   expect(report).toContain('could not read quotas.mezzo.dev: it is ServiceUnavailable');
   expect(report).toContain('the list expired twice');
-  expect(await reportOf('[ $1 = proxy ] && exit 1')).toBe(report);
+  expect((await calls()).map(([, verb = '']) => verb).sort()).toEqual(['get', 'proxy']);
+});
+
+test('it repeats a read that the server is too busy for', async () => {
+  const refused = new Set<string>();
+  answer = (path) => {
+    if (!path.includes('/clusterrolebindings?') || refused.has(path)) return undefined;
+    refused.add(path);
+    return [429, 'TooManyRequests'];
+  };
+  const report = await reportOf();
+  expect(refused.size).toBeGreaterThan(0);
+  expect(report).toContain('NotInstalled');
+  expect(report).not.toContain('TooManyRequests');
+});
+
+test('it fails with the words of a proxy that does not start', async () => {
+  answer = () => undefined;
+  const report = await reportOf('[ $1 = proxy ] && echo "error: no socket" >&2 && exit 1');
+  expect(JSON.parse(report)).toMatchObject({
+    ok: false,
+    findings: [],
+    unchecked: [{ why: 'kubectl proxy failed: no socket' }],
+  });
+  await expectNothingLeft();
 });
 
 test.each(['SIGTERM', 'SIGKILL'] as const)(

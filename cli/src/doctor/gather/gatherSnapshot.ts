@@ -67,7 +67,7 @@ export const askLeader = <T>(
 export const gatherSnapshot = (call: Call, podsOf?: readonly string[]): Promise<Snapshot> =>
   call.cluster.withReader(async (reader) => {
     // Fails once if there is no cluster, and logs in before the concurrent reads. It does not use the
-    // proxy, after whose failure kubectl would try again.
+    // proxy, which does not pass on kubectl's account of such a failure.
     const scope = { fieldSelector: 'metadata.name=default' };
     await new Inventory(call.cluster).list(NAMESPACES, () => undefined, scope);
     return await readSnapshot(call, reader, podsOf);
