@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
-import { get, type IncomingMessage, STATUS_CODES } from 'node:http';
+import { Agent, get, type IncomingMessage, type RequestOptions, STATUS_CODES } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
@@ -31,6 +31,7 @@ const TETHER = `trap : INT TERM HUP; kubectl "$@" & exec >&- 2>&-; read _; kill 
 export function startProxy(flags: readonly string[]): KubectlProxy {
   const folder = mkdtempSync(join(tmpdir(), 'mezzo-'));
   const socketPath = join(folder, 'api');
+  const agent = new Agent({ keepAlive: true });
   const own = [
     `--unix-socket=${socketPath}`,
     '--reject-methods=POST,PUT,PATCH,DELETE',
@@ -47,7 +48,7 @@ export function startProxy(flags: readonly string[]): KubectlProxy {
     async read(path) {
       const stderr = await failure;
       if (stderr !== undefined) throw new Error(`kubectl proxy failed: ${explain({ stderr })}`);
-      return await send(socketPath, path);
+      return await send({ agent, socketPath, path });
     },
     stop: () => child.stdin.end(),
   };
@@ -56,10 +57,10 @@ export function startProxy(flags: readonly string[]): KubectlProxy {
 /** How often kubectl repeats a read whose answer has `Retry-After`. The proxy leaves that to us. */
 const MAX_RETRIES = 10;
 
-async function send(socketPath: string, path: string): Promise<string> {
+async function send(request: RequestOptions): Promise<string> {
   for (let retries = 0; ; retries += 1) {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get({ socketPath, path, agent: false }, resolve).on('error', reject);
+      get(request, resolve).on('error', reject);
     });
     const text = Buffer.concat((await response.toArray()) as Buffer[]).toString();
     const { statusCode = 0, headers } = response;

@@ -19,8 +19,10 @@ export interface RecordedTerms {
  * JSON or was copied from another Pod. Uses no schema, because the command is installed without zod.
  */
 export function recordedTermsOf({ metadata }: Pod): RecordedTerms | undefined {
+  const text = metadata.annotations?.[ADMITTED_AS];
+  if (text === undefined) return undefined;
   try {
-    const terms = JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '') as Partial<RecordedTerms>;
+    const terms = JSON.parse(text) as Partial<RecordedTerms>;
     return terms.uid === metadata.uid ? (terms as RecordedTerms) : undefined;
   } catch {
     return undefined;

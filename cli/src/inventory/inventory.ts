@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Reader } from '../cluster.ts';
 import type { KubeObject } from '../objects.ts';
@@ -39,6 +40,13 @@ function pathOf(kind: Kind, scope: ListScope, token: string): string {
   const query = new URLSearchParams({ limit: String(PAGE_SIZE), ...selectors });
   if (token !== '') query.set('continue', token);
   return `${rootOf(kind)}${within}/${kind.plural}?${query.toString()}`;
+}
+
+/** Returns the token of the next page without parsing the items, which are a page's only array. */
+function tokenOf(page: string): string {
+  const [begin, end] = [page.indexOf('['), page.lastIndexOf(']')];
+  const rest = begin < 0 ? page : page.slice(0, begin + 1) + page.slice(end);
+  return (JSON.parse(rest) as Page<never>).metadata?.continue ?? '';
 }
 
 /** Lists objects across a cluster. It only reads, and holds one page of whole objects per list. */
@@ -95,16 +103,20 @@ export class Inventory {
 
   async #listPages<T, R>(kind: Kind, reduce: Reduce<T, R>, scope: ListScope): Promise<Listed<R>> {
     const items: R[] = [];
-    let token = '';
+    const read = (token: string) => this.#cluster.getRaw(pathOf(kind, scope, token));
+    const keep = (page: string): void => {
+      for (const object of (JSON.parse(page) as Page<T>).items ?? []) {
+        const record = reduce(object);
+        if (record !== undefined) items.push(record);
+      }
+    };
     try {
-      do {
-        const page = JSON.parse(await this.#cluster.getRaw(pathOf(kind, scope, token))) as Page<T>;
-        for (const object of page.items ?? []) {
-          const record = reduce(object);
-          if (record !== undefined) items.push(record);
-        }
-        token = page.metadata?.continue ?? '';
-      } while (token !== '');
+      let page = await read('');
+      // The server encodes the next page while this one is parsed. Parsing blocks the process, so
+      // it begins after the request has left.
+      for (let token = tokenOf(page); token !== ''; token = tokenOf(page))
+        [page] = await Promise.all([read(token), setImmediate(page).then(keep)]);
+      keep(page);
       return { items };
     } catch (error) {
       const what = kind.group === '' ? kind.plural : `${kind.plural}.${kind.group}`;

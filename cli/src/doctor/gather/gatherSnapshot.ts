@@ -29,7 +29,6 @@ import { podFactOf, titleOf } from '../podFact.ts';
 import { homesOf, placesOf } from '../tenants.ts';
 import { readBorrowers } from './gatherBorrowers.ts';
 import { gatherCrds } from './gatherCrds.ts';
-import { gatherEmptyOwners } from './gatherEmptyOwners.ts';
 import { gatherGrants } from './gatherGrants.ts';
 import { readQueues } from './gatherQueues.ts';
 import {
@@ -41,7 +40,7 @@ import {
   listedBy,
   releasesOf,
 } from './gatherRelease.ts';
-import { gatherTemplates } from './gatherTemplates.ts';
+import { readOwners } from './gatherTemplates.ts';
 import { kindOf, type List, listerOf } from './lister.ts';
 
 type Reads = { readonly [name in keyof Facts]: Promise<Facts[name]> };
@@ -169,7 +168,7 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
   return {
     namespaces,
     pods,
-    emptyOwners: gatherEmptyOwners(list),
+    ...readOwners(list, places),
     abandoned: list(
       kindOf('', 'events'),
       { fieldSelector: 'reason=DeletedWhileGated' },
@@ -179,7 +178,6 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
       }),
     ),
     budgets: list<Facts['budgets'][number]>(DISRUPTION_BUDGETS),
-    templates: places.then((placeOf) => gatherTemplates(list, placeOf)),
     roles,
     quotas: list<Facts['quotas'][number]>(QUOTAS),
     pools: list<Facts['pools'][number]>(POOLS),

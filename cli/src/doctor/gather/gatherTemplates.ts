@@ -5,6 +5,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../../common/schema/kueue/writtenWork.ts';
 import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import type { Condition, KubeObject } from '../../objects.ts';
+import { emptyOwnerOf, type ReplicaOwner } from '../emptyOwner.ts';
 import type { Template } from '../facts.ts';
 import { titleOf } from '../podFact.ts';
 import type { PlaceOf } from '../tenants.ts';
@@ -23,7 +24,13 @@ export interface TemplateOwner extends KubeObject {
   };
 }
 
-const GROUPS = { Deployment: 'apps', StatefulSet: 'apps', DaemonSet: 'apps', CronJob: 'batch' };
+const GROUPS = {
+  Deployment: 'apps',
+  StatefulSet: 'apps',
+  DaemonSet: 'apps',
+  CronJob: 'batch',
+  Job: 'batch',
+};
 
 export function templateOf(
   kind: string,
@@ -56,14 +63,34 @@ function jobTemplateOf(job: TemplateOwner, place: Place): Template | undefined {
 }
 
 /** Reads the owners that may have no Pod at present, and create one later. */
-export async function gatherTemplates(list: List, placeOf: PlaceOf): Promise<readonly Template[]> {
-  const lists = Object.entries(GROUPS).map(([kind, group]) =>
-    list(kindOf(group, `${kind.toLowerCase()}s`), {}, (owner: TemplateOwner) =>
-      templateOf(kind, owner, placeOf(owner)),
+export function readOwners(list: List, places: Promise<PlaceOf>) {
+  async function read<T extends TemplateOwner, R>(
+    kind: keyof typeof GROUPS,
+    reduce: (owner: T, place: Place) => R | undefined,
+  ) {
+    const placeOf = await places;
+    const ref = kindOf(GROUPS[kind], `${kind.toLowerCase()}s`);
+    return await list(ref, {}, (owner: T) => reduce(owner, placeOf(owner)));
+  }
+  const replicated = all(
+    (['Deployment', 'StatefulSet'] as const).map((kind) =>
+      read(kind, (owner: TemplateOwner & ReplicaOwner, place) => ({
+        template: templateOf(kind, owner, place),
+        empty: emptyOwnerOf(kind, owner),
+      })),
     ),
   );
-  const jobs = list(kindOf('batch', 'jobs'), {}, (job: TemplateOwner) =>
-    jobTemplateOf(job, placeOf(job)),
-  );
-  return (await Promise.all([...lists, jobs])).flat();
+  return {
+    emptyOwners: replicated.then((owners) => owners.flatMap(({ empty }) => empty ?? [])),
+    templates: all<Template>([
+      replicated.then((owners) => owners.flatMap(({ template }) => template ?? [])),
+      ...(['DaemonSet', 'CronJob'] as const).map((kind) =>
+        read(kind, (owner, place) => templateOf(kind, owner, place)),
+      ),
+      read('Job', jobTemplateOf),
+    ]),
+  };
 }
+
+const all = async <T>(lists: readonly Promise<readonly T[]>[]): Promise<readonly T[]> =>
+  (await Promise.all(lists)).flat();

@@ -1,9 +1,8 @@
-import type { Condition, KubeObject } from '../../objects.ts';
-import type { EmptyOwner } from '../facts.ts';
-import { titleOf } from '../podFact.ts';
-import { kindOf, type List } from './lister.ts';
+import type { Condition, KubeObject } from '../objects.ts';
+import type { EmptyOwner } from './facts.ts';
+import { titleOf } from './podFact.ts';
 
-interface Owner extends KubeObject {
+export interface ReplicaOwner extends KubeObject {
   readonly spec: { readonly replicas?: number; readonly paused?: boolean };
   readonly status?: {
     readonly replicas?: number;
@@ -11,7 +10,10 @@ interface Owner extends KubeObject {
   };
 }
 
-function emptyOwnerOf(kind: string, { metadata, spec, status }: Owner): EmptyOwner | undefined {
+export function emptyOwnerOf(
+  kind: string,
+  { metadata, spec, status }: ReplicaOwner,
+): EmptyOwner | undefined {
   if (!spec.replicas || spec.paused || status?.replicas || metadata.deletionTimestamp)
     return undefined;
   const { name, namespace = '', creationTimestamp } = metadata;
@@ -23,10 +25,4 @@ function emptyOwnerOf(kind: string, { metadata, spec, status }: Owner): EmptyOwn
     sinceMs: Math.max(...times.flatMap((time) => (time ? Date.parse(time) : []))),
     refusal: conditions.find(({ type }) => type === 'ReplicaFailure')?.message,
   };
-}
-
-export async function gatherEmptyOwners(list: List): Promise<readonly EmptyOwner[]> {
-  const read = (kind: string) =>
-    list(kindOf('apps', `${kind.toLowerCase()}s`), {}, (owner: Owner) => emptyOwnerOf(kind, owner));
-  return (await Promise.all(['Deployment', 'StatefulSet'].map(read))).flat();
 }
