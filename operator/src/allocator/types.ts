@@ -195,9 +195,10 @@ export interface TurnOptions extends RunOptions {
   readonly defers: (client: Client) => boolean;
   /**
    * Returns the clients that go before a client has any turn, even for its guarantee. Without a
-   * client, the frameworks that go before any other: the turns go on until these are served.
+   * client, the frameworks that go before any other: the turns go on until these are served. In the
+   * stage `rest`, `defers` has just returned false for the client.
    */
-  readonly yieldsTo?: (client?: Client) => readonly Client[];
+  readonly yieldsTo?: (client?: Client, stage?: Stage) => readonly Client[];
   readonly onOffer: (offer: PlannedOffer) => void;
   /**
    * The agents that earlier turns of the cycle have offered to each client. None is offered twice,
@@ -463,3 +464,9 @@ export interface AllocationPlan {
   readonly shares: readonly RoleShare[];
   readonly counts: readonly AllocationCount[];
 }
+
+/**
+ * The passes that a run makes over the agents, in order. `guarantees` serves roles with unmet
+ * guarantees. `rest` serves all roles.
+ */
+export type Stage = 'guarantees' | 'rest';

@@ -1,6 +1,6 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
-import type { PlannedOffer } from '../types.ts';
+import type { PlannedOffer, Stage } from '../types.ts';
 import { Openness } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';
 import type { ConstraintTable } from './constraintTable.ts';
@@ -11,12 +11,6 @@ import type { PoolSums } from './poolTable.ts';
 import { QuotaCaps } from './quotaCaps.ts';
 import { childrenOf, drawNext, randomOrder } from './randomOrder.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
-
-/**
- * The passes that a run makes over the agents, in order. `guarantees` serves roles with unmet
- * guarantees. `rest` serves all roles.
- */
-export type Stage = 'guarantees' | 'rest';
 
 /**
  * Visits agents one by one and offers their free resources to clients in sorter order.

@@ -1,10 +1,9 @@
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
-import type { PlannedOffer, RunOptions } from '../types.ts';
+import type { PlannedOffer, RunOptions, Stage } from '../types.ts';
 import { Openness } from './agentTable.ts';
 import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
-import type { Stage } from './cycle.ts';
 import type { PoolSums } from './poolTable.ts';
 import { PREFETCH_BATCH, prefetch } from './prefetch.ts';
 

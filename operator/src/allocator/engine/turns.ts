@@ -1,10 +1,9 @@
 import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { Division } from '../division.ts';
-import type { Client, TurnOptions } from '../types.ts';
+import type { Client, Stage, TurnOptions } from '../types.ts';
 import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
-import type { Stage } from './cycle.ts';
 import { leaveRole } from './enterFramework.ts';
 import type { PoolSums } from './poolTable.ts';
 import { NONE } from './roleTree.ts';
@@ -87,7 +86,7 @@ function serve(core: Core, stage: Stage, clients: Clients): boolean {
   /** Returns the client of the cycle's last search, and the stage by which it has the turn. */
   const next = (): readonly [number, Stage] => {
     const first = cycle.first(stage, isCandidate);
-    const ahead = (first !== NONE && yieldsTo?.(clientAt(first))) || [];
+    const ahead = (first !== NONE && yieldsTo?.(clientAt(first), stage)) || [];
     if (ahead.length === 0) return [first, stage];
     for (const by of new Set<Stage>([stage, 'rest'])) {
       const client = firstOf(ahead, by);

@@ -2,7 +2,7 @@ import { isEssential } from '../../../../common/model/grade.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { fits, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
-import type { Client, TurnOptions } from '../../allocator/types.ts';
+import type { Client, Stage, TurnOptions } from '../../allocator/types.ts';
 import { type Hold, isWhole } from '../../capacity/hold.ts';
 import type { Round } from '../../offers/ownScheduler.ts';
 import { type GangInput, withoutWaitingGangs } from '../../placement/gangStarts.ts';
@@ -184,12 +184,12 @@ class Placing {
       roles: this.#queues.rolesIn(pool),
       ask: (role, claim) => this.#answer(role, claim, { pool, isOver }),
       defers: (client) => this.#defers(client, pool),
-      yieldsTo: (client) => this.#before(client, pool),
+      yieldsTo: (client, stage) => this.#before(client, pool, stage),
     });
   }
 
   /** Returns the clients whose next task could evict that of `client`, even within its guarantee. */
-  #before(client: Client | undefined, pool: string): readonly Client[] {
+  #before(client: Client | undefined, pool: string, stage?: Stage): readonly Client[] {
     const { precedence } = this.#input;
     const own = client && this.#nextOf(client, pool);
     const isFirst = client !== undefined && this.#firstOf(client, pool) !== undefined;
@@ -201,9 +201,11 @@ class Placing {
     const ahead = Array.from(this.#preempting, ({ group: { role } }): Client => ({ role }))
       .filter(({ role }) => this.#nextIn(pool, role)?.group.tier === 'production')
       .concat(frameworks);
+    // Beyond its guarantee, a client has the turn only if `#defers` has just found no such role.
+    if (ahead.length > 0 || isFirst || stage === 'rest') return ahead;
     // A role that uses 6 CPUs of a guarantee of 7 has the first turn, but would borrow a task of 3.
-    const role = ahead.length === 0 && !isFirst ? this.#reclaimerOf(own, pool) : undefined;
-    return role === undefined ? ahead : [{ role }];
+    const role = this.#reclaimerOf(own, pool);
+    return role === undefined ? [] : [{ role }];
   }
 
   #nextIn(pool: string, role: RolePath): PendingTask | undefined {
