@@ -72,11 +72,11 @@ test('members count each task once, and only the serving ones as ready', () => {
   ])
     members.change(each, 1);
   for (const each of [gone, gone]) members.change(each, -1);
-  expect([keysOf(members.tasks), members.reached[2], members.byAgent.get(agentId('A'))]).toEqual([
-    'a c d',
-    1,
-    3,
-  ]);
+  expect([
+    keysOf(members.tasks),
+    members.reached.serving,
+    members.byAgent.get(agentId('A')),
+  ]).toEqual(['a c d', 1, 3]);
 });
 
 test("a service without Pods lacks what its workload's terms say", () => {

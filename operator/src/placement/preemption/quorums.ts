@@ -24,13 +24,13 @@ export interface GradedClass extends TaskClass {
 export class Members {
   readonly tasks = new Set<TaskView>();
   readonly byAgent = new Map<AgentId, number>();
-  /** How many tasks have reached each stage of `stageOf`. */
-  readonly reached: [number, number, number] = [0, 0, 0];
+  /** How many tasks are at each stage, or beyond it. */
+  readonly reached = { launching: 0, launched: 0, serving: 0 };
 
   change(task: TaskView, by: 1 | -1): void {
     if (this.tasks.has(task) === (by === 1)) return;
     this.tasks[by === 1 ? 'add' : 'delete'](task);
-    for (const stage of [0, 1, 2] as const) if (stage <= stageOf(task)) this.reached[stage] += by;
+    for (const stage of STAGES) if (hasReached(task, stage)) this.reached[stage] += by;
     addCount(this.byAgent, task.agent, by);
   }
 }
@@ -62,9 +62,17 @@ export const gradingQuorumsOf = (stake: Stake): readonly Quorum[] =>
 export const isServing = (task: TaskView): boolean =>
   task.readySinceMs !== undefined && !task.deleting && !task.terminal;
 
-/** Returns 0 while a task's launch is unconfirmed and may fail, 2 while the task serves, and else 1. */
-export const stageOf = (task: TaskView): 0 | 1 | 2 =>
-  task.pod.metadata.uid === undefined || hasAdmissionGate(task.pod) ? 0 : isServing(task) ? 2 : 1;
+/** The stages of a task, in order. While it is `launching`, its launch is unconfirmed and may fail. */
+const STAGES = ['launching', 'launched', 'serving'] as const;
+type Stage = (typeof STAGES)[number];
+
+export function stageOf(task: TaskView): Stage {
+  if (task.pod.metadata.uid === undefined || hasAdmissionGate(task.pod)) return 'launching';
+  return isServing(task) ? 'serving' : 'launched';
+}
+
+export const hasReached = (task: TaskView, stage: Stage): boolean =>
+  STAGES.indexOf(stageOf(task)) >= STAGES.indexOf(stage);
 
 /**
  * Counts the members of each quorum, and the essential tasks of each class. It singles out no replica:
