@@ -9,6 +9,7 @@ import { roleWith, waitingGroup } from '../../../test/support/preemptionState.ts
 import { reclaiming } from '../../../test/support/shareBooks.ts';
 import type { AllocatorAgent, RoleSpec } from '../allocator/types.ts';
 import { NO_PROMISES, quotaLedgerOf } from '../capacity/quotaLedger.ts';
+import { decideWaitDelay } from '../runtime/rules/decideStatusDelay.ts';
 import { decidePendingReport } from './decidePendingReport.ts';
 import { quotaUseOf } from './quotaChecks.ts';
 import { Simulation } from './simulation.ts';
@@ -82,4 +83,24 @@ test.each<Row>([
   const report = decidePendingReport(simulation, group);
   expect(report).toMatchObject({ summary: expect.stringMatching(summary), fits });
   if (heldBack) expect(report.heldBack.map(({ check, cause }) => [check, cause ?? []].flat().join(' ')).toSorted()).toEqual(heldBack);
+});
+
+// `decideWaitDelay` has only the stored words, so it recognises a limit by them.
+test.each<[string, string, readonly RoleSpec[]]>([
+  ['the limit of a role', 'remarks', [roleWith('web', { limits: ONE })]],
+  ['its limits in the pools', 'remarks', limitedIn(['spot', 'gpu/a100'])],
+  ['full agents', 'state', []],
+])('behind %s, another failed check is a change of the kind "%s"', (_cause, kind, roles) => {
+  const group = waitingGroup({ cpus: 2000 });
+  const simulation = new Simulation({
+    hosts: POOLS.map((agent) => ({ agent, role: group.role, resources: {}, revocable: {} })),
+    attributesOf: (id) => POOLS.find((agent) => agent.id === id)?.attributes ?? {},
+    agentsOfJob: () => [],
+    quota: quotaUseOf({ agents: POOLS, roles, allocations: [], frameworks: [], filters: [] }, []),
+  });
+  const { summary } = decidePendingReport(simulation, group);
+  const failing = (check: string) => ({
+    pending: { instances: 1, since: '', summary, heldBack: [{ check, agents: 1 }] },
+  });
+  expect(decideWaitDelay(failing('Insufficient:cpus'), failing('Taint'))?.kind).toBe(kind);
 });

@@ -172,7 +172,8 @@ function wordsOf(status: Status) {
 
 /**
  * The first clause of a pending report names the cause. The checks that the agents fail are a part of
- * it, unless it is a limit: an agent with room would then not help.
+ * it, unless it is a limit: an agent with room would then not help. A test in placement/ ties
+ * the pattern to the real reports.
  */
 function causeOf(status: Status): object {
   const { counts, conditions, pending } = wordsOf(status);
