@@ -50,6 +50,13 @@ export function resourcesOf(parts: Iterable<{ readonly resources: Resources }>):
   return total;
 }
 
+/** Adds up the amounts that have the same key. */
+export function sumsByKey<Key>(parts: Iterable<readonly [Key, Resources]>): Map<Key, Resources> {
+  const sums = new Map<Key, Resources>();
+  for (const [key, amounts] of parts) sums.set(key, add(sums.get(key) ?? {}, amounts));
+  return sums;
+}
+
 export function times(of: Resources, count: number): Resources {
   const product: { [name: string]: number } = {};
   for (const name in of) product[name] = amountOf(of, name) * count;

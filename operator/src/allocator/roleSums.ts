@@ -7,6 +7,10 @@ type Sum = { [name: string]: number };
 export class RoleSums {
   readonly #own = new Map<string, Sum>();
 
+  constructor(parts: Iterable<{ readonly role: string; readonly resources: Resources }> = []) {
+    for (const { role, resources } of parts) this.add(role, resources);
+  }
+
   add(role: string, amounts: Resources): void {
     addTo(this.#own, role, amounts);
   }

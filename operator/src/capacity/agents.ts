@@ -165,14 +165,13 @@ export function idleIn(reservations: readonly AgentReservation[], taken: readonl
 }
 
 /** True if the node's Ready condition is True. */
-export const isNodeReady = ({ status }: Node): boolean =>
-  status?.conditions?.some(
-    (condition) => condition.type === 'Ready' && condition.status === 'True',
-  ) === true;
+export const isNodeReady = (node: Node): boolean => readinessOf(node)?.status === 'True';
+
+const readinessOf = ({ status }: Node) => status?.conditions?.find(({ type }) => type === 'Ready');
 
 /** Returns the time at which the node became not ready, or undefined if it is ready. */
 export function notReadySinceMs(node: Node): number | undefined {
-  const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
+  const ready = readinessOf(node);
   if (ready === undefined || ready.status === 'True') return undefined;
   return timeOf(ready.lastTransitionTime);
 }

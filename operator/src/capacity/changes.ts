@@ -5,7 +5,7 @@ import type {
   QuotaObject,
   ReservationObject,
 } from '../../../common/schema/mezzoKinds.ts';
-import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
+import type { CacheEvent } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -27,10 +27,17 @@ const observedMs = ({ status }: AgentObject): number => timeOf(status?.revocable
 export const isNodeChange = (event: CacheEvent<Node>): boolean =>
   event.kind !== 'modified' || isFieldChange(event, withoutHeartbeats);
 
-/** True if a node joined or left a pool other than the default pool. */
-export function isPoolChange(event: CacheEvent<Node>): boolean {
-  const [before, after] = versionsIn(event);
-  return before?.status?.pool?.name !== after?.status?.pool?.name;
+type Status = NonNullable<Node['status']>;
+
+/** Sets or removes a field that Mezzo adds to a cached node. Keeps the node if nothing changes. */
+export function withStatus<Key extends keyof Status>(
+  node: Node,
+  key: Key,
+  value: Status[Key],
+): Node {
+  if (equalJson(value, node.status?.[key])) return node;
+  const { [key]: _former, ...status } = node.status ?? {};
+  return { ...node, status: value === undefined ? status : { ...status, [key]: value } };
 }
 
 const withoutHeartbeats = ({ metadata, spec, status }: Node): object => ({

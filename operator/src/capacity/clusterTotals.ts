@@ -145,15 +145,12 @@ function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]
   );
   const agents = changes.flatMap(([, { agent }]) => agent ?? []);
   const live = agents.filter((agent) => backingOf(agent) !== 'none');
-  const reserved = new RoleSums();
-  for (const { reservations } of agents)
-    for (const { role, resources } of reservations) reserved.add(role, resources);
   return {
     consumption: sumConsumption({ agents, allocations, roles }),
     free: freeOn(agents, (agent) => ({ taken: takenOn.get(agent) ?? [] })),
     total: sumOf(agents.map((agent) => agent.total)),
     liveCapacity: sumOf(live.map((agent) => agent.allocatable ?? agent.total)),
-    reserved: reserved.withSubRoles(),
+    reserved: new RoleSums(agents.flatMap(({ reservations }) => reservations)).withSubRoles(),
   };
 }
 

@@ -12,6 +12,7 @@ import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod, hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
+import { withStatus } from './changes.ts';
 import { componentOf, isChartPod } from './chartPods.ts';
 import { hasEnded } from './ledger.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';
@@ -93,10 +94,7 @@ export class DaemonBook {
     const vacatedBy = vacancies.flatMap(({ pod }) => (daemonSetOf(pod) ? [] : componentOf(pod)));
     const isOpening = this.#opening.has(name);
     const isSet = isOpening || !isEmpty(held) || vacatedBy.length > 0;
-    const daemons = isSet ? { isOpening, held, vacatedBy } : undefined;
-    if (equalJson(daemons, node.status?.daemons)) return node;
-    const { daemons: _former, ...status } = node.status ?? {};
-    return { ...node, status: daemons === undefined ? status : { ...status, daemons } };
+    return withStatus(node, 'daemons', isSet ? { isOpening, held, vacatedBy } : undefined);
   };
 
   /** True if the Pod could start once the node's tasks have ended. Any other Pod would block the node for ever. */

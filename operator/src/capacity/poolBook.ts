@@ -6,6 +6,7 @@ import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
 import { poolForLabels, poolsWithinLimit } from '../../../common/schema/poolTable.ts';
 import { type Cache, type CacheReader, versionsIn } from '../runtime/cache.ts';
+import { withStatus } from './changes.ts';
 
 interface Sources {
   readonly nodes: Cache<Node>;
@@ -47,10 +48,8 @@ export class PoolBook {
   /** Returns the node with a current `status.pool`; the same object if nothing changed. */
   readonly withPool = (node: Node): Node => {
     const selecting = poolForLabels(this.#objects, node.metadata.labels);
-    const pool = selecting && this.#accepted.has(selecting.name) ? selecting : undefined;
-    if (equalJson(pool, node.status?.pool)) return node;
-    const { pool: _former, ...status } = node.status ?? {};
-    return { ...node, status: pool === undefined ? status : { ...status, pool } };
+    const isAccepted = selecting && this.#accepted.has(selecting.name);
+    return withStatus(node, 'pool', isAccepted ? selecting : undefined);
   };
 
   #count(node: Node | undefined, by: 1 | -1): void {

@@ -4,6 +4,7 @@ import { memoize, memoizePair } from '../../../common/model/memo.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { sortedWithin } from '../../../common/model/rowsWithin.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
@@ -274,7 +275,7 @@ function firstByPath<T extends Policy>(
   return winners;
 }
 
-export const byAge = ({ metadata: left }: Policy, { metadata: right }: Policy): number =>
+export const byAge = ({ metadata: left }: KubeObject, { metadata: right }: KubeObject): number =>
   comparePaths(left.creationTimestamp ?? '', right.creationTimestamp ?? '') ||
   comparePaths(left.name, right.name);
 

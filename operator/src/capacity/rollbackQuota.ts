@@ -13,6 +13,7 @@ import {
   shortfall,
   subtract,
   sumOf,
+  sumsByKey,
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -108,7 +109,8 @@ class RollbackBook {
 
   #count(start: RollbackQuota): void {
     const pods = this.#world.pods.byIndex('jobUid', start.jobUid);
-    this.#set(start, sumByPool(pods.map((pod) => this.#usedBy(pod))));
+    const used = pods.map((pod) => this.#usedBy(pod));
+    this.#set(start, sumsByKey(used.map(({ name, resources }) => [name, resources])));
   }
 
   #usedBy(pod: Pod): PoolAmounts {
@@ -141,12 +143,6 @@ class RollbackBook {
 type Charge = Pick<TaskView, 'jobUid'> & PoolAmounts;
 
 const NO_QUOTAS: readonly RollbackQuota[] = [];
-
-function sumByPool(parts: readonly PoolAmounts[]): ByPool {
-  const sums = new Map<string, Resources>();
-  for (const { name, resources } of parts) sums.set(name, add(sums.get(name) ?? {}, resources));
-  return sums;
-}
 
 /** Drops the pools in which nothing is kept. Returns undefined if nothing is kept at all. */
 function unlessEmpty({ inPools: parts = [], ...quota }: RollbackQuota): RollbackQuota | undefined {

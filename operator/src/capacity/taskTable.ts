@@ -69,20 +69,16 @@ export class PodRow {
  */
 export class TaskTable {
   readonly #rows = new Map<string | undefined, PodRow>();
-  #sums = new TaskSums();
+  sums = new TaskSums();
 
   constructor(pods: Pick<CacheReader<Pod>, 'track'>) {
     pods.track((before, after) => this.#apply({ before, after }));
   }
 
-  get sums(): TaskSums {
-    return this.#sums;
-  }
-
   /** Starts again from these Pods. Their usage returns with the next reports. */
   rebuild(pods: readonly Pod[]): void {
     for (const row of this.#rows.values()) this.#remove(row);
-    this.#sums = new TaskSums();
+    this.sums = new TaskSums();
     for (const after of pods) this.#apply({ before: undefined, after });
   }
 

@@ -100,7 +100,7 @@ export class StuckRollouts {
     return {
       deployment,
       hasVacancy: vacancies.some(({ isUnusable }) => !isUnusable),
-      taken: this.#options.successors.takenFrom(ownerKeyOfPod(pod) ?? ''),
+      taken: this.#options.successors.replacements.taken.get(ownerKeyOfPod(pod) ?? '') ?? 0,
       ofOwner: replicasOf(this.#options.world, ownerKeyOfPod(pod)),
       current: replicaSetOf(pod),
       beforeEviction: this.#beforeEviction.get(attemptOf(deployment)),
@@ -159,11 +159,10 @@ export class StuckRollouts {
     found: Predecessor,
   ): Promise<string | undefined> {
     const { world, clock, recorder, successors } = this.#options;
-    const vacancy = successors.expect(
-      found.task,
-      { ...task.group, agent: found.agent },
-      replicaSetOf(pod),
-    );
+    const terms = { cause: 'update', heir: replicaSetOf(pod) } as const;
+    const successor = { ...task.group, agent: found.agent };
+    // The room is held before the eviction frees it.
+    const vacancy = successors.replacements.addGuest(found.task, terms, successor);
     await this.#options.protectHolds(found.agent);
     const why = `the rollout of its Deployment has no other room for Pod ${pod.metadata.name}`;
     const outcome = await killTask(this.#options, found.task, {

@@ -2,12 +2,13 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
-import { isPoolChange } from '../capacity/changes.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
+import { isInOtherPool } from '../capacity/poolBook.ts';
 import { poolSumsOf } from '../capacity/poolSums.ts';
 import { taskChanges } from '../capacity/taskChanges.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { CacheReader } from '../runtime/cache.ts';
+import { type CacheReader, versionsIn } from '../runtime/cache.ts';
+
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import { HOUR_MS, UseSums } from './useEntries.ts';
 
@@ -72,7 +73,8 @@ export class RoleUseMeter {
         chargeRolesOf([before, after]),
       ),
       nodes.subscribeToChanges((event) => {
-        if (isPoolChange(event)) chargeRolesOf(pods.byIndex('node', event.object.metadata.name));
+        if (isInOtherPool(...versionsIn(event)))
+          chargeRolesOf(pods.byIndex('node', event.object.metadata.name));
       }),
       repeat(clock, SAMPLE_MS, () => this.#update()),
     ];

@@ -127,7 +127,7 @@ function processHealth(parts: ViewedParts): ProcessHealth {
         .filter((framework) => framework.connected).length ?? 0,
     journalBehindSeconds: parts.journal && parts.journal.behindMs() / 1000,
     journalLostSecondsAgo: sinceLossMs && sinceLossMs / 1000,
-    drifts: parts.controllers.audit.found(),
+    drifts: parts.controllers.audit.found,
     unreadable: new Map([...byKind].map(([kind, { length }]) => [kind, length])),
     queues: queues.stats().map(({ controller, ready, failing, oldestReadyMs }) => ({
       controller,

@@ -14,6 +14,7 @@ import { decideRescinds, mayShiftShares, newestFirst, type Rescind } from './dec
 import type { LedgerChanges } from './ledgerUpdater.ts';
 import { offersToMeetLimits } from './rescindRules.ts';
 import { SchedulerTurns } from './schedulerTurns.ts';
+import { declined } from './types.ts';
 
 type Holds = CycleParts['agentCache']['holds'];
 
@@ -124,13 +125,7 @@ export class AllocationCycle {
     const { options, outstanding, backOffs } = this.#parts;
     const { offerTimeoutMs: timeoutMs, metrics, onBackOff } = options;
     const expired = outstanding.rescind({ kind: 'expire', nowMs, timeoutMs });
-    for (const offer of expired)
-      options.demand?.onAnswer({
-        offers: [offer],
-        launches: [],
-        left: offer.resources,
-        refuseMs: 0,
-      });
+    for (const offer of expired) options.demand?.onAnswer(declined(offer, 0));
     for (const [framework, offers] of Map.groupBy(expired, (offer) => offer.framework)) {
       const oldestMs = Math.min(...offers.map((offer) => offer.issuedAtMs));
       const backOff = backOffs.timedOut(framework, oldestMs, nowMs);

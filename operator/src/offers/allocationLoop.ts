@@ -13,40 +13,26 @@ import type { Offer, Scheduling } from './types.ts';
 const RECHECK_MS = 1_000;
 
 /** Runs allocation cycles between `start` and `stop`. */
-export class AllocationLoop {
+export class AllocationLoop extends CyclePacer {
   /** The interface for frameworks. */
   readonly scheduling: Scheduling;
   /** The read-only interface for the rest of the operator. */
   readonly state: AllocationState;
   readonly #parts: CycleParts;
   readonly #cycle: AllocationCycle;
-  readonly #pacer: CyclePacer;
 
   constructor(options: SchedulingOptions) {
     const { metrics, mayAct } = options;
-    this.#parts = new CycleParts(options, () => this.trigger());
-    this.scheduling = new FrameworkCalls(this.#parts);
-    this.state = new AllocationState(this.#parts);
-    this.#cycle = new AllocationCycle(this.#parts);
-    this.#pacer = new CyclePacer({
+    super({
       ...options,
       begin: (startedMs) => (mayAct() ? this.#cycle.run(startedMs) : undefined),
       onDone: (busyMs) => metrics.allocationCycle(busyMs, this.#cycle.offered),
       untilNextMs: () => this.#untilNextExpiry(),
     });
-  }
-
-  start(): void {
-    this.#pacer.start();
-  }
-
-  stop(): void {
-    this.#pacer.stop();
-  }
-
-  /** Requests a cycle, which runs within `batchMs`. */
-  trigger(): void {
-    this.#pacer.trigger();
+    this.#parts = new CycleParts(options, () => this.trigger());
+    this.scheduling = new FrameworkCalls(this.#parts);
+    this.state = new AllocationState(this.#parts);
+    this.#cycle = new AllocationCycle(this.#parts);
   }
 
   /** Rescinds offers and notifies their frameworks. */

@@ -63,7 +63,10 @@ export function* driftOfAgents(
 }
 
 /** Returns the key and version of a listed Pod. The audit keeps nothing else of it. */
-export const versionEntry = (pod: Pod): readonly [string, string] => [keyOf(pod), versionOf(pod)];
+export const versionEntry = ({ metadata }: Pod): readonly [string, string] => [
+  `${metadata.namespace ?? ''}/${metadata.name} ${metadata.uid ?? ''}`,
+  metadata.resourceVersion ?? '',
+];
 
 /**
  * Returns the Pods whose versions differ between the cache and the API server, in steps of one Pod.
@@ -96,10 +99,6 @@ export function confirmedDrifts(former: readonly Drift[], now: readonly Drift[])
 }
 
 const idOf = (drift: Drift): string => JSON.stringify(drift);
-
-const keyOf = ({ metadata }: Pod): string =>
-  `${metadata.namespace ?? ''}/${metadata.name} ${metadata.uid ?? ''}`;
-const versionOf = ({ metadata }: Pod): string => metadata.resourceVersion ?? '';
 
 const takesCapacity = (pod: Pod): boolean =>
   agentOfPod(pod) !== undefined &&

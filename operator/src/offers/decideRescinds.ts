@@ -219,15 +219,10 @@ function ofRolesWithLessWeight(input: RescindInput, offers: Offers): Offers {
   );
 }
 
-const partOf = (
-  path: string,
-  siblings: ReadonlySet<string>,
-  weights: ReadonlyMap<string, number>,
-): number => {
-  let all = 0;
-  for (const sibling of siblings) all += weights.get(sibling) ?? 1000;
-  return (weights.get(path) ?? 1000) / all;
-};
+function partOf(path: string, siblings: ReadonlySet<string>, weights: ReadonlyMap<string, number>) {
+  const weightOf = (role: string): number => weights.get(role) ?? 1000;
+  return weightOf(path) / siblings.values().reduce((all, role) => all + weightOf(role), 0);
+}
 
 /**
  * Returns the sibling role paths that compete for resources. A path competes if the role or one of

@@ -5,12 +5,13 @@ import type { Toleration } from '../../../common/model/taints.ts';
 import { MAX_REFUSE_SECONDS } from '../../../common/schema/mesos/call.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
-import { AdmittedFit } from './admittedFit.ts';
+
 import type { CycleParts } from './cycleParts.ts';
 import { Operations } from './operations.ts';
 import type { OutstandingOffers } from './outstandingOffers.ts';
 import {
   ANSWER_WAIT_MS,
+  declined,
   type FrameworkCallbacks,
   type FrameworkRegistration,
   type Offer,
@@ -31,12 +32,10 @@ const PIECE_FACTOR = 2;
 export class FrameworkCalls implements Scheduling {
   readonly #parts: CycleParts;
   readonly #operations: Operations;
-  readonly #admitted: AdmittedFit;
 
   constructor(parts: CycleParts) {
     this.#parts = parts;
     this.#operations = new Operations(parts);
-    this.#admitted = new AdmittedFit(parts);
   }
 
   register(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
@@ -93,12 +92,7 @@ export class FrameworkCalls implements Scheduling {
     const ended = this.#answer({ kind: 'decline', framework, ids });
     for (const offer of ended) {
       this.#refuse(offer, offer.resources, offer.revocable, refuseMs);
-      this.#parts.options.demand?.onAnswer({
-        offers: [offer],
-        launches: [],
-        left: offer.resources,
-        refuseMs,
-      });
+      this.#parts.options.demand?.onAnswer(declined(offer, refuseMs));
     }
     this.#parts.trigger();
   }
@@ -169,7 +163,7 @@ export class FrameworkCalls implements Scheduling {
   #rescindOverdrawn(framework: FrameworkId, ids: readonly OfferId[]): void {
     const { outstanding, options } = this.#parts;
     if (outstanding.refusals(framework, ids).length > 0) return;
-    const rescinds = this.#admitted.overdrawn(
+    const rescinds = this.#operations.admitted.overdrawn(
       ids.flatMap((id) => outstanding.of(framework).get(id) ?? []),
     );
     for (const { reason } of rescinds) options.metrics.rescind(reason);

@@ -183,10 +183,10 @@ describe('the ledger audit', () => {
   });
   test("counts errors in the allocator's ledger", async () => {
     missed = ['agent a: what is taken, cpus: 3, not 5'];
-    expect(audit.found()).toEqual({ count: 0 });
+    expect(audit.found).toEqual({ count: 0 });
     expect(await run()).toEqual([{ kind: 'ledger', message: missed[0] }]);
     expect([drifts, relists]).toEqual([1, 0]);
-    expect(audit.found()).toEqual({ count: 1, lastAtMs: expect.any(Number) });
+    expect(audit.found).toEqual({ count: 1, lastAtMs: expect.any(Number) });
   });
   test('counts and repairs Pods that are missing, phantom or outdated in the cache', async () => {
     const held = cached();

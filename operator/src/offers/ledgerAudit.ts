@@ -55,7 +55,7 @@ const LOGGED = 20;
 export class LedgerAudit {
   readonly #options: LedgerAuditOptions;
   #stopping = new AbortController();
-  #found: FoundDrifts = { count: 0 };
+  found: FoundDrifts = { count: 0 };
 
   constructor(options: LedgerAuditOptions) {
     this.#options = options;
@@ -81,10 +81,6 @@ export class LedgerAudit {
     this.#report(drifts);
     if (confirmed.length > 0) await this.#options.relist();
     return drifts;
-  }
-
-  found(): FoundDrifts {
-    return this.#found;
   }
 
   async #repeat(): Promise<void> {
@@ -127,7 +123,7 @@ export class LedgerAudit {
   #report(drifts: readonly Drift[]): void {
     const { metrics, log, clock } = this.#options;
     if (drifts.length > 0)
-      this.#found = { count: this.#found.count + drifts.length, lastAtMs: clock.nowMs() };
+      this.found = { count: this.found.count + drifts.length, lastAtMs: clock.nowMs() };
     for (const [index, { kind, ...drift }] of drifts.entries()) {
       metrics.ledgerDrift();
       if (index >= LOGGED) continue;

@@ -66,7 +66,8 @@ export class LedgerUpdater {
   /** Agents that must be reloaded into the ledger, because a run changed their ledger entries. */
   readonly #stale = new Set<AgentId>();
   #specs: readonly RoleSpec[] | undefined;
-  #promised: QuotaLedger = [];
+  /** The promised quota that the allocator keeps out of offers. */
+  promised: QuotaLedger = [];
   #isWrong = false;
   #pastUseAtMs = Number.NEGATIVE_INFINITY;
 
@@ -173,13 +174,8 @@ export class LedgerUpdater {
     }
   }
 
-  /** The promised quota that the allocator keeps out of offers. */
-  get promised(): QuotaLedger {
-    return this.#promised;
-  }
-
   setPromised(ledger: QuotaLedger): void {
-    this.#promised = ledger;
+    this.promised = ledger;
     this.#allocator.setPromised(ledger);
   }
 

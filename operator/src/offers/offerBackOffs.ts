@@ -94,13 +94,9 @@ export class OfferBackOffs {
     return (this.#records.get(framework) ?? FRESH).untilMs - nowMs;
   }
 
-  isBackedOff(framework: FrameworkId, nowMs: number): boolean {
-    return this.leftMs(framework, nowMs) > 0;
-  }
-
   /** The frameworks that are in a back-off. */
   all(nowMs: number): ReadonlySet<FrameworkId> {
-    return new Set([...this.#records.keys()].filter((id) => this.isBackedOff(id, nowMs)));
+    return new Set([...this.#records.keys()].filter((id) => this.leftMs(id, nowMs) > 0));
   }
 
   /** When the next back-off ends; infinite if there is none. */

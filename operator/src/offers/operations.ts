@@ -44,11 +44,11 @@ interface OperationResults {
  */
 export class Operations {
   readonly #parts: CycleParts;
-  readonly #admitted: AdmittedFit;
+  readonly admitted: AdmittedFit;
 
   constructor(parts: CycleParts) {
     this.#parts = parts;
-    this.#admitted = new AdmittedFit(parts);
+    this.admitted = new AdmittedFit(parts);
   }
 
   /** `offers` must not be empty, and all must be for the same agent. */
@@ -60,7 +60,7 @@ export class Operations {
     const { agent } = offers[0] as OutstandingOffer;
     const room = new LaunchRoom({
       offers,
-      whyOverTier: (task) => this.#admitted.whyOverTier(task),
+      whyOverTier: (task) => this.admitted.whyOverTier(task),
       podSlots: this.#podSlotsFor(framework, agent),
       reservations: () => this.#parts.options.frameworkReservations.current(),
     });
@@ -91,7 +91,7 @@ export class Operations {
     let added = NO_RESOURCES;
     const noteAndJudge: AdmittedFit['judge'] = (pod, effect, whyUnfit) => {
       added = splitRevocable(effect.added).resources;
-      return this.#admitted.judge(pod, effect, whyUnfit);
+      return this.admitted.judge(pod, effect, whyUnfit);
     };
     // A joining task creates no Pod, so admission cannot change it.
     const judge = launch.instead === undefined ? this.#judgeOf(launch, noteAndJudge) : undefined;

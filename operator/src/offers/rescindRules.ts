@@ -256,9 +256,7 @@ function freeUnreserved(snapshot: AllocatorSnapshot, offers: Offers): Resources 
  * not counted, so that a single pass is enough.
  */
 function consumedWith(snapshot: AllocatorSnapshot, offers: Offers): ReadonlyMap<string, Resources> {
-  const sums = new RoleSums();
-  for (const { reservations } of snapshot.agents)
-    for (const { role, resources } of reservations) sums.add(role, resources);
+  const sums = new RoleSums(snapshot.agents.flatMap(({ reservations }) => reservations));
   for (const taken of snapshot.allocations.filter(isTaken)) sums.add(taken.role, unreserved(taken));
   for (const offer of offers) sums.add(offer.role, beyondHold(offer));
   return sums.withSubRoles();

@@ -197,6 +197,10 @@ export interface OfferAnswer {
   readonly refuseMs: number;
 }
 
+export function declined(offer: Offer, refuseMs: number): OfferAnswer {
+  return { offers: [offer], launches: [], left: offer.resources, refuseMs };
+}
+
 export interface AcceptedLaunch extends Pick<LaunchRequest, 'resources' | 'revocable'> {
   /** `added` is what admission adds to the Pod. The promise never rejects. */
   readonly result: Promise<{ readonly isCreated: boolean; readonly added: Resources }>;

@@ -11,6 +11,7 @@ import { groupPlacement } from './groupPlacement.ts';
 import { termMatchesPod } from './podRules/podCounter.ts';
 import type { SeenCluster } from './podRules/seen.ts';
 import { topologyOf } from './podRules/spreading.ts';
+import { sortByRank } from './preemption/damage.ts';
 import { Simulation } from './simulation.ts';
 
 const OF_AGENT = checksReading('agent');
@@ -223,10 +224,7 @@ function spreadLimit(
  */
 function countWithinLimits(rooms: readonly AgentRoom[], limits: readonly DomainLimit[]): number {
   if (limits.length < 2) return countNested(rooms, limits);
-  const outermostFirst = limits
-    .map((limit) => ({ limit, domains: new Set(rooms.map(limit.domainOf)).size }))
-    .sort((left, right) => left.domains - right.domains)
-    .map(({ limit }) => limit);
+  const outermostFirst = sortByRank(limits, ({ domainOf }) => [new Set(rooms.map(domainOf)).size]);
   return Math.min(
     countNested(rooms, outermostFirst),
     ...limits.map((limit) => countNested(rooms, [limit])),

@@ -77,7 +77,7 @@ export class Simulation<H extends Host = AgentHost> {
   readonly occupancy: Occupancy | undefined;
   readonly knownPools: SimulationInput<H>['knownPools'];
   readonly #input: SimulationInput<H>;
-  #quota: QuotaUse | undefined;
+  quota: QuotaUse | undefined;
   readonly #steps: Step[] = [];
   readonly #contexts = new Map<TaskGroup, FitContext>();
   readonly #spreads = new Map<string, JobSpread>();
@@ -85,25 +85,19 @@ export class Simulation<H extends Host = AgentHost> {
   readonly #addedPods = new Map<AgentId, number>();
   readonly #attributes = new Map<AgentId, AllocatorAgent['attributes']>();
   #hostsByAgent: ReadonlyMap<AgentId, H> | undefined;
-
-  constructor(input: SimulationInput<H>) {
-    this.#input = input;
-    this.#quota = input.quota;
-    this.occupancy = input.occupancy;
-    this.knownPools = input.knownPools;
-    this.hosts = input.hosts.map((host) => ({ ...host }));
-  }
-
-  get quota(): QuotaUse | undefined {
-    return this.#quota;
-  }
-
   /**
    * True if the simulation shows the cluster after evictions. The search that chose the victims has
    * checked the guarantees, so capacity that is kept for them no longer blocks a task.
    */
-  get isAfterEvictions(): boolean {
-    return this.#input.gone?.[0] !== undefined;
+  readonly isAfterEvictions: boolean;
+
+  constructor(input: SimulationInput<H>) {
+    this.#input = input;
+    this.quota = input.quota;
+    this.isAfterEvictions = input.gone?.[0] !== undefined;
+    this.occupancy = input.occupancy;
+    this.knownPools = input.knownPools;
+    this.hosts = input.hosts.map((host) => ({ ...host }));
   }
 
   get scarceDevices(): ScarceDevices | undefined {
@@ -203,17 +197,17 @@ export class Simulation<H extends Host = AgentHost> {
    * that allows it. `undo` cannot revert the charge.
    */
   setQuotaAside(group: TaskGroup, pools: readonly string[], replaced?: ChargedTask): boolean {
-    const quota = this.#quota && replaced ? withTask(this.#quota, replaced, -1) : this.#quota;
+    const quota = this.quota && replaced ? withTask(this.quota, replaced, -1) : this.quota;
     if (quotaVeto(quota, group) !== undefined) return false;
     const allowed = pools.filter((pool) => quotaVeto(quota, { ...group, pool }) === undefined);
     if (allowed.length === 0 && pools.length > 0) return false;
-    this.#quota = quota && withTask(quota, group, 1, allowed);
+    this.quota = quota && withTask(quota, group, 1, allowed);
     return true;
   }
 
   /** Charges a removed task again, but only in its pool. */
   keepInPool(task: ChargedTask): void {
-    this.#quota &&= { ...this.#quota, pools: withTask(this.#quota, task, 1).pools };
+    this.quota &&= { ...this.quota, pools: withTask(this.quota, task, 1).pools };
   }
 
   /**
@@ -233,18 +227,18 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   #apply(task: ChargedTask, host: H | undefined, change: Omit<Step, 'jobUid' | 'restore'>): void {
-    const [quota, before] = [this.#quota, { ...host }];
+    const [quota, before] = [this.quota, { ...host }];
     const deficit =
       host && (this.#deficits.get(change.agent) ?? this.#input.deficitOn?.(host.agent));
     const restore = (): void => {
       if (deficit) this.#deficits.set(change.agent, deficit);
-      this.#quota = quota;
+      this.quota = quota;
       if (host !== undefined) Object.assign(host, before);
     };
     const step = { ...change, jobUid: task.jobUid, restore };
     this.#steps.push(step);
     this.#count(step, step.by);
-    this.#quota = quota && withTask(quota, task, step.by);
+    this.quota = quota && withTask(quota, task, step.by);
     if (host === undefined) return;
     // The room of a removed task is free only as far as it exceeds the agent's deficit.
     const repays = deficit && step.by === -1;

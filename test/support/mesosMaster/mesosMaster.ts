@@ -310,7 +310,7 @@ export class MesosMaster {
     const framework = this.#frameworks.get(id);
     if (fault !== undefined || framework === undefined) return answer(fault);
     const { facts, capabilities } = framework;
-    const active = facts.active && !this.#backOffs.isBackedOff(id, this.#nowMs);
+    const active = facts.active && this.#backOffs.leftMs(id, this.#nowMs) <= 0;
     this.#allocator.setFramework({ ...facts, active });
     distinguishFramework(this.#core, id, capabilities, this.#hoarders.rolesOf(id));
     return DONE;
@@ -493,7 +493,7 @@ export class MesosMaster {
     }
     for (const id of this.#backedOff) {
       this.#withFramework(id, undefined);
-      if (!this.#backOffs.isBackedOff(id, this.#nowMs)) this.#backedOff.delete(id);
+      if (this.#backOffs.leftMs(id, this.#nowMs) <= 0) this.#backedOff.delete(id);
     }
   }
 }

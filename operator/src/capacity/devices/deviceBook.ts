@@ -1,4 +1,3 @@
-import { equalJson } from '../../../../common/model/hash.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { amountOf, fits, max, type Resources, sumOf } from '../../../../common/model/resources.ts';
@@ -18,6 +17,7 @@ import type { CountedDevices } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { annotatedResources, chargedTaskOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
+import { withStatus } from '../changes.ts';
 import { hasEnded } from '../ledger.ts';
 import { devicesOf, driverOf, ONE_DEVICE, takenBy } from './devices.ts';
 
@@ -86,13 +86,9 @@ export class DeviceBook implements CountedDevices {
     const devices = this.#devicesOn(node.metadata.name).filter(
       ({ resource }) => amountOf(advertised, resource) === 0,
     );
-    const { devicesByClaim: before, ...status } = node.status ?? {};
-    if (devices.length === 0) return before === undefined ? node : { ...node, status };
     const foreign = devices.filter((device) => this.#isForeign(device));
-    const devicesByClaim = { total: amountsOf(devices), foreign: amountsOf(foreign) };
-    return equalJson(before, devicesByClaim)
-      ? node
-      : { ...node, status: { ...status, devicesByClaim } };
+    const amounts = { total: amountsOf(devices), foreign: amountsOf(foreign) };
+    return withStatus(node, 'devicesByClaim', devices.length === 0 ? undefined : amounts);
   };
 
   /**

@@ -1,7 +1,6 @@
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { DeviceFaults, DevicePause } from '../../../../common/model/devicePause.ts';
-import { equalJson } from '../../../../common/model/hash.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { devicesIn, isEmpty, sizeKey } from '../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
@@ -14,6 +13,7 @@ import { type Cache, type CacheReader, versionsIn } from '../../runtime/cache.ts
 import { hasDeviceError, kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
 import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
+import { withStatus } from '../changes.ts';
 
 const REJECTIONS_IN_A_ROW = 3;
 export const PAUSE: BackOff = { firstMs: 300_000, longestMs: 3_600_000 };
@@ -102,9 +102,7 @@ export class PauseBook {
   readonly withFaults = (node: Node): Node => {
     const streaks = this.#streaks.get(node.metadata.name);
     const deviceFaults = streaks && faultsOf([...streaks.values()], this.#sources.clock.nowMs());
-    if (equalJson(deviceFaults, node.status?.deviceFaults)) return node;
-    const { deviceFaults: _former, ...status } = node.status ?? {};
-    return { ...node, status: deviceFaults ? { ...status, deviceFaults } : status };
+    return withStatus(node, 'deviceFaults', deviceFaults);
   };
 
   #see(pod: Pod): void {

@@ -6,6 +6,7 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resourcesToKube } from '../../../../common/schema/quantity.ts';
+import { byAge } from '../../capacity/roleTable.ts';
 import { partNameOf } from '../../placement/gangParts.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { createdMsOf, type GuestPod, type Members } from './members.ts';
@@ -89,11 +90,7 @@ function shapes(
   members: Members,
 ): GuestPart[] {
   const total = Math.max(0, size - (childResources ? 0 : finishedOf(members).length));
-  const live = [...members.gated, ...members.staying].sort(
-    ({ metadata: left }, { metadata: right }) =>
-      comparePaths(left.creationTimestamp ?? '', right.creationTimestamp ?? '') ||
-      comparePaths(left.name, right.name),
-  );
+  const live = [...members.gated, ...members.staying].sort(byAge);
   const needed = Map.groupBy(live.slice(0, total), partNameOf);
   const parts = Array.from(Map.groupBy(live, partNameOf), ([name, pods]) => {
     const pod = pods.at(-1) as GuestPod;

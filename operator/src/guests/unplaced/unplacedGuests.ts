@@ -27,23 +27,20 @@ export class UnplacedGuests {
   readonly daemons: DaemonQuota;
   /** The uids of the waiting Pods that the last round has considered. */
   considered: ReadonlySet<string | undefined> = new Set();
-  readonly #pods: World['pods'];
-  readonly #pools: World['pools'];
+  readonly #world: Pick<World, 'pods' | 'pools'>;
   readonly #releasing = new Set<GuestPod>();
 
   constructor(options: DaemonQuotaOptions, ownNamespace: string) {
-    const { pods, pools } = options.world;
     this.daemons = new DaemonQuota(options);
-    this.#pods = pods;
-    this.#pools = pools;
-    this.priorities = new PodPriorities(pods, ownNamespace);
+    this.#world = options.world;
+    this.priorities = new PodPriorities(options.world.pods, ownNamespace);
   }
 
   /** Returns a test of whether kube-scheduler may yet make room for a task. Mezzo evicts nothing for it meanwhile. */
   readonly awaitingScheduler = (nowMs: number): ((task: PendingTask) => boolean) => {
     const untried = this.list().filter((pod) => !isUnschedulable(pod));
     // Until their victims have ended, the node of these Pods looks fuller than it will be.
-    const nominated = this.#pods
+    const nominated = this.#world.pods
       .byIndex('unboundGuest', 'released')
       .filter((pod) => admittedAsOf(pod)?.unplaced);
     const sets = new Set(
@@ -55,7 +52,7 @@ export class UnplacedGuests {
       if (gatedUid === undefined || group.gang) return false;
       if (sets.has(group.jobKey)) return true;
       if (this.considered.has(gatedUid)) return false;
-      const pod = this.#pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
+      const pod = this.#world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
       return this.priorities.hasExpendableBelow(pod?.spec.priority);
     };
   };
@@ -70,10 +67,11 @@ export class UnplacedGuests {
   }
 
   list(): readonly GuestPod[] {
+    const { pods } = this.#world;
     for (const pod of this.#releasing)
-      if (this.#pods.get(pod.metadata)?.metadata.resourceVersion !== pod.metadata.resourceVersion)
+      if (pods.get(pod.metadata)?.metadata.resourceVersion !== pod.metadata.resourceVersion)
         this.#releasing.delete(pod);
-    return [...this.#pods.byIndex(UNPLACED, UNPLACED).filter(isGuestPod), ...this.#releasing];
+    return [...pods.byIndex(UNPLACED, UNPLACED).filter(isGuestPod), ...this.#releasing];
   }
 
   /** A Pod has one promise for each of its pools. The ledger counts it once under every limit. */
@@ -84,7 +82,7 @@ export class UnplacedGuests {
       // A production Pod may not be evictable, so no higher priority gets its quota.
       const rank = tier === 'production' ? Number.MAX_SAFE_INTEGER : priority;
       const promise = { ...start, priority: rank, agent: agentId(NO_AGENT), replaces: [] };
-      return requiredPools(this.#pools.list(), pod).map((pool) => ({ ...promise, pool }));
+      return requiredPools(this.#world.pools.list(), pod).map((pool) => ({ ...promise, pool }));
     });
     return [...starts, ...this.daemons.promises()];
   }

@@ -41,12 +41,15 @@ export class PlacementRules {
   readonly #spreading: Spreading | undefined;
   #affinity: PodAffinity | undefined;
   readonly #nodes = new Map<string, SeenNode | undefined>();
+  /** True if a node's score (`podPoints`) can change when other Pods are added or removed. */
+  readonly hasMovingPreferences: boolean;
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
     const { hostPorts, spread, podAffinity, podAntiAffinity } = placement;
     this.#placement = placement;
     this.#cluster = cluster;
     this.#preferences = new Preferences(placement, cluster);
+    this.hasMovingPreferences = this.#preferences.dependOnPods;
     this.#ports = hostPorts.length === 0 ? undefined : new HostPorts(placement, cluster);
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
     const hasTerms = podAffinity.length + podAntiAffinity.length > 0;
@@ -60,11 +63,6 @@ export class PlacementRules {
       (this.#ports ?? this.#spreading ?? this.#affinity) !== undefined ||
       this.#preferences.dependOnPods
     );
-  }
-
-  /** True if a node's score (`podPoints`) can change when other Pods are added or removed. */
-  get hasMovingPreferences(): boolean {
-    return this.#preferences.dependOnPods;
   }
 
   /** Updates all rules after another Pod was added (`by` = 1) or removed (`by` = -1). */

@@ -30,20 +30,18 @@ export class Preferences {
    * anti-affinity term has a negative weight.
    */
   readonly #podTerms: readonly (Weighted<PodTerm> & { readonly counts: TopologyCounts })[];
+  /** True if the score depends on other Pods, so that `podPoints` can differ from 0. */
+  readonly dependOnPods: boolean;
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
     this.#placement = placement;
     const { pods, spread } = placement.preferred;
+    this.dependOnPods = pods.length + spread.length > 0;
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
     this.#podTerms = pods.map((weighted) => ({
       ...weighted,
       counts: new TopologyCounts(matchingAll([weighted.term]), cluster),
     }));
-  }
-
-  /** True if the score depends on other Pods, so that `podPoints` can differ from 0. */
-  get dependOnPods(): boolean {
-    return this.#podTerms.length > 0 || this.#spreading !== undefined;
   }
 
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */

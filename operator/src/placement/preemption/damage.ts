@@ -15,11 +15,19 @@ export function compareDamage(left: Damage, right: Damage): number {
   return 0;
 }
 
+/** Sorts by a rank that is computed once for each item. `byTie` orders equal ranks. */
+export const sortByRank = <T>(
+  items: readonly T[],
+  rankOf: (item: T) => Damage,
+  byTie = (_left: T, _right: T) => 0,
+): T[] =>
+  items
+    .map((item) => ({ item, rank: rankOf(item) }))
+    .sort((a, b) => compareDamage(a.rank, b.rank) || byTie(a.item, b.item))
+    .map(({ item }) => item);
+
 type Agents = readonly AllocatorAgent[];
 
 /** Sorts agents by a list of criteria that is compared like a `Damage`, and then by id. */
 export const sortAgents = (agents: Agents, rankOf: (agent: AllocatorAgent) => Damage): Agents =>
-  agents
-    .map((agent) => ({ agent, rank: rankOf(agent) }))
-    .sort((a, b) => compareDamage(a.rank, b.rank) || comparePaths(a.agent.id, b.agent.id))
-    .map(({ agent }) => agent);
+  sortByRank(agents, rankOf, (left, right) => comparePaths(left.id, right.id));

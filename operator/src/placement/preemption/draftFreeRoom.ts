@@ -5,7 +5,7 @@ import { blameOn } from '../failures.ts';
 import { leftOver } from '../jobPlaces.ts';
 import { stepRank } from '../poolSteps.ts';
 import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
-import { compareDamage, sortAgents } from './damage.ts';
+import { compareDamage, sortAgents, sortByRank } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import type { Draft } from './spareVictims.ts';
 
@@ -39,14 +39,8 @@ export function inPoolOrder(
     agents
       .map((agent) => preferenceFor(forecast, group, agent))
       .reduce((best, rank) => (compareDamage(rank, best) < 0 ? rank : best));
-  return domains
-    .map((agents) => ({
-      agents,
-      rank: [...rankOf(agents), blameIn(forecast, group, agents)],
-      pool: poolOf(agents[0]),
-    }))
-    .sort((left, right) => compareDamage(left.rank, right.rank) || byOrder(left.pool, right.pool))
-    .map(({ agents }) => agents);
+  const byPool = (left: Domain, right: Domain) => byOrder(poolOf(left[0]), poolOf(right[0]));
+  return sortByRank(domains, (all) => [...rankOf(all), blameIn(forecast, group, all)], byPool);
 }
 
 export interface FreeRoomDrafts {

@@ -8,7 +8,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import { inPool, quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { countedSentence } from '../vetoes.ts';
-import { compareDamage } from './damage.ts';
+import { compareDamage, sortByRank } from './damage.ts';
 import { blameIn, type Domain, inPoolOrder, stepOf } from './draftFreeRoom.ts';
 import { type Drafted, joinDrafted, undraft, type Wanted, type Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
@@ -67,14 +67,7 @@ export function draftGang(
     agents.reduce((sum, agent) => sum + forecast.reservedPartOn(agent, group), 0);
   const ordered = choosesPool
     ? inPoolOrder(forecast, group, inSharedPools(forecast, batches, allowed))
-    : allowed
-        .map((agents) => ({
-          agents,
-          reserved: reservedIn(agents),
-          blame: blameIn(forecast, group, agents),
-        }))
-        .sort((left, right) => left.blame - right.blame || right.reserved - left.reserved)
-        .map(({ agents }) => agents);
+    : sortByRank(allowed, (agents) => [blameIn(forecast, group, agents), -reservedIn(agents)]);
   const { domains, tooSmall } = rankDomains(forecast, group, wanted, ordered);
   const search = new PartSearch(state, batches, wanted);
   const mayPreempt =

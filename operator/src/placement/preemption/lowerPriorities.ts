@@ -14,7 +14,7 @@ import { coverAt, type Level } from '../../sharing/levels.ts';
 import { EVICTION_RULES, isReclaim } from '../../sharing/rank.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
-import { compareDamage } from './damage.ts';
+import { sortByRank } from './damage.ts';
 import { type Drafted, draftRoom, NOTHING_DRAFTED, undraft, type Wanted } from './draftRoom.ts';
 import { isReachable } from './isReachable.ts';
 import { booksFor, Rights } from './rights.ts';
@@ -97,13 +97,11 @@ function removeLowerPriorities(state: PreemptionState, group: TaskGroup, wanted:
     .filter(({ rank }) => EVICTION_RULES.higherPriority.applies(group, rank))
     .flatMap((kind) => [...kind.tasks]);
   forecast.visits += tasks.length;
-  const leastFirst = tasks
+  const singles = tasks
     .filter((task) => !wanted.pool || forecast.index.classOf(task).pool === wanted.pool)
-    .filter((task) => !forecast.isGone(task) && !order.standingOf(task).gang)
-    .map((task) => ({ task, damage: order.damageOf([task]) }))
-    .sort((left, right) => compareDamage(left.damage, right.damage));
+    .filter((task) => !forecast.isGone(task) && !order.standingOf(task).gang);
   const removed: TaskView[] = [];
-  for (const { task } of leastFirst) {
+  for (const task of sortByRank(singles, (each) => order.damageOf([each]))) {
     if (removed.length === MAX_VICTIMS) break;
     if (!isReachable(forecast.agents.get(task.agent))) continue;
     if (!rights.ruleFor(task) || budgets.limitOf(task.pod)?.left === 0) continue;

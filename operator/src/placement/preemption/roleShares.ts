@@ -7,12 +7,13 @@ import {
   isEmpty,
   type Resources,
   subtract,
+  sumsByKey,
 } from '../../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { effectiveWeightMilli } from '../../allocator/effectiveWeight.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
+import type { AllocatorAgent, RoleSpec } from '../../allocator/types.ts';
 import { ownPath } from '../../sharing/decideEntitlements.ts';
 import { sumOfTasks } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -145,11 +146,8 @@ const pathsByRole = memoize(
 
 /** The key of the whole cluster is undefined. */
 const totalsByPool = memoize((agents: Forecast['agents']) => {
-  const totals = new Map<string | undefined, Resources>();
-  for (const agent of agents.values())
-    for (const pool of [undefined, poolOf(agent).name])
-      totals.set(pool, add(totals.get(pool) ?? {}, agent.total));
-  return totals;
+  const keysOf = (agent: AllocatorAgent) => [undefined, poolOf(agent).name];
+  return sumsByKey(agents.values().flatMap((at) => keysOf(at).map((key) => [key, at.total])));
 });
 
 function amountsIn(kind: TaskKind, pool: string | undefined): Resources {

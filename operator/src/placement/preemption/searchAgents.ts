@@ -1,4 +1,4 @@
-import { entryOf } from '../../../../common/model/memo.ts';
+import { addCount, entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -104,9 +104,9 @@ export class Walls {
 
   note(obstacle: AgentObstacle, agent: AllocatorAgent): void {
     if (obstacle.reach === 'agent') return;
-    const key = this.#keyOf(obstacle, agent);
+
     this.#obstacles.set(obstacle.id, obstacle);
-    this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1);
+    addCount(this.#failures, this.#keyOf(obstacle, agent), 1);
   }
 
   /**
@@ -114,10 +114,8 @@ export class Walls {
    * ruled out `MAX_SAME_FAILURES` similar agents. `#keyOf` defines which agents are similar.
    */
   before(agent: AllocatorAgent): AgentObstacle | undefined {
-    for (const obstacle of this.#obstacles.values())
-      if ((this.#failures.get(this.#keyOf(obstacle, agent)) ?? 0) >= MAX_SAME_FAILURES)
-        return obstacle;
-    return undefined;
+    const failuresAt = (wall: AgentObstacle) => this.#failures.get(this.#keyOf(wall, agent)) ?? 0;
+    return this.#obstacles.values().find((wall) => failuresAt(wall) >= MAX_SAME_FAILURES);
   }
 
   /**
@@ -154,7 +152,9 @@ export function explain(searches: readonly FailedSearch[]): NoPlan {
 }
 
 function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
-  const rules = [...new Set(victims.flatMap((task) => candidates.ruleWithConsent(task) ?? []))];
+  const rules = [
+    ...new Set(victims.flatMap((task) => candidates.rights.ruleWithConsent(task) ?? [])),
+  ];
   const ground = rules.length === 0 ? '' : ` (${nameRules(rules)})`;
   const limits = { limitOf: (task: TaskView) => candidates.limitOf(task) };
   const causes = victims

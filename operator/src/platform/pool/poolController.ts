@@ -3,7 +3,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { POOLS } from '../../../../common/schema/mezzoKinds.ts';
-import { isPoolChange } from '../../capacity/changes.ts';
+import { isInOtherPool } from '../../capacity/poolBook.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { versionsIn } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
@@ -38,7 +38,7 @@ export function createPoolController({
         isSpecChange(event) ? pools.list().map(({ metadata }) => metadata.name) : [],
       ),
       watch(nodes, (event) =>
-        isPoolChange(event)
+        isInOtherPool(...versionsIn(event))
           ? versionsIn(event).flatMap((node) => objectOf(node?.status?.pool) ?? [])
           : [],
       ),

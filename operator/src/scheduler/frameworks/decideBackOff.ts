@@ -27,9 +27,9 @@ import { shareOf } from '../../placement/userShares.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 
 export type RoomBackOff = z.infer<typeof ReclaimBackOff>;
-type Search = NonNullable<RoomBackOff['search']>;
+
 /** A search says nothing about a framework with another id or another `spec.taskSize`. */
-export type SearchSubject = Omit<Search, 'unused'>;
+export type SearchSubject = Omit<NonNullable<RoomBackOff['search']>, 'unused'>;
 
 /** The back-off grows fast, because each unused offer may have cost a task. */
 const BACK_OFF = { firstMs: 300_000, factor: 5, maxMs: 86_400_000 };

@@ -69,7 +69,8 @@ export class FrameworkDemand {
   /** Since when each need has waited. It outlives the line, because a launch may be refused. */
   readonly #sinceMs = new WeakMap<Need, number>();
   #groupInputs: readonly unknown[] = [];
-  #pending: readonly Demand[] = [];
+  /** The tasks for which room is made. The list stays the same array until it changes. */
+  pending: readonly Demand[] = [];
 
   /** Continues the preemptions and the back-offs that the object has stored. */
   constructor(sources: FrameworkSources, object: FrameworkObject) {
@@ -99,11 +100,6 @@ export class FrameworkDemand {
     for (const { role, resources } of object.status?.reclaim?.lastTasks ?? [])
       this.historyOf(rolePath(role)).storedTask = parseResources(resources);
     this.refresh(object);
-  }
-
-  /** The tasks for which room is made. The list stays the same array until it changes. */
-  get pending(): readonly Demand[] {
-    return this.#pending;
   }
 
   /** Unlike `pending`, this includes the tasks in a back-off. It is empty while disconnected. */
@@ -322,9 +318,9 @@ export class FrameworkDemand {
     const pending = [...(this.#isGone() ? [] : this.#lines.values())].flatMap((line) =>
       this.#demandsOf(line, heldOn),
     );
-    if (isSameList(pending, this.#pending)) return;
+    if (isSameList(pending, this.pending)) return;
     this.held.noteWithdrawn(pending);
-    this.#pending = pending;
+    this.pending = pending;
   }
 
   #demandsOf(

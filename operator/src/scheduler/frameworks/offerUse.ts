@@ -14,6 +14,7 @@ import { totalsIn } from '../../capacity/clusterTotals.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import {
   ANSWER_WAIT_MS,
+  declined,
   type Offer,
   type OfferAnswer,
   type OfferCuts,
@@ -133,7 +134,7 @@ export class OfferUse implements OfferCuts {
       const isDue = clock.monotonicMs() - offer.issuedAtMs >= ANSWER_WAIT_MS;
       if (!isDue || this.#overdue.has(offer)) continue;
       this.#overdue.add(offer);
-      this.#noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
+      this.#noteUnused(offer, declined(offer, 0));
     }
   }
 

@@ -51,6 +51,7 @@ export type ReplacementEvent =
   | Observation
   /** `isEmpty` is true if the old task has ended, and no resources are held in its place. */
   | { readonly kind: 'roomChecked'; readonly check: RoomCheck; readonly isEmpty: boolean }
+  /** After `rolloutSeen` a vacancy is kept longer, in case the rollout is undone. */
   | { readonly kind: 'startFailed' | 'rolloutSeen' | 'gangIdle' };
 
 export const TIME_LIMITS = {

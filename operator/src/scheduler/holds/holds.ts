@@ -150,7 +150,8 @@ export class Holds {
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
     const sources = { holds: this.list(), successors, world, allocation: allocation() };
-    for (const old of gatherMissedVacancies(sources, awayFromMs)) successors.presume(old);
+    for (const old of gatherMissedVacancies(sources, awayFromMs))
+      successors.replacements.addGuest(old, { cause: 'presumed', hasLapsed: true });
   }
 
   /** Ends a hold for good. The instance also loses the holds that this one has superseded. */

@@ -46,7 +46,7 @@ type Terms = Pick<Replacement, 'cause' | 'heir' | 'hasLeftRoom' | 'hasLapsed'>;
  */
 export class Replacements {
   readonly all: ReplacementTable;
-  /** See `SuccessorHolds.takenFrom`. */
+  /** Counts the Pods and the holds of each owner of guests that this leader has taken for other work. */
   readonly taken = new BoundedMap<string, number>(MAX_REPLACEMENTS);
   /** Each instance that a drain has left without room, until it has a Pod again. */
   readonly drained = new BoundedMap<string, true>(MAX_REPLACEMENTS);

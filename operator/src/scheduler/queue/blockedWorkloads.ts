@@ -93,8 +93,7 @@ export class BlockedWorkloads {
         : !isEssential(turn.rank.grade) && compareRanks(task.group, turn.rank) >= 0;
     this.#expire();
     for (const [path, { tasks }] of this.#awaited)
-      for (const task of isWithin(role, path) ? tasks.values() : [])
-        if (mayPrecede(task)) return true;
+      if (isWithin(role, path) && tasks.values().some(mayPrecede)) return true;
     return false;
   }
 

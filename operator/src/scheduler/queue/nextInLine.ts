@@ -94,9 +94,8 @@ export class NextInLine {
 
   /** True if the group must wait for the end of a changeover. */
   delays(group: TaskGroup): boolean {
-    for (const entry of this.#entries.values())
-      if (this.#isChanging(entry) && this.#isBehindNext(group, entry)) return true;
-    return false;
+    const changing = this.#entries.values().filter((entry) => this.#isChanging(entry));
+    return changing.some((entry) => this.#isBehindNext(group, entry));
   }
 
   /** Returns the lineups whose next workload can search now. Call `end` after its search. */

@@ -86,10 +86,8 @@ export class RetryWaits {
 
   /** Returns when the next wait ends, or infinity. */
   nextEndMs(): number {
-    let nextMs = Number.POSITIVE_INFINITY;
-    for (const { waits } of this.#entries.values())
-      for (const { untilMs } of waits.values()) nextMs = Math.min(nextMs, untilMs);
-    return nextMs;
+    const waits = this.#entries.values().flatMap((entry) => entry.waits.values());
+    return waits.reduce((first, { untilMs }) => Math.min(first, untilMs), Infinity);
   }
 
   /** Returns the wait for a report: the longest one. There is none while a first try is pending too. */

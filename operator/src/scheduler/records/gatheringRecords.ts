@@ -5,6 +5,7 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
+import { shortList } from '../../capacity/rolePermissions.ts';
 import type { Gathering } from '../workload.ts';
 
 /** The agent on which room is gathered for one instance. */
@@ -57,9 +58,8 @@ const MAX_NAMED_AGENTS = 3;
 /** Describes the gathered room, for pending reports and events. */
 export function describeGathering({ phase, places, startsBy }: Gathering): string {
   const all = [...new Set(places.map(({ agent }) => agent))];
-  const names = all.slice(0, MAX_NAMED_AGENTS);
-  const more = all.length > names.length ? ` and ${all.length - names.length} more agents` : '';
-  const agents = names.join(', ') + more;
+  const agents =
+    shortList(all, MAX_NAMED_AGENTS) + (all.length > MAX_NAMED_AGENTS ? ' agents' : '');
   if (phase === 'Starting') return `room for the gang is held on ${agents}`;
   const when =
     startsBy === undefined

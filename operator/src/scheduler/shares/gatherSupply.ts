@@ -1,8 +1,13 @@
 import { stableJson } from '../../../../common/model/hash.ts';
-import type { RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import { add, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import {
+  isEmpty,
+  min,
+  type Resources,
+  sumOf,
+  sumsByKey,
+} from '../../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
 import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -32,13 +37,11 @@ export function idleClasses(
   index: TaskIndex,
   pool?: string,
 ): readonly ClassDemand[] {
-  const idle = new Map<RolePath, Resources>();
-  for (const { id, reservations } of splitAgents(agents).reserving) {
+  const idle = splitAgents(agents).reserving.flatMap(({ id, reservations }) => {
     const idleOf = idleIn(reservations, index.stockOn(id).tasks.map(taskAllocation));
-    for (const each of reservations)
-      idle.set(each.role, add(idle.get(each.role) ?? {}, idleOf(each)));
-  }
-  return [...idle]
+    return reservations.map((each) => [each.role, idleOf(each)] as const);
+  });
+  return [...sumsByKey(idle)]
     .filter(([, resources]) => !isEmpty(resources))
     .map(([role, resources]) => ({
       ...idleClass(role, resources),
@@ -61,13 +64,11 @@ export function gatherSupply(
   index: TaskIndex,
   { demand, staying, isPool = false }: Tasks & { readonly isPool?: boolean },
 ): PoolSupply {
-  const reserved = new RoleSums();
-  for (const { reservations } of splitAgents(agents).reserving)
-    for (const { role, resources } of reservations) reserved.add(role, resources);
+  const reserved = splitAgents(agents).reserving.flatMap(({ reservations }) => reservations);
   return {
     capacity: capacityOf(agents, index, { demand, isPool }),
     production: productionByRole(staying),
-    reserved: reserved.withSubRoles(),
+    reserved: new RoleSums(reserved).withSubRoles(),
   };
 }
 
