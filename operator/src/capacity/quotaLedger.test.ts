@@ -11,7 +11,7 @@ import {
   type QuotaLedger,
   quotaLedgerOf,
 } from './quotaLedger.ts';
-import { withSummedStarts } from './summedStarts.ts';
+import { withSummedPromises } from './summedPromises.ts';
 
 const [org, web, batch] = [rolePath('org'), rolePath('org/web'), rolePath('org/batch')];
 const quota = { guarantees: {}, limits: { cpus: 10 } };
@@ -150,7 +150,7 @@ test('a task sees the starts of other workloads as one entry per limit and rank'
   }));
   const cluster = { roles: ROLES, holds: [], factsOf: () => undefined };
   const ledger = quotaLedgerOf(cluster, { ...NO_PROMISES, starts });
-  const seen = withSummedStarts(ledger, { role: batch, jobKey: 'c' });
+  const seen = withSummedPromises(ledger, { role: batch, jobKey: 'c' });
   expect(seen.map((each) => [each.limit.role, each.rank?.priority, each.promised])).toEqual([
     [org, 0, { cpus: 1 + 16 }],
     [org, 1, { cpus: 2 + 8 }],
@@ -159,7 +159,7 @@ test('a task sees the starts of other workloads as one entry per limit and rank'
 
 test('a task sees no entry under the limit of another role', () => {
   const ledger = ledgerOf({ allocations: [hold(1)], rollbacks: [rollback(5)] });
-  const seen = withSummedStarts(ledger, { role: batch, jobKey: 'mail' });
+  const seen = withSummedPromises(ledger, { role: batch, jobKey: 'mail' });
   expect(seen.map(({ kind, limit }) => [kind, limit.role])).toEqual([
     ['hold', org],
     ['rollback', org],

@@ -23,7 +23,7 @@ import type { AllocatorAgent, Backing, QuotaScope, RoleConsumption } from '../al
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { scopeKey, tierExcessSentence } from '../capacity/limits.ts';
 import { type LedgerEntry, type QuotaLedger, withPromised } from '../capacity/quotaLedger.ts';
-import { withSummedStarts } from '../capacity/summedStarts.ts';
+import { withSummedPromises } from '../capacity/summedPromises.ts';
 import { describeUnreadableQuota } from '../runtime/rules/substituteLimits.ts';
 import type { AgentHost } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
@@ -126,7 +126,7 @@ function promisesFor(use: QuotaUse, request: QuotaRequest): ReturnType<typeof re
 
 /** Only the sums of the task's role and of its ancestors are complete in the result. */
 function readPromises(use: QuotaUse, request: QuotaRequest) {
-  const kept = keptFrom(withSummedStarts(use.kept, request), request);
+  const kept = keptFrom(withSummedPromises(use.kept, request), request);
   const rollbacks = kept.filter(
     (entry) => isRollback(entry) && (entry.limit.tier || !needsNoMore(request)),
   );

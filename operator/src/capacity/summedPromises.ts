@@ -25,7 +25,7 @@ const sumsOf = memoize((ofRole: QuotaLedger) => {
  * Returns the entries under the limits of a task's role and its ancestors, the topmost first. The
  * starts of other workloads become one entry per limit and rank, because a lost zone leaves thousands.
  */
-export function withSummedStarts(
+export function withSummedPromises(
   ledger: QuotaLedger,
   { role, jobKey = '' }: { readonly role: string; readonly jobKey?: string | undefined },
 ): QuotaLedger {
