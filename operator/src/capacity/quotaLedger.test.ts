@@ -5,6 +5,7 @@ import type { Allocation } from '../allocator/types.ts';
 import { limitsOn } from './limits.ts';
 import {
   afterStart,
+  beyondConsumed,
   NO_PROMISES,
   type Promises,
   promisedIn,
@@ -157,11 +158,22 @@ test('a task sees the starts of other workloads as one entry per limit and rank'
   ]);
 });
 
+test('a task sees the holds of other workloads as one entry, without the room that they keep', () => {
+  const heldFor = (jobKey: string, held: number, cpus: number) => ({
+    ...hold(held, start(cpus)),
+    heldFor: jobKey,
+  });
+  const holds = [heldFor('a', 1, 1), heldFor('b', 1, 3), heldFor('c', 1, 5), heldFor('d', 1, 9)];
+  const ledger = quotaLedgerOf({ roles: ROLES, holds, factsOf: () => undefined }, NO_PROMISES);
+  const seen = withSummedPromises(ledger, { role: batch, jobKey: 'c' });
+  expect(seen.map(beyondConsumed)).toEqual([{ cpus: 2 + 8 }]);
+});
+
 test('a task sees no entry under the limit of another role', () => {
   const ledger = ledgerOf({ allocations: [hold(1)], rollbacks: [rollback(5)] });
   const seen = withSummedPromises(ledger, { role: batch, jobKey: 'mail' });
   expect(seen.map(({ kind, limit }) => [kind, limit.role])).toEqual([
-    ['hold', org],
     ['rollback', org],
+    ['hold', org],
   ]);
 });
