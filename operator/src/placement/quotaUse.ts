@@ -7,7 +7,7 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { reclaimableOn } from '../allocator/backing.ts';
 import { patched } from '../allocator/patchedMap.ts';
 import { hasGuarantees, poolsWithQuota, rolesIn } from '../allocator/poolRoles.ts';
-import { consumptionIn } from '../allocator/quotaCheck.ts';
+import { consumptionIn, specsByPath } from '../allocator/quotaCheck.ts';
 import type { TierTask } from '../allocator/tierCheck.ts';
 import type {
   AllocatorAgent,
@@ -174,21 +174,20 @@ export const withoutVictim = (use: QuotaUse, victim: ChargedTask): QuotaUse =>
 
 function consumptionAfter(use: QuotaUse, task: ChargedTask, by: 1 | -1): PoolConsumption {
   const charge = by === 1 ? add : subtract;
-  const charged = unreserved(task);
+  const [charged, paths] = [unreserved(task), pathAndAncestors(task.role)];
   const backing = (task.agent && use.backings?.get(task.agent)) ?? 'untainted';
-  const paths = pathAndAncestors(task.role);
   const consumed = patched(use.consumed, paths, (sum = {}) => charge(sum, charged));
   if (use.preemptible === undefined || !mayBorrow(task)) return { consumed };
   const reclaimable = reclaimableOn(backing, charged);
-  return {
-    consumed,
-    preemptible: patched(use.preemptible, paths, (sum = {}) => charge(sum, reclaimable)),
-  };
+  const preemptible = patched(use.preemptible, paths, (sum = {}) => charge(sum, reclaimable));
+  return { consumed, preemptible };
 }
 
-function tierUseAfter({ tierUse }: QuotaUse, task: ChargedTask, by: 1 | -1) {
+/** Only the sums of roles with tier limits are kept current, because no check reads others. */
+function tierUseAfter({ roles, tierUse }: QuotaUse, task: ChargedTask, by: 1 | -1) {
   const held = add(task.resources, task.revocable);
-  return patched(tierUse, pathAndAncestors(task.role), (tiers = {}) => ({
+  const paths = pathAndAncestors(task.role).filter((at) => specsByPath(roles).get(at)?.tierLimits);
+  return patched(tierUse, paths, (tiers = {}) => ({
     ...tiers,
     [task.tier]: (by === 1 ? add : subtract)(tiers[task.tier] ?? NO_RESOURCES, held),
   }));

@@ -10,7 +10,7 @@ import {
 import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
-import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import { idleIn } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
@@ -67,13 +67,11 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
     heldOn(agent, jobKey) {
       const { resources: free, taken, hasHolds } = roomOn(agent);
       if (!hasHolds) return NOTHING_HELD;
-      const sumWhere = (matches: (allocation: Allocation) => boolean) =>
-        resourcesOf(taken.filter(matches));
       // Compute the held amount as total minus used minus free. Summing the holds would give too
       // much, because a hold includes room that its victims still use until they have stopped.
-      const used = sumWhere(({ kind }) => kind !== 'hold');
+      const used = resourcesOf(taken.filter(({ kind }) => kind !== 'hold'));
       const all = subtract(subtract(agent.total, used), free);
-      const own = sumWhere((allocation) => allocation.heldFor === jobKey);
+      const own = resourcesOf(taken.filter(({ heldFor }) => heldFor === jobKey));
       return { own: min(own, all), all };
     },
     stuckOn(agent) {

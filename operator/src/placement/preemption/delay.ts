@@ -34,7 +34,9 @@ export function delayOn(
 ): Delay {
   const leaving = forecast.leavingFrom(agent.id);
   for (const task of leaving) forecast.toggle(task);
-  const awaitsRoom = leaving.length > 0 && obstacleOn(forecast, group, agent) !== undefined;
+  // Resources come first: they usually decide, and the other checks must read all earlier holds.
+  const isShort = () => !fits(group.resources, forecast.hostFor(agent, group).resources);
+  const awaitsRoom = leaving.length > 0 && (isShort() || !!obstacleOn(forecast, group, agent));
   const whileLeaving = awaitsRoom ? undefined : offersInTheWay(forecast, group, agent);
   for (const _task of leaving) forecast.undo();
   const rescind = whileLeaving ?? offersInTheWay(forecast, group, agent);
