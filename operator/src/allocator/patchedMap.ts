@@ -25,10 +25,13 @@ export function changedKeys(
   now: ReadonlyMap<string, object> | undefined,
 ): readonly string[] {
   const [left, right] = [partsOf(before), partsOf(now)];
-  const ofBases = left.base === right.base ? [] : unequalRows(left.base, right.base);
-  return [...left.patches.keys(), ...right.patches.keys(), ...ofBases].filter(
-    (key) => before?.get(key) !== now?.get(key),
+  const keys: string[] = [];
+  left.patches.forEach((value, key) => value !== now?.get(key) && keys.push(key));
+  right.patches.forEach(
+    (value, key) => !left.patches.has(key) && value !== before?.get(key) && keys.push(key),
   );
+  const ofBases = left.base === right.base ? [] : unequalRows(left.base, right.base);
+  return keys.concat(ofBases.filter((key) => before?.get(key) !== now?.get(key)));
 }
 
 /** Compares by position, which needs no lookups: one map is usually a changed copy of the other. */
