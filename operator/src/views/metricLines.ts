@@ -1,8 +1,12 @@
+import { entryOf } from '../../../common/model/memo.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 
 export type Labels = { readonly [label: string]: string };
 
 const escaped = (text: string): string => text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
+const NEEDS_ESCAPE = /["\\\n]/;
+const labelValueText = (value: string): string =>
+  NEEDS_ESCAPE.test(value) ? escaped(value).replaceAll('"', '\\"') : value;
 const numberText = (value: number): string =>
   `${value}`.replace(/^Infinity/, '+Inf').replace('Infinity', 'Inf');
 
@@ -18,8 +22,8 @@ export class MetricLines {
   add(name: OperatorMetric, labels: Labels, value: number): void {
     if (this.#last?.labels !== labels) this.#last = { labels, text: labelsText(labels) };
     const { text } = this.#last;
-    const series = this.#series.get(name) ?? new Map<string, number>();
-    this.#series.set(name, series.set(text, (series.get(text) ?? 0) + value));
+    const series = entryOf(this.#series, name, () => new Map<string, number>());
+    series.set(text, (series.get(text) ?? 0) + value);
   }
 
   /** Renders one metric per step. */
@@ -27,10 +31,9 @@ export class MetricLines {
     let text = '';
     for (const [name, series] of this.#series) {
       const { help, type } = OPERATOR_METRICS[name];
-      const lines = Array.from(
-        series,
-        ([labels, value]) =>
-          `${name}${labels} ${Number.isFinite(value) ? value : numberText(value)}`,
+      const lines: string[] = [];
+      series.forEach((value, labels) =>
+        lines.push(`${name}${labels} ${Number.isFinite(value) ? value : numberText(value)}`),
       );
       text += `\n# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n${lines.join('\n')}\n`;
       yield;
@@ -40,8 +43,8 @@ export class MetricLines {
 }
 
 function labelsText(labels: Labels): string {
-  const pairs = Object.entries(labels).map(
-    ([name, value]) => `${name}="${escaped(value).replaceAll('"', '\\"')}"`,
+  const pairs = Object.keys(labels).map(
+    (name) => `${name}="${labelValueText(labels[name] ?? '')}"`,
   );
   return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
 }

@@ -411,9 +411,14 @@ type OthersPrefix = {
 }[OperatorMetric];
 
 /** The names besides CPU and memory. If there are too many, those of earlier arguments win. */
-const otherResources = (...all: readonly Resources[]): readonly string[] =>
-  [...new Set(all.flatMap((amounts) => Object.keys(amounts)))]
-    .filter((name) => name !== 'cpus' && name !== 'mem')
-    .slice(0, MAX_OTHER_RESOURCES);
+function otherResources(...all: readonly Resources[]): readonly string[] {
+  const names: string[] = [];
+  for (const amounts of all)
+    for (const name in amounts) {
+      if (names.length === MAX_OTHER_RESOURCES) return names;
+      if (name !== 'cpus' && name !== 'mem' && !names.includes(name)) names.push(name);
+    }
+  return names;
+}
 
 const cores = (amounts: Resources): number => (amounts['cpus'] ?? 0) / 1000;
