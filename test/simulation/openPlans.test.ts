@@ -34,7 +34,7 @@ test('a workload behind the front of a backlog has one open plan at a time', asy
   world.service('shop', 'shop', 1, { ...PRODUCTION, cpus: 21 });
   // The room is divided so shortly before the failure that no allocation cycle runs in between.
   await world.clock.advance(failsAtMs - world.clock.nowMs() - 0.5);
-  const { during } = OpenPlans.prototype;
+  const during = Reflect.get(OpenPlans.prototype, 'during');
   const { preemption } = world.leader.operator.parts().controllers;
   const [planned, twice] = [new Set<string>(), [] as string[]];
   jest.spyOn(OpenPlans.prototype, 'during').mockImplementation(async function (

@@ -27,19 +27,6 @@ const observedMs = ({ status }: AgentObject): number => timeOf(status?.revocable
 export const isNodeChange = (event: CacheEvent<Node>): boolean =>
   event.kind !== 'modified' || isFieldChange(event, withoutHeartbeats);
 
-type Status = NonNullable<Node['status']>;
-
-/** Sets or removes a field that Mezzo adds to a cached node. Keeps the node if nothing changes. */
-export function withStatus<Key extends keyof Status>(
-  node: Node,
-  key: Key,
-  value: Status[Key],
-): Node {
-  if (equalJson(value, node.status?.[key])) return node;
-  const { [key]: _former, ...status } = node.status ?? {};
-  return { ...node, status: value === undefined ? status : { ...status, [key]: value } };
-}
-
 const withoutHeartbeats = ({ metadata, spec, status }: Node): object => ({
   metadata: { ...metadata, resourceVersion: '', managedFields: undefined },
   spec,

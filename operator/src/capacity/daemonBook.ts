@@ -12,10 +12,10 @@ import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod, hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
-import { withStatus } from './changes.ts';
 import { componentOf, isChartPod } from './chartPods.ts';
 import { hasEnded } from './ledger.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';
+import { withStatus } from './withStatus.ts';
 
 /** The DaemonSet controller creates its Pods only after a node has lost the taints that they do not tolerate. */
 export const DAEMONS_FIRST_MS = 2_000;

@@ -6,7 +6,7 @@ import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
 import { poolForLabels, poolsWithinLimit } from '../../../common/schema/poolTable.ts';
 import { type Cache, type CacheReader, versionsIn } from '../runtime/cache.ts';
-import { withStatus } from './changes.ts';
+import { withStatus } from './withStatus.ts';
 
 interface Sources {
   readonly nodes: Cache<Node>;

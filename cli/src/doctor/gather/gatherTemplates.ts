@@ -64,17 +64,19 @@ function jobTemplateOf(job: TemplateOwner, place: Place): Template | undefined {
 
 /** Reads the owners that may have no Pod at present, and create one later. */
 export function readOwners(list: List, places: Promise<PlaceOf>) {
-  async function read<T extends TemplateOwner, R>(
+  async function read<R>(
     kind: keyof typeof GROUPS,
-    reduce: (owner: T, place: Place) => R | undefined,
+    reduce: (owner: TemplateOwner & ReplicaOwner, place: Place) => R | undefined,
   ) {
     const placeOf = await places;
     const ref = kindOf(GROUPS[kind], `${kind.toLowerCase()}s`);
-    return await list(ref, {}, (owner: T) => reduce(owner, placeOf(owner)));
+    return await list<TemplateOwner & ReplicaOwner, R>(ref, {}, (owner) =>
+      reduce(owner, placeOf(owner)),
+    );
   }
   const replicated = all(
     (['Deployment', 'StatefulSet'] as const).map((kind) =>
-      read(kind, (owner: TemplateOwner & ReplicaOwner, place) => ({
+      read(kind, (owner, place) => ({
         template: templateOf(kind, owner, place),
         empty: emptyOwnerOf(kind, owner),
       })),

@@ -17,8 +17,8 @@ import type { CountedDevices } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { annotatedResources, chargedTaskOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
-import { withStatus } from '../changes.ts';
 import { hasEnded } from '../ledger.ts';
+import { withStatus } from '../withStatus.ts';
 import { devicesOf, driverOf, ONE_DEVICE, takenBy } from './devices.ts';
 
 export const SLICE_INDEXERS = {

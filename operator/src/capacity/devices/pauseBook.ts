@@ -13,7 +13,7 @@ import { type Cache, type CacheReader, versionsIn } from '../../runtime/cache.ts
 import { hasDeviceError, kubeletAnswerOf } from '../../tasks/kubeletAnswer.ts';
 import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
-import { withStatus } from '../changes.ts';
+import { withStatus } from '../withStatus.ts';
 
 const REJECTIONS_IN_A_ROW = 3;
 export const PAUSE: BackOff = { firstMs: 300_000, longestMs: 3_600_000 };
