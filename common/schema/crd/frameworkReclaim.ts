@@ -88,6 +88,12 @@ export const FrameworkReclaim = z
           list: 'atomic',
         }),
       ),
+    finishesTasks: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if a task of the framework has finished by itself. Mezzo then expects its other tasks to end too, when it gathers capacity for a large Pod.',
+      ),
     backOffs: z
       .array(ReclaimBackOff)
       .max(MAX_BACK_OFFS)

@@ -98,6 +98,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   inherit(): void {
     const { world, clock, allocation } = this.#options;
     for (const [id, { status }] of byId(world.frameworks.list())) {
+      if (status?.reclaim?.finishesTasks) this.#finishing.add(id);
       const seenMs = status?.connected ? clock.nowMs() : timeOf(status?.disconnectedAt);
       if (seenMs !== undefined && !status?.completed)
         this.#awaitedUntilMs.set(id, Math.min(seenMs, clock.nowMs()) + PATIENCE_MS);
@@ -160,8 +161,8 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   }
 
   /**
-   * Stores what a new leader needs, which is the back-offs and the sizes of the last tasks, and the
-   * condition that advises `spec.taskSize`.
+   * Stores what a new leader needs, which is the back-offs, the sizes of the last tasks and whether
+   * tasks finish, and the condition that advises `spec.taskSize`.
    */
   async storeHistories(): Promise<void> {
     const { kube, clock, allocation } = this.#options;
@@ -171,12 +172,16 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       const isReclaimOn = hasReclaim(allocation().roles());
       const sizes = demand.isSilent && isReclaimOn ? demand.unstoredSizes : new Map();
       const { backOffs } = demand;
-      const isStored = sizes.size === 0 && isSameList(backOffs, demand.storedBackOffs);
+      const finishesTasks = this.#finishing.has(id);
+      const isStored =
+        sizes.size === 0 &&
+        isSameList(backOffs, demand.storedBackOffs) &&
+        finishesTasks === (object.status?.reclaim?.finishesTasks ?? false);
       const conditions = withAdvice(object, demand, { isReclaimOn, nowMs: clock.nowMs() });
       if (isStored && conditions === undefined) return;
       await writeStatus<FrameworkObject>(kube, FRAMEWORKS, object, {
         ...object.status,
-        ...(!isStored && { reclaim: withHistories(object, backOffs, sizes) }),
+        ...(!isStored && { reclaim: { ...withHistories(object, backOffs, sizes), finishesTasks } }),
         ...(conditions && { conditions }),
       });
       demand.storedBackOffs = backOffs;

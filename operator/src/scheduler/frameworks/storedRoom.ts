@@ -60,7 +60,10 @@ export function reclaimStatus(
   }: { readonly roleOf: (instance: number) => RolePath; readonly backOffs: readonly RoomBackOff[] },
 ): Reclaim {
   const given = records.preemptions ?? storedPreemptions(object);
-  const { gathering, lastTasks, ...others } = { ...object.status?.reclaim, ...records };
+  const { gathering, lastTasks, finishesTasks, ...others } = {
+    ...object.status?.reclaim,
+    ...records,
+  };
   const preemptor = frameworkTitleOf(object);
   const preemptions = given.map((each) => ({ role: roleOf(each.instance), ...each, preemptor }));
   const gathered = gathering && {
@@ -78,6 +81,7 @@ export function reclaimStatus(
     ...roomRecordsOf(others),
     ...(gathered && { gathering: gathered }),
     ...(lastTasks && { lastTasks }),
+    ...(finishesTasks && { finishesTasks }),
     backOffs: backOffs
       .filter(
         ({ role }) => role === object.status?.role || (object.spec.roles?.includes(role) ?? true),

@@ -33,7 +33,7 @@ import { PROGRESS_MS } from './decideReview.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { GatheringQueues, type Scope } from './gatheringQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
-import { endsAwaitedBy, endsIn, type Outlook } from './runTimes.ts';
+import { endsIn, type Outlook } from './runTimes.ts';
 
 /** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;
@@ -97,13 +97,12 @@ export class GatheringPasses {
    */
   async review(pass: Pass): Promise<boolean> {
     const { holds, scheduler, workloads, recorder, openPlans } = this.#tools;
-    const [state, seen] = [pass.state(), this.#outlook(pass)];
-    const { nowMs } = seen;
+    const [state, outlook] = [pass.state(), this.#outlook(pass)];
+    const { nowMs } = outlook;
     const changes = state.gathered.gatherers.flatMap((gatherer): Change | [] => {
       const { workload, record, places } = gatherer;
       if (openPlans.has(workload.key)) return [];
       if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
-      const outlook = { ...seen, endOf: endsAwaitedBy(record, workloads, seen) };
       const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
       const bursting = isRefused ? undefined : this.#withNewBurst(state, gatherer, outlook);
       if (bursting) return { workload, records: bursting, scattered: [] };

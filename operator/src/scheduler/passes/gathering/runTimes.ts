@@ -1,6 +1,5 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
-import { parseTime } from '../../../../../common/model/timestamps.ts';
 import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
 import type { Reclaimers } from '../../../placement/gathering/rules.ts';
 import { rightsAsWhole, wouldBeReclaimed } from '../../../placement/gathering/rules.ts';
@@ -11,7 +10,7 @@ import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import { graceMsOf } from '../../goneByMs.ts';
-import { frameworkKeyOf, type Gathering, type Workloads } from '../../workload.ts';
+import { frameworkKeyOf, type Workloads } from '../../workload.ts';
 
 /** What one pass expects of the running and the waiting tasks. */
 export interface Outlook extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
@@ -37,20 +36,6 @@ export function endsIn(
     const deadlineMs = deadlines.get(jobKey);
     return deadlineMs === undefined ? undefined : deadlineMs + graceMsOf(pod);
   };
-}
-
-/**
- * Returns `endOf` for the review of a stored record. A new leader has not seen which frameworks finish
- * their tasks. Unless the record has a start time, the former leader may have awaited any such task.
- */
-export function endsAwaitedBy(record: Gathering, workloads: Workloads, { endOf }: Outlook) {
-  const sinceMs = parseTime(record.since);
-  const mayBeAwaited = ({ pod, createdAtMs }: TaskView) =>
-    createdAtMs <= sinceMs &&
-    isOfFramework(pod) &&
-    workloads.get(frameworkKeyOf(pod))?.framework?.mayHaveWaitedBefore(sinceMs);
-  if (record.startsBy !== undefined) return endOf;
-  return (task: TaskView) => endOf(task) ?? (mayBeAwaited(task) ? Infinity : undefined);
 }
 
 /** Filters an agent's tasks to those that end by themselves. The result is cached per pass. */
