@@ -5,7 +5,8 @@ const MAX_PODS = 10_000;
 
 /**
  * A guest does not show who has evicted it, and the chart's policy lets the operator write no reason
- * on it. So this process remembers its evictions, by the uid of the Pod.
+ * on it. A task has its reason before it is evicted. So this process remembers its evictions, by the
+ * uid of the Pod.
  */
 export class OwnEvictions {
   readonly #whys = new BoundedMap<string, string | undefined>(MAX_PODS);

@@ -119,10 +119,10 @@ export const evictedGuest = ({ pod, agent }: TaskView): StoppedTask => ({
 });
 
 /** Records the event of an order, if this is the time for it. An event of a job's task goes to the job. */
-function announce(
-  { world, recorder }: KillTools,
+export function announce(
+  { world, recorder }: Pick<KillTools, 'world' | 'recorder'>,
   task: TaskView,
-  { cause, why }: KillTaskOrder,
+  { cause, why }: Pick<KillTaskOrder, 'cause' | 'why'>,
   { timing, fate }: { readonly timing: 'before' | 'after'; readonly fate?: string | undefined },
 ): void {
   const rule = STOP_CAUSES[cause];
@@ -192,13 +192,18 @@ async function evictTask(
       });
     confirmOrder(order);
     await begin(tools, task, order);
-    marked = await writeKillReason(kube, task, order);
+    const pod = await writeKillReason(kube, task, order);
+    marked = pod;
+    const options = { ...deletionOf(pod, order), overridesSla, confirm: () => confirmOrder(order) };
+    const request = () => evictPod(kube, pod, options);
     if (order.leavesFirst !== true)
-      await evictPod(kube, marked, {
-        ...deletionOf(marked, order),
-        overridesSla,
-        confirm: () => confirmOrder(order),
-      });
+      await tools.world.evictions
+        .send(pod.metadata.uid ?? '', order.why, request)
+        .catch((error) => {
+          // If the eviction has happened, there is no next try.
+          if (isKubeError(error, 'unknownOutcome')) end(tools, task, order);
+          throw error;
+        });
     return end(tools, task, order);
   } catch (error) {
     const outcome = outcomeOfFailure(error);

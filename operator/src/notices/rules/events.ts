@@ -113,8 +113,10 @@ const preemptions: EventRule = ({ subject: { status = {} }, receivers, nowMs }, 
   const { preempted: records = [], result } = status;
   const last = records.at(-1);
   const total = last?.number ?? records.length;
+  // An entry is withdrawn if its Pod was spared.
+  if (total < (handled.preempted ?? 0)) return { marks: { preempted: total } };
   if (last === undefined || total === handled.preempted) return {};
-  const unhandled = Math.max(total - (handled.preempted ?? 0), 1);
+  const unhandled = total - (handled.preempted ?? 0);
   const listed = records.slice(-unhandled);
   const recent = listed.filter(({ at }) => presentAt(receivers, at).length > 0);
   if (recent[0] === undefined) return { marks: { preempted: total } };

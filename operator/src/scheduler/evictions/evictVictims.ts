@@ -13,8 +13,8 @@ import { shownKeyOf } from '../../tasks/shownFramework.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareTask } from '../../tasks/taskWrites.ts';
 import { rulesAgainst, withGround } from '../records/describeGround.ts';
-import { MAX_RECORDS, openVictimsOf, unendedTaskOf } from '../records/preemptionRecords.ts';
-import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
+import { openVictimsOf, unendedTaskOf } from '../records/preemptionRecords.ts';
+import { type Loss, MAX_LOSSES, recordLoss, stopsGang } from '../records/recordLoss.ts';
 import type { SchedulerTools } from '../schedulerTools.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
@@ -25,7 +25,7 @@ const CONCURRENCY = 16;
  * The number of losses in one write. A status lists only the last few. A retry, the journal and a
  * gang that must stop whole read them there, so a write must not push out the one before it.
  */
-const LOSSES_PER_WRITE = MAX_RECORDS / 2;
+const LOSSES_PER_WRITE = MAX_LOSSES / 2;
 
 /** Tries evictions in concurrent dry runs, and reads each Job once. Errors: as `tryEach`. */
 export async function dryRunEvictions(

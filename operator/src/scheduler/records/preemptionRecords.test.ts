@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Preemption } from '../workload.ts';
-import { isOpen, withPreempted, withRecords } from './preemptionRecords.ts';
+import { isOpen, withRecords } from './preemptionRecords.ts';
+import { withPreempted } from './recordLoss.ts';
 
 const record = (id: string, phase: Preemption['phase']): Preemption => ({
   id,

@@ -5,8 +5,11 @@ import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
 import { contestIn, isForFairShare } from '../../sharing/contest.ts';
 import { arePeers } from '../../sharing/rank.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { frameworkKeyOf, type Preempted, type Workloads } from '../workload.ts';
-import { type RecordTools, type WorkloadSources, withPreempted } from './preemptionRecords.ts';
+import type { SchedulerTools } from '../schedulerTools.ts';
+import { frameworkKeyOf, type Preempted, type Workload, type Workloads } from '../workload.ts';
+
+/** The length of `status.preempted`. */
+export const MAX_LOSSES = 10;
 
 export interface Loss {
   readonly task: TaskView;
@@ -23,31 +26,48 @@ const writesIn = memoize((_workloads: Workloads) => new Map<string, Promise<unkn
  * write. If the evictions are Mezzo's own, call this function before evicting.
  */
 export async function recordLoss(
-  { workloads }: Pick<RecordTools, 'workloads'>,
+  { workloads }: Pick<SchedulerTools, 'workloads'>,
   ...losses: readonly Loss[]
 ): Promise<void> {
   const first = losses[0]?.task;
-  if (first === undefined) return;
-  const [writes, key] = [writesIn(workloads), first.jobKey ?? frameworkKeyOf(first.pod)];
-  while (writes.has(key)) await writes.get(key);
-  const write = writeLoss(workloads, key, losses).finally(() => writes.delete(key));
-  writes.set(key, Promise.allSettled([write]));
-  await write;
+  if (first) await inTurn(workloads, first, (workload) => writeLoss(workloads, workload, losses));
 }
 
-async function writeLoss(workloads: Workloads, jobKey: string, losses: readonly Loss[]) {
-  const workload = workloads.get(jobKey);
-  const stored = workload?.records.preempted ?? [];
+/** Removes the loss that the preemption `id` has recorded for a task that it then did not evict. */
+export const withdrawLoss = (workloads: Workloads, task: TaskView, id: string): Promise<void> =>
+  inTurn(workloads, task, async (workload) => {
+    const stored = workload.records.preempted;
+    const at = stored.findIndex((loss) => loss.id === id && loss.pod === task.key);
+    if (at < 0) return;
+    const later = stored
+      .slice(at + 1)
+      .map((loss) => (loss.number ? { ...loss, number: loss.number - 1 } : loss));
+    await workload.saveRecords({ preempted: [...stored.slice(0, at), ...later] });
+  });
+
+async function inTurn(workloads: Workloads, task: TaskView, save: (of: Workload) => Promise<void>) {
+  const [writes, key] = [writesIn(workloads), task.jobKey ?? frameworkKeyOf(task.pod)];
+  while (writes.has(key)) await writes.get(key);
+  const workload = workloads.get(key);
+  if (workload === undefined) return;
+  const write = save(workload).finally(() => writes.delete(key));
+  writes.set(key, Promise.allSettled([write]));
+  // Ignore these errors, or a workload with an unwritable status could never be preempted.
+  await write.catch(ignoring('invalid', 'forbidden', 'notFound'));
+}
+
+async function writeLoss(workloads: Workloads, workload: Workload, losses: readonly Loss[]) {
+  const stored = workload.records.preempted;
   const added = losses.filter(
     ({ task, record }) => !stored.some(({ id, pod }) => id === record.id && pod === task.key),
   );
   // Only a higher tier or priority may use the quota that the victim's job keeps for a rollback.
   const reclaimed = added.flatMap(({ task, record, preemptor: key = record.by }) => {
     const preemptor = workloads.get(key);
-    const isForPeer = preemptor && workload && arePeers(preemptor, workload);
+    const isForPeer = preemptor && arePeers(preemptor, workload);
     return record.rule.startsWith('Reclaim') || isForPeer ? task : [];
   });
-  const contest = workload && contestIn(workload.records);
+  const contest = contestIn(workload.records);
   const withContest = (record: Preempted): Preempted =>
     contest && isForFairShare(record) && parseTime(record.at) < contest.endsMs
       ? { ...record, contestSince: isoTime(contest.sinceMs) }
@@ -56,14 +76,18 @@ async function writeLoss(workloads: Workloads, jobKey: string, losses: readonly 
     (all, { task, record }) => withPreempted(all, withContest({ ...record, pod: task.key })),
     [...stored],
   );
-  // Ignore these errors, or a workload with an unwritable status could never be preempted.
-  const unwritable = ignoring('invalid', 'forbidden', 'notFound');
-  if (added.length > 0) await workload?.saveRecords({ preempted }, reclaimed).catch(unwritable);
+  if (added.length > 0) await workload.saveRecords({ preempted }, reclaimed);
+}
+
+export function withPreempted(records: readonly Preempted[], record: Preempted): Preempted[] {
+  if (records.some(({ id, pod }) => id === record.id && pod === record.pod)) return [...records];
+  const number = (records.at(-1)?.number ?? records.length) + 1;
+  return [...records, { ...record, number }].slice(-MAX_LOSSES);
 }
 
 /** True if the unfinished preemptions take the gang of this victim below its minimum. */
 export function stopsGang(
-  { world, workloads }: WorkloadSources,
+  { world, workloads }: Pick<SchedulerTools, 'world' | 'workloads'>,
   { pod, jobKey = '', jobUid = '' }: TaskView,
   openVictims: () => ReadonlySet<string | undefined>,
 ): boolean {

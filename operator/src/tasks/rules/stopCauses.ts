@@ -39,7 +39,8 @@ const RULES = {
   /** The rest of a job's gang follows a preempted member. */
   gangStop: { ...BY_JOB, intent: 'preempt' },
   drain: { ...BY_JOB, intent: 'drain' },
-  preemption: { ...FOR_OTHERS, event: 'TaskPreempted', wording: 'was' },
+  /** If the event is lost with the leader, the next one records it. */
+  preemption: { ...FOR_OTHERS, event: 'TaskPreempted', timing: 'after', wording: 'was' },
   revocation: { ...FOR_OTHERS, event: 'TaskRevoked', wording: 'was' },
   move: { intent: 'drain', event: 'TaskMoved', type: 'Normal', timing: 'before', wording: 'is' },
   rollout: { ...FOR_OTHERS, event: 'Replaced', type: 'Normal', wording: 'because' },

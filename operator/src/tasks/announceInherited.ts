@@ -1,0 +1,95 @@
+import { parseKey } from '../../../common/model/keys.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
+import { EVENTS } from '../../../common/schema/kubeKinds.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import type { World } from '../runtime/world.ts';
+import { announce } from './killTask.ts';
+import { timeOf } from './podTimes.ts';
+import { taskViewOf } from './taskView.ts';
+
+interface Tools {
+  readonly world: World;
+  readonly kube: Pick<KubeApi, 'list'>;
+  readonly recorder: Recorder;
+}
+
+interface StoredEvent extends KubeObject {
+  readonly note?: string;
+  readonly eventTime?: string;
+  readonly series?: { readonly lastObservedTime?: string };
+}
+
+/** A preemption's victim that was evicted. */
+interface Evicted {
+  /** The id of the preemption. */
+  readonly id: string;
+  readonly atMs: number;
+  /** The event's note begins with one of these. */
+  readonly subjects: readonly string[];
+  readonly record: () => void;
+}
+
+/** The API server keeps events for about an hour, so that of an older eviction may have expired. */
+const MAX_AGE_MS = 30 * 60_000;
+const MAX_EVENTS = 5_000;
+
+/**
+ * Records the event `TaskPreempted` for each eviction of a former leader that lacks it. Events wait
+ * in memory for their write, so a leader that dies takes the latest ones with it.
+ * Assumes: this leader has evicted nothing yet when it calls the function.
+ * Does not: find a task whose Pod is gone, or a guest that has left `status.preempted`.
+ */
+export async function announceInherited(tools: Tools, nowMs: number): Promise<void> {
+  const evicted = [...evictedTasks(tools), ...evictedGuests(tools)].filter(
+    ({ atMs }) => nowMs - atMs < MAX_AGE_MS,
+  );
+  if (evicted.length === 0) return;
+  const options = { fieldSelector: 'reason=TaskPreempted', limit: MAX_EVENTS };
+  const { items } = await tools.kube.list<StoredEvent>(EVENTS, options);
+  if (items.length >= MAX_EVENTS) return;
+  const byId = Map.groupBy(items, ({ note = '' }) => /record (\S+)\)/.exec(note)?.[1]);
+  for (const { id, atMs, subjects, record } of evicted) {
+    // Ids and names are reused, so an earlier event is that of another eviction.
+    const isOwn = ({ note = '', eventTime, series }: StoredEvent): boolean =>
+      (timeOf(series?.lastObservedTime ?? eventTime) ?? 0) >= atMs - 1_000 &&
+      subjects.some((subject) => note.startsWith(`${subject} `));
+    if (!byId.get(id)?.some(isOwn)) record();
+  }
+}
+
+/** The Pod of a job or a framework has the whole reason. */
+const evictedTasks = (tools: Tools): Evicted[] =>
+  tools.world.pods.list().flatMap((pod) => {
+    const { name, deletionTimestamp, annotations = {} } = pod.metadata;
+    const [id, why] = [annotations[ANNOTATION.preemptedBy], annotations[ANNOTATION.killReason]];
+    if (pod.guest || !deletionTimestamp || id === undefined || why === undefined) return [];
+    const task = taskViewOf(pod);
+    return {
+      id,
+      atMs: timeOf(annotations[ANNOTATION.killedAt]) ?? 0,
+      subjects: [`Pod ${name}`, `instance ${task.instance}`],
+      record: () => announce(tools, task, { cause: 'preemption', why }, { timing: 'after' }),
+    };
+  });
+
+/** A guest has no reason on it, and may be gone. Its PodSet has the record. */
+const evictedGuests = ({ world, recorder }: Tools): Evicted[] =>
+  world.podSets
+    .list()
+    .flatMap(({ status }) => status?.preempted ?? [])
+    .flatMap(({ id, pod: key, rule, at, message = '' }) => {
+      // Only Mezzo's own preemptions have such a message.
+      const [, title, ground] = /^for ([^;]+)(.*)$/.exec(message) ?? [];
+      const [atMs, metadata] = [timeOf(at) ?? 0, parseKey(key)];
+      const named = world.pods.get(metadata);
+      // A StatefulSet reuses the names of its Pods.
+      const pod = named && taskViewOf(named).createdAtMs <= atMs ? named : undefined;
+      if (title === undefined || (pod && !pod.metadata.deletionTimestamp)) return [];
+      const subject = `Pod ${metadata.name}`;
+      const where = pod ? ` on ${taskViewOf(pod).agent}` : '';
+      const note = `${subject}${where} was preempted by ${title} (${rule}, record ${id})${ground}`;
+      const about = pod ?? { apiVersion: 'v1', kind: 'Pod', metadata };
+      const record = () => recorder.event(about, 'Warning', 'TaskPreempted', note);
+      return { id, atMs, subjects: [subject], record };
+    });
