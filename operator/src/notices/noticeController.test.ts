@@ -205,6 +205,18 @@ test('preemptions from before the receiver was added are not counted', async () 
   expect(scene.heard()).toMatchObject([{ count: 15, partOf: { kind: 'Deployment', name: 'web' } }]);
 });
 
+test('a withdrawn loss is no preemption, and the next one counts', async () => {
+  const scene = new Scene([receiver('up')]);
+  const set = scene.podSet('web');
+  const counts: unknown[] = [];
+  for (const number of [3, 2, 3]) {
+    scene.preempt(POD_SETS, set, number);
+    await scene.clock.advance(60_000);
+    counts.push(scene.heard().map(({ count }) => count));
+  }
+  expect(counts).toEqual([[3], [3], [3, 1]]);
+});
+
 test('each receiver is notified of a wait once, at its own time', async () => {
   const scene = new Scene([receiver('up', { longWaitSeconds: 60 }), receiver('late')]);
   const pending = { instances: 1, since: scene.now, summary: 'no agent fits' };

@@ -1,16 +1,23 @@
 import { parseKey } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
+import { ignoring, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
+import type { EventRecorder } from '../runtime/eventRecorder.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
-import { announce } from './killTask.ts';
-import { timeOf } from './podTimes.ts';
-import { taskViewOf } from './taskView.ts';
+import { announce } from '../tasks/killTask.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import { objectEvent } from './objectEvent.ts';
+
+interface Options {
+  readonly world: World;
+  readonly kube: Pick<KubeApi, 'list'>;
+  readonly events: Pick<EventRecorder, 'record'>;
+}
 
 interface Tools {
   readonly world: World;
-  readonly kube: Pick<KubeApi, 'list'>;
   readonly recorder: Recorder;
 }
 
@@ -40,14 +47,21 @@ const MAX_EVENTS = 5_000;
  * Assumes: this leader has evicted nothing yet when it calls the function.
  * Does not: find a task whose Pod is gone, or a guest that has left `status.preempted`.
  */
-export async function announceInherited(tools: Tools, nowMs: number): Promise<void> {
+export async function announceInherited(
+  { world, kube, events }: Options,
+  nowMs: number,
+): Promise<void> {
+  const tools: Tools = {
+    world,
+    recorder: { event: (...about) => events.record(objectEvent(...about)) },
+  };
   const evicted = [...evictedTasks(tools), ...evictedGuests(tools)].filter(
     ({ atMs }) => nowMs - atMs < MAX_AGE_MS,
   );
   if (evicted.length === 0) return;
   const options = { fieldSelector: 'reason=TaskPreempted', limit: MAX_EVENTS };
-  const { items } = await tools.kube.list<StoredEvent>(EVENTS, options);
-  if (items.length >= MAX_EVENTS) return;
+  const items = (await kube.list<StoredEvent>(EVENTS, options).catch(ignoring()))?.items;
+  if (items === undefined || items.length >= MAX_EVENTS) return;
   const byId = Map.groupBy(items, ({ note = '' }) => /record (\S+)\)/.exec(note)?.[1]);
   for (const { id, atMs, subjects, record } of evicted) {
     // Ids and names are reused, so an earlier event is that of another eviction.
