@@ -104,7 +104,6 @@ export class Walls {
 
   note(obstacle: AgentObstacle, agent: AllocatorAgent): void {
     if (obstacle.reach === 'agent') return;
-
     this.#obstacles.set(obstacle.id, obstacle);
     addCount(this.#failures, this.#keyOf(obstacle, agent), 1);
   }
@@ -144,14 +143,21 @@ export function explain(searches: readonly FailedSearch[]): NoPlan {
   const all: Failures = new Map();
   for (const { candidates, failures } of searches) {
     const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
-    if (!(found instanceof Map)) return whyBlocked(candidates, found);
+    if (!(found instanceof Map))
+      return { kind: 'blocked', why: whyBlocked(candidates, found) + orGuarantee(failures) };
     for (const [key, { failure, agents }] of found)
       all.set(key, { failure, agents: agents + (all.get(key)?.agents ?? 0) });
   }
   return whyNoHelp(all);
 }
 
-function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
+function orGuarantee(failures: Failures): string {
+  const held = failures.values().find(({ failure }) => failure.veto.code === 'HeldForGuarantee');
+  const role = held?.failure.veto.detail;
+  return role ? `; other evictions would leave too little for the guarantee of role ${role}` : '';
+}
+
+function whyBlocked(candidates: Candidates, { victims }: Found): string {
   const rules = [
     ...new Set(victims.flatMap((task) => candidates.rights.ruleWithConsent(task) ?? [])),
   ];
@@ -168,20 +174,16 @@ function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
   }
   for (const _task of victims) candidates.forecast.undo();
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}${ground}`;
-  if (causes.length > 0) return { kind: 'blocked', why };
+  if (causes.length > 0) return why;
   const [ofGang] = victims
     .flatMap(({ pod, jobUid }) => (pod.guest?.gang ? candidates.forecast.stayingOf(jobUid) : []))
     .flatMap((member) => candidates.exemptionOf(member) ?? []);
-  if (ofGang !== undefined)
-    return { kind: 'blocked', why: `preemption is blocked ${ofGang}${ground}` };
+  if (ofGang !== undefined) return `preemption is blocked ${ofGang}${ground}`;
   // The disruption budgets allow all of these victims, yet the search with budgets failed. Either a
   // budget protects other members of a victim's gang, or that search reached its step limit.
   const cause = victims.map((task) => candidates.limitOf(task)?.cause).find(Boolean);
   const detail = cause === undefined ? '' : `: it is limited ${cause}`;
-  return {
-    kind: 'blocked',
-    why: `preemption has found no victims within the disruption budgets${detail}${ground}`,
-  };
+  return `preemption has found no victims within the disruption budgets${detail}${ground}`;
 }
 
 function whyNoHelp(failures: Failures): NoPlan {

@@ -52,6 +52,11 @@ export class Pass {
     this.#state = undefined;
   }
 
+  /** Keeps the state for searches that write nothing. */
+  ageState(): void {
+    this.#state &&= { ...this.#state, slice: -1 };
+  }
+
   /** The number of agents and tasks that all decisions have examined so far. */
   get visits(): number {
     return this.#formerVisits + (this.#state?.of.forecast.visits ?? 0);
