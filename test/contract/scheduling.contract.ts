@@ -11,13 +11,13 @@ import {
 import type { Resources } from '../../common/model/resources.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
+import type { Scheduling } from '../../operator/src/offers/frameworkCalls.ts';
 import type {
   FrameworkCallbacks,
   FrameworkRegistration,
   LaunchRequest,
   Offer,
   PerformOutcome,
-  Scheduling,
 } from '../../operator/src/offers/types.ts';
 import type { LaunchFailure } from '../../operator/src/tasks/launchFailure.ts';
 import { FakeClock } from '../support/fakeClock.ts';

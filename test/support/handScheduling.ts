@@ -26,6 +26,7 @@ import { ledgerOf } from '../../operator/src/capacity/ledger.ts';
 import { slotsLeft } from '../../operator/src/capacity/podSlots.ts';
 import type { AcceptedResources } from '../../operator/src/offers/acceptedResources.ts';
 import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
+import type { Scheduling } from '../../operator/src/offers/frameworkCalls.ts';
 import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
 import { LimitSums } from '../../operator/src/offers/limitSums.ts';
 import { placedPod } from '../../operator/src/offers/placedPod.ts';
@@ -33,12 +34,10 @@ import type {
   FrameworkCallbacks,
   FrameworkRegistration,
   LaunchRequest,
-  LaunchVerdict,
   Offer,
   OfferOperation,
   OperationVerdict,
   PerformOutcome,
-  Scheduling,
 } from '../../operator/src/offers/types.ts';
 import type { OperationResult } from '../../operator/src/reservations/frameworkReservations.ts';
 import { partOf } from '../../operator/src/reservations/planOperation.ts';
@@ -317,7 +316,7 @@ export class HandScheduling implements Scheduling {
     agent: AgentId,
     room: LaunchRoom,
     launch: LaunchRequest,
-  ): LaunchVerdict {
+  ): OperationVerdict {
     const taken = room.take(launch);
     if (!taken.ok) return taken.refusal;
     const { task } = launch;

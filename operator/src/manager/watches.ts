@@ -259,7 +259,7 @@ export class Watches {
       claims: this.#cache<ResourceClaim>(RESOURCE_CLAIMS, { indexers: CLAIM_INDEXERS }),
       taintRules: this.#cache<DeviceTaintRule>(DEVICE_TAINT_RULES),
     });
-    return { nodes, pools, pods, keptPods, devices };
+    return { nodes, pools, pods, keptPods, devices: devices.counted };
   }
 
   #cache<T extends KubeObject>(

@@ -45,7 +45,8 @@ export class AdmittedFit {
     const verdict = whyUnfit === undefined ? this.#verdict(task, effect) : refuse(unfit(whyUnfit));
     if (verdict.ok || verdict.refusal.reason !== 'AgentUnfit') return verdict;
     const { framework, role, agent } = task;
-    const { total: refused = {}, revocable = {} } = agentCache.record(agent)?.facts.agent ?? {};
+    const { total: refused = {}, revocable = {} } =
+      agentCache.records.get(agent)?.facts.agent ?? {};
     const untilMs = options.clock.nowMs() + UNFIT_FILTER_MS;
     updater.refuse({ framework, role, agent, refused, refusedRevocable: revocable, untilMs });
     return verdict;
@@ -102,7 +103,7 @@ export class AdmittedFit {
   #findRoom(task: TaskView, added: Resources): Result<Resources, LaunchFailure> {
     const { agentCache } = this.#parts;
     agentCache.update();
-    const { agent, allocations = [] } = agentCache.record(task.agent)?.facts ?? {};
+    const { agent, allocations = [] } = agentCache.records.get(task.agent)?.facts ?? {};
     if (agent === undefined)
       return refuse({ reason: 'AgentLost', message: `agent ${task.agent} was removed` });
     const overTier = this.whyOverTier({ ...task, ...splitRevocable(added) });

@@ -138,7 +138,7 @@ export class AllocationCycle {
   /** Takes back what a framework in a back-off was offered while nobody else wanted room. */
   #withhold(): void {
     const { options, outstanding, withheld } = this.#parts;
-    for (const framework of withheld.review(this.#parts.nowMs())) {
+    for (const framework of withheld.review(options.clock.monotonicMs())) {
       const ids = [...outstanding.of(framework).keys()];
       for (const _offer of outstanding.rescind({ kind: 'rescind', ids }))
         options.metrics.rescind('OffersHoarded');
@@ -226,7 +226,7 @@ export class AllocationCycle {
   }
 
   #factsOf(agent: AgentId): AgentFacts | undefined {
-    return this.#parts.agentCache.record(agent)?.facts;
+    return this.#parts.agentCache.records.get(agent)?.facts;
   }
 
   /**

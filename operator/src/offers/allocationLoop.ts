@@ -4,10 +4,9 @@ import { AllocationCycle } from './allocationCycle.ts';
 import { AllocationState } from './allocationState.ts';
 import { CyclePacer } from './cyclePacer.ts';
 import { CycleParts } from './cycleParts.ts';
-import { FrameworkCalls } from './frameworkCalls.ts';
+import { FrameworkCalls, type Scheduling } from './frameworkCalls.ts';
 import type { OwnScheduler } from './ownScheduler.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
-import type { Offer, Scheduling } from './types.ts';
 
 /** Maximum time between cycles while a hold, a promise or an obstacle can end without an event. */
 const RECHECK_MS = 1_000;
@@ -35,16 +34,10 @@ export class AllocationLoop extends CyclePacer {
     this.#cycle = new AllocationCycle(this.#parts);
   }
 
-  /** Rescinds offers and notifies their frameworks. */
-  rescind(ids: readonly OfferId[]): readonly Offer[] {
-    const ended = this.#parts.outstanding.rescind({ kind: 'rescind', ids });
-    if (ids.length > 0) this.trigger();
-    return ended;
-  }
-
   /** Rescinds offers for waiting work, and divides their agents task by task. */
   takeBack(ids: readonly OfferId[]): void {
-    this.#parts.divided.add(this.rescind(ids));
+    this.#parts.divided.add(this.#parts.outstanding.rescind({ kind: 'rescind', ids }));
+    if (ids.length > 0) this.trigger();
   }
 
   /** Lets the cycles give turns to Mezzo's own scheduler. */
@@ -67,7 +60,7 @@ export class AllocationLoop extends CyclePacer {
     const { clock, safetyNetMs, offerTimeoutMs } = this.#parts.options;
     const { holdWatch, scheduler, updater } = this.#parts;
     const isKeeping = holdWatch.hasHolds || updater.promised.length > 0;
-    const monotonicMs = this.#parts.nowMs();
+    const monotonicMs = clock.monotonicMs();
     const untilMs = Math.min(
       safetyNetMs,
       isKeeping || scheduler?.hasWork(this.#parts.cycles + 1) ? RECHECK_MS : safetyNetMs,

@@ -88,7 +88,7 @@ export class AllocationState {
 
   /** The tasks of an agent as last read. The list stays the same array until it changes. */
   tasksOn(agent: AgentId): readonly TaskView[] {
-    return this.#parts.agentCache.record(agent)?.ledger.tasks ?? [];
+    return this.#parts.agentCache.records.get(agent)?.ledger.tasks ?? [];
   }
 
   offers(): readonly Offer[] {
@@ -112,7 +112,9 @@ export class AllocationState {
   /** The Pod slots that are free as of the last `snapshot`. It reads no Pod. */
   podSlots(): { left(agent: AgentId): number } {
     const { options, agentCache } = this.#parts;
-    return { left: (agent) => slotsLeft(options.world, agent, agentCache.record(agent)?.ledger) };
+    return {
+      left: (agent) => slotsLeft(options.world, agent, agentCache.records.get(agent)?.ledger),
+    };
   }
 
   cluster(): CachedCluster {
@@ -130,7 +132,7 @@ export class AllocationState {
    * Returns the cached capacity and allocations of an agent; undefined if the agent has no node.
    */
   lastFigures(id: AgentId): AgentFigures | undefined {
-    const { facts, ledger } = this.#parts.agentCache.record(id) ?? {};
+    const { facts, ledger } = this.#parts.agentCache.records.get(id) ?? {};
     const agent = facts?.agent;
     if (agent === undefined || ledger === undefined) return undefined;
     return { agent, ledger, offers: [...this.#parts.outstanding.onAgent(id)] };
@@ -196,7 +198,7 @@ export class AllocationState {
       framework,
       heldBack: updater.allocator.whyNot(framework),
       offers: this.offers(),
-      backOffMs: backOffs.leftMs(framework, this.#parts.nowMs()),
+      backOffMs: backOffs.leftMs(framework, options.clock.monotonicMs()),
       filterMs: (role) => (updater.allocator.lastExpiryMs(framework, role) ?? 0) - nowMs,
     });
   }

@@ -51,7 +51,7 @@ export class CycleParts {
   readonly #withUnlent = memoizePair(withUnlent);
 
   constructor(options: SchedulingOptions, trigger: () => void) {
-    const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher, metrics } = options;
+    const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher } = options;
     const { connected } = this;
     this.options = options;
     this.trigger = trigger;
@@ -65,9 +65,7 @@ export class CycleParts {
     this.#watchBudgets();
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
     this.outstanding = new OutstandingOffers({
-      epoch,
-      metrics,
-      nowMs: () => this.nowMs(),
+      ...options,
       notifyRescind: ({ framework, id }) => connected.callbacks(framework)?.onRescind(id),
       onEnd: (agent) => this.agentCache.invalidateOffers(agent),
     });
@@ -96,8 +94,7 @@ export class CycleParts {
       specs: () => this.roles(),
       pastUse: this.pastUse,
       framework: (id) => this.#member(id),
-      takeFrameworks: () => connected.takeTouched(),
-      allFrameworks: () => connected.ids(),
+      connected,
     });
     this.divided = new DividedAgents(this.updater, options.demand);
   }
@@ -117,11 +114,6 @@ export class CycleParts {
   /** Returns the allocator's view of those frameworks that are connected. */
   members(ids: Iterable<FrameworkId>): readonly AllocatorFramework[] {
     return [...ids].flatMap((id) => this.#member(id) ?? []);
-  }
-
-  /** Returns the monotonic time. Offer timeouts and back-offs use this clock. */
-  nowMs(): number {
-    return this.options.clock.monotonicMs();
   }
 
   #member(id: FrameworkId): AllocatorFramework | undefined {

@@ -12,7 +12,7 @@ import type { Division } from '../allocator/division.ts';
 import type { Allocation, PlannedOffer } from '../allocator/types.ts';
 import { copiesIn } from '../placement/roomWhenEmpty.ts';
 import type { LedgerUpdater } from './ledgerUpdater.ts';
-import type { DivisionDemand, Offer, OfferCuts } from './types.ts';
+import type { DemandListener, Offer, OfferCuts } from './types.ts';
 
 /** A turn takes at least this part of the free room, so that tiny tasks need few turns. */
 const SMALLEST_PART = 1 / 64;
@@ -44,17 +44,14 @@ const keyOf = ({ framework, role }: PlannedOffer): string => `${framework} ${rol
  *    task would have to rescind another offer, and a slow framework would never get to answer one.
  */
 export class DividedAgents {
-  readonly #updater: Pick<LedgerUpdater, 'amend' | 'offerOn'>;
-  readonly #demand: DivisionDemand | undefined;
+  readonly #updater: LedgerUpdater;
+  readonly #demand: DemandListener | undefined;
   readonly #rescinded = new Map<AgentId, Offer>();
   readonly #parts = new Map<AgentId, Map<string, Part>>();
   /** The whole offers of which a task has taken room. They outlast the parts of an incomplete round. */
   readonly #cut = new Map<string, PlannedOffer>();
 
-  constructor(
-    updater: Pick<LedgerUpdater, 'amend' | 'offerOn'>,
-    demand: DivisionDemand | undefined,
-  ) {
+  constructor(updater: LedgerUpdater, demand: DemandListener | undefined) {
     this.#updater = updater;
     this.#demand = demand;
   }
@@ -74,7 +71,7 @@ export class DividedAgents {
     const isDivided = rescinded !== undefined || this.#partOf(whole) !== undefined;
     if (!isDivided && !passesRival) return 'offer';
     const size = rescinded
-      ? this.#demand?.taskSizeFor({ ...rescinded, ...whole })
+      ? this.#cutsOf(whole)?.taskSizeFor({ ...rescinded, ...whole })
       : this.#cutsOf(whole)?.oneTaskOf(whole);
     if (!isDivided && size === undefined) return 'offer';
     const tasks = size && !isEmpty(size) ? copiesIn(whole.resources, size) : 0;

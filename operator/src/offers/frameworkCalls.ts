@@ -17,7 +17,6 @@ import {
   type Offer,
   type OfferOperation,
   type PerformOutcome,
-  type Scheduling,
 } from './types.ts';
 
 /**
@@ -28,8 +27,11 @@ const SCRAP_FACTOR = 10;
 /** The same for a piece of an agent, which waits for the answer to the framework's other offer there. */
 const PIECE_FACTOR = 2;
 
+/** The allocation cycle as frameworks use it. All methods return immediately; effects follow later. */
+export type Scheduling = Pick<FrameworkCalls, keyof FrameworkCalls>;
+
 /** Executes the calls of frameworks, and triggers a cycle when a call may change an allocation. */
-export class FrameworkCalls implements Scheduling {
+export class FrameworkCalls {
   readonly #parts: CycleParts;
   readonly #operations: Operations;
 
@@ -45,6 +47,7 @@ export class FrameworkCalls implements Scheduling {
     this.#parts.trigger();
   }
 
+  /** Replaces roles and capabilities; offers of roles no longer listed are rescinded. */
   update(registration: FrameworkRegistration): void {
     const unsuppressed = this.#parts.connected.replace(registration);
     if (unsuppressed === undefined) return;
@@ -53,20 +56,36 @@ export class FrameworkCalls implements Scheduling {
     this.#rescindIn(registration.id, (role) => !registration.roles.includes(role));
   }
 
+  /**
+   * Sets the node taints that the framework's tasks tolerate. A newly registered
+   * framework tolerates none.
+   */
   tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
     this.#parts.connected.change(framework, { tolerations });
     this.#parts.trigger();
   }
 
+  /**
+   * Sets the tier of the framework's new tasks, which is production after `register`. A change
+   * rescinds its offers, because they may contain room that is lent to the other tier only.
+   */
   setTier(framework: FrameworkId, tier: FrameworkTier): void {
     if (this.#parts.connected.setTier(framework, tier)) this.#rescindIn(framework, () => true);
   }
 
+  /**
+   * Sets the roles in which the framework gets no offers, and rescinds its outstanding offers in
+   * them. A newly registered framework has no closed roles.
+   */
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
     this.#parts.connected.change(framework, { closed: roles });
     this.#rescindIn(framework, (role) => roles.includes(role));
   }
 
+  /**
+   * Ends every outstanding offer without sending RESCIND, because the stream is gone. The framework
+   * gets no offers until `register` is called again.
+   */
   unregister(framework: FrameworkId): void {
     this.#parts.outstanding.drop(framework);
     this.#parts.inverse.forget(framework);
@@ -76,10 +95,12 @@ export class FrameworkCalls implements Scheduling {
     this.#parts.trigger();
   }
 
+  /** Suppresses offers in the given roles, or in all roles if `roles` is empty. */
   suppress(framework: FrameworkId, roles: readonly RolePath[]): void {
     this.#parts.connected.suppress(framework, roles);
   }
 
+  /** Clears filters, lifts suppression and triggers an allocation immediately. */
   revive(framework: FrameworkId, roles: readonly RolePath[]): void {
     const revived = this.#parts.connected.revive(framework, roles);
     this.#parts.updater.clearRefusals(framework, revived);
@@ -88,6 +109,7 @@ export class FrameworkCalls implements Scheduling {
     this.#parts.trigger();
   }
 
+  /** Declines offers, ignoring unknown ids. If `refuseMs` is 0, no filter is set. */
   decline(framework: FrameworkId, ids: readonly OfferId[], refuseMs: number): void {
     const ended = this.#answer({ kind: 'decline', framework, ids });
     for (const offer of ended) {
@@ -97,6 +119,10 @@ export class FrameworkCalls implements Scheduling {
     this.#parts.trigger();
   }
 
+  /**
+   * Runs operations on accepted offers. The whole call fails if any offer is no longer valid, or if
+   * the offers span several agents or roles.
+   */
   perform(
     framework: FrameworkId,
     ids: readonly OfferId[],
@@ -130,6 +156,10 @@ export class FrameworkCalls implements Scheduling {
     return { kind: 'accepted', agent, role, verdicts };
   }
 
+  /**
+   * Records answers to inverse offers, ignoring unknown ids. The framework is not asked about the
+   * same agent again for `refuseMs`.
+   */
   answerInverseOffers(
     framework: FrameworkId,
     ids: readonly OfferId[],
@@ -145,10 +175,15 @@ export class FrameworkCalls implements Scheduling {
     return [...this.#parts.outstanding.of(framework).values()];
   }
 
+  /** Looks up one of the framework's outstanding offers. */
   offered(framework: FrameworkId, id: OfferId): Offer | undefined {
     return this.#parts.outstanding.of(framework).get(id);
   }
 
+  /**
+   * Reservations by name. Includes reservations that are still being written, because offers may
+   * already contain them.
+   */
   reservations(): ReadonlyMap<string, ReservationObject> {
     return this.#parts.options.frameworkReservations.current();
   }
@@ -167,15 +202,15 @@ export class FrameworkCalls implements Scheduling {
       ids.flatMap((id) => outstanding.of(framework).get(id) ?? []),
     );
     for (const { reason } of rescinds) options.metrics.rescind(reason);
-    if (rescinds.length > 0)
-      outstanding.rescind({ kind: 'rescind', ids: rescinds.map(({ offer }) => offer.id) });
+    outstanding.rescind({ kind: 'rescind', ids: rescinds.map(({ offer }) => offer.id) });
   }
 
   /** Ends offers that a framework accepted or declined, and records the answer for its back-off. */
   #answer(event: Parameters<OutstandingOffers['answer']>[0]): readonly OutstandingOffer[] {
-    const ended = this.#parts.outstanding.answer(event);
-    if (ended.length > 0) this.#parts.backOffs.answered(event.framework, this.#parts.nowMs());
-    else this.#parts.backOffs.answeredLate(event.framework);
+    const { outstanding, backOffs, options } = this.#parts;
+    const ended = outstanding.answer(event);
+    if (ended.length > 0) backOffs.answered(event.framework, options.clock.monotonicMs());
+    else backOffs.answeredLate(event.framework);
     return ended;
   }
 
@@ -183,11 +218,12 @@ export class FrameworkCalls implements Scheduling {
   #refuse(offer: Offer, refused: Resources, refusedRevocable: Resources, refuseMs: number): void {
     if (refuseMs <= 0 || (isEmpty(refused) && isEmpty(refusedRevocable))) return;
     const { clock, demand } = this.#parts.options;
-    const answerMs = Math.min(this.#parts.nowMs() - offer.issuedAtMs, ANSWER_WAIT_MS);
+    const answerMs = Math.min(clock.monotonicMs() - offer.issuedAtMs, ANSWER_WAIT_MS);
     const scrapMs = SCRAP_FACTOR * answerMs;
     const isPlain = isEmpty(offer.reserved) && isEmpty(refusedRevocable);
-    const isScrap = scrapMs > refuseMs && isPlain && demand?.isScrap(offer, refused);
     const { framework, role, agent } = offer;
+    const use = demand?.demands.get(framework)?.offers;
+    const isScrap = scrapMs > refuseMs && isPlain && use?.isScrap(role, refused);
     // Two pieces of one agent would be declined in turns, and never come back as one offer.
     const isPiece = [...this.#parts.outstanding.onAgent(agent)].some(
       (other) => other.framework === framework && other.role === role,

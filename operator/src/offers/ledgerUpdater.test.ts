@@ -38,8 +38,7 @@ test('detects a ledger that does not match the offers that were sent, and replac
       active: true,
       capabilities: { revocable: false, gpu: true },
     }),
-    takeFrameworks: () => touched.splice(0),
-    allFrameworks: () => [ID],
+    connected: { takeTouched: () => new Set(touched.splice(0)), ids: () => [ID] },
   });
   const run = (): readonly PlannedOffer[] => {
     agentCache.detectChanges();

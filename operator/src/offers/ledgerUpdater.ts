@@ -6,7 +6,6 @@ import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type {
   AgentFacts,
   AgentReservation,
-  AllocateOptions,
   Allocation,
   AllocatorFramework,
   AverageUse,
@@ -20,19 +19,18 @@ import { NO_FACTS } from '../capacity/clusterTotals.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
+import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import type { HoldWatch } from './holdWatch.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
 
-interface LedgerUpdaterOptions {
+interface LedgerUpdaterOptions extends Pick<SchedulingOptions, 'allocate'> {
   readonly agentCache: AgentCache;
   readonly holdWatch: HoldWatch;
-  readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
   readonly pastUse?: AverageUse;
   readonly specs: () => readonly RoleSpec[];
   /** Returns the allocator's view of a framework; undefined when it is not connected. */
   readonly framework: (id: FrameworkId) => AllocatorFramework | undefined;
-  /** Returns the frameworks that changed since the last call. */
-  readonly takeFrameworks: () => Iterable<FrameworkId>;
-  readonly allFrameworks: () => Iterable<FrameworkId>;
+  readonly connected: Pick<ConnectedFrameworks, 'takeTouched' | 'ids'>;
 }
 
 /** Entering the past use sorts all roles again, so its interval grows by this per role. */
@@ -94,8 +92,8 @@ export class LedgerUpdater {
    * the next run.
    */
   *update(changes: LedgerChanges): Generator<void, void> {
-    const { agentCache, specs, takeFrameworks, framework } = this.#options;
-    const frameworks = new Set(takeFrameworks());
+    const { agentCache, specs, connected, framework } = this.#options;
+    const frameworks = new Set(connected.takeTouched());
     if (this.#isWrong) for (const id of this.#reset()) frameworks.add(id);
     const now = specs();
     const former = this.#specs;
@@ -145,14 +143,14 @@ export class LedgerUpdater {
 
   /** Starts with an empty ledger and loads all facts again. Counts of past allocations are lost. */
   #reset(): Iterable<FrameworkId> {
-    const { agentCache, allocate, allFrameworks } = this.#options;
+    const { agentCache, allocate, connected } = this.#options;
     const refusals = this.#allocator.refusals();
     this.#isWrong = false;
     this.#specs = undefined;
     this.#allocator = new IncrementalAllocator(allocate);
     this.#waiting.unshift(...refusals.map((filter) => () => this.#allocator.refuse(filter)));
     for (const agent of agentCache.ids()) this.#stale.add(agent);
-    return allFrameworks();
+    return connected.ids();
   }
 
   /** Refusals name agents, so the agents must be up to date first. */
@@ -217,7 +215,7 @@ export class LedgerUpdater {
     for (const [agent, offers] of Map.groupBy(planned, (offer) => offer.agent)) {
       const here = sent.get(agent) ?? [];
       const facts = this.#allocator.factsOf(agent);
-      const record = this.#options.agentCache.record(agent);
+      const record = this.#options.agentCache.records.get(agent);
       const isPlain =
         here.length === offers.length &&
         here.every((offer) => isEmpty(offer.reserved) && (offer.reservedBy ?? []).length === 0) &&

@@ -45,7 +45,7 @@ interface Sources {
   readonly world: Pick<World, 'pods' | 'nodes' | 'roles' | 'quotas'>;
   readonly launcher: Pick<Launcher, 'assumed' | 'follow'>;
   /** Tells which Reservations are in effect on each agent. */
-  readonly agentCache: Pick<AgentCache, 'record' | 'follow'>;
+  readonly agentCache: Pick<AgentCache, 'records' | 'follow'>;
 }
 
 /** What the sums count of one agent. */
@@ -184,7 +184,7 @@ export class LimitSums implements LimitUse {
   }
 
   #agentOf(id: AgentId): AllocatorAgent | undefined {
-    return this.#sources.agentCache.record(id)?.facts.agent;
+    return this.#sources.agentCache.records.get(id)?.facts.agent;
   }
 }
 

@@ -1,5 +1,4 @@
 import type { AgentId, FrameworkId, OfferId } from '../../../common/model/ids.ts';
-import type { Metrics } from '../../../common/ports/metrics.ts';
 import {
   emptyOfferBook,
   type OfferBook,
@@ -10,11 +9,9 @@ import {
   refusedOffers,
   stepOfferBook,
 } from '../allocator/offerBook.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
 
-interface OutstandingOffersOptions {
-  readonly epoch: () => number;
-  readonly nowMs: () => number;
-  readonly metrics: Pick<Metrics, 'offer' | 'offerAge'>;
+interface OutstandingOffersOptions extends Pick<SchedulingOptions, 'clock' | 'epoch' | 'metrics'> {
   readonly notifyRescind: (offer: OutstandingOffer) => void;
   /** Called with the agent of each offer that ends. */
   readonly onEnd: (agent: AgentId) => void;
@@ -62,7 +59,7 @@ export class OutstandingOffers {
   }
 
   issue(offers: readonly OfferToIssue[]): readonly OutstandingOffer[] {
-    const nowMs = this.#options.nowMs();
+    const nowMs = this.#options.clock.monotonicMs();
     return stepOfferBook(this.#bookNow(), { kind: 'issue', offers, nowMs }).issued;
   }
 
@@ -94,10 +91,10 @@ export class OutstandingOffers {
   }
 
   #step(event: OfferEvent): readonly OutstandingOffer[] {
-    const { metrics, nowMs, onEnd } = this.#options;
+    const { metrics, clock, onEnd } = this.#options;
     const step = stepOfferBook(this.#bookNow(), event);
     for (const { offer, end } of step.ended) {
-      metrics.offerAge(end, nowMs() - offer.issuedAtMs);
+      metrics.offerAge(end, clock.monotonicMs() - offer.issuedAtMs);
       onEnd(offer.agent);
     }
     return step.ended.map(({ offer }) => offer);

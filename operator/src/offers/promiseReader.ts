@@ -71,7 +71,7 @@ export class PromiseReader {
     const cluster = {
       roles: gatherRoleTable(this.#options.world).specs,
       holds: holds.map(holdAllocation),
-      factsOf: (agent: AgentId) => this.#agentCache.record(agent)?.facts,
+      factsOf: (agent: AgentId) => this.#agentCache.records.get(agent)?.facts,
     };
     return quotaLedgerOf(cluster, promises);
   }

@@ -13,7 +13,7 @@ import type { FrameworkReservations } from '../reservations/frameworkReservation
 import type { World } from '../runtime/world.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import type { BackOff } from './offerBackOffs.ts';
-import type { DemandListener, DivisionDemand } from './types.ts';
+import type { DemandListener } from './types.ts';
 
 /** Dependencies and settings of the allocation cycle. */
 export interface SchedulingOptions {
@@ -41,7 +41,7 @@ export interface SchedulingOptions {
   readonly unavailable: () => ReadonlyMap<string, Unavailability>;
   /** The agents on which tasks of frameworks are about to be reclaimed. Defaults to none. */
   readonly notices?: () => readonly InverseRequest[];
-  readonly demand?: DemandListener & DivisionDemand;
+  readonly demand?: DemandListener;
   /** Returns `AllocatorFramework.protectedRoles`. Defaults to none. */
   readonly protectedRoles?: (member: AllocatorFramework) => readonly RolePath[];
   /** Called when a framework enters a back-off because it repeatedly let its offers time out. */

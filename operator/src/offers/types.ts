@@ -1,9 +1,6 @@
 import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../common/model/ids.ts';
-import type { FrameworkTier } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import type { Toleration } from '../../../common/model/taints.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { AllocatorFramework, PlannedOffer } from '../allocator/types.ts';
@@ -57,15 +54,10 @@ export type FitCheck = (pod: Pod, starting: () => readonly Pod[]) => string | un
  * One task to start on accepted resources. The Pod is complete except for `spec.nodeName` and the
  * epoch annotation.
  */
-export interface LaunchRequest extends Pick<Launch, 'task' | 'withOverhead'> {
+export interface LaunchRequest extends Omit<Launch, 'judge' | 'inherits'> {
+  /** With `revocable`, this includes `added`. */
   readonly resources: Resources;
   readonly revocable: Resources;
-  readonly pod: Pod;
-  /**
-   * The requests that defaults and webhooks will add to the Pod. `resources` and `revocable` include
-   * them.
-   */
-  readonly added?: Resources;
   /**
    * Names of the task's persistent volumes; `resources` includes the volumes that are not shared.
    */
@@ -74,17 +66,6 @@ export interface LaunchRequest extends Pick<Launch, 'task' | 'withOverhead'> {
   readonly isOnlyHere?: boolean;
   /** Reads the rules of a template, which the framework did not know when it chose the agent. */
   readonly readFit?: () => Promise<FitCheck>;
-  /**
-   * User to impersonate when creating the Pod. Defaults to the operator itself, as for Mezzo's own
-   * jobs.
-   */
-  readonly impersonate?: string;
-  /**
-   * Called instead of creating the Pod, for a task that joins an existing Pod. Resolves with the
-   * failure, if any. `placed` is the Pod that would have been created; the ledger counts that
-   * Pod until the call resolves. Meanwhile `assume` replaces it with a smaller one of the same name.
-   */
-  readonly instead?: Launch['instead'];
 }
 
 export interface RefusedLaunch {
@@ -94,10 +75,6 @@ export interface RefusedLaunch {
   readonly message: string;
 }
 
-export type LaunchVerdict =
-  | { readonly kind: 'launching'; readonly task: TaskId; readonly agent: AgentId }
-  | RefusedLaunch;
-
 /** An operation of a framework on accepted offers. Operations run in the order given. */
 export type OfferOperation =
   | { readonly kind: 'launch'; readonly launch: LaunchRequest }
@@ -105,7 +82,8 @@ export type OfferOperation =
   | VolumeOperation;
 
 export type OperationVerdict =
-  | LaunchVerdict
+  | { readonly kind: 'launching'; readonly task: TaskId; readonly agent: AgentId }
+  | RefusedLaunch
   /** The change is being written; `onOperation` reports the outcome. */
   | { readonly kind: 'reserving'; readonly operation: string }
   | {
@@ -123,70 +101,6 @@ export type PerformOutcome =
       readonly verdicts: readonly OperationVerdict[];
     }
   | { readonly kind: 'invalidOffers'; readonly message: string };
-
-/**
- * The allocation cycle as frameworks use it. All methods return immediately; effects follow
- * asynchronously.
- */
-export interface Scheduling {
-  register(framework: FrameworkRegistration, callbacks: FrameworkCallbacks): void;
-  /** Replaces roles and capabilities; offers of roles no longer listed are rescinded. */
-  update(framework: FrameworkRegistration): void;
-  /**
-   * Sets the node taints that the framework's tasks tolerate. A newly registered
-   * framework tolerates none.
-   */
-  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void;
-  /**
-   * Sets the tier of the framework's new tasks, which is production after `register`. A change
-   * rescinds its offers, because they may contain room that is lent to the other tier only.
-   */
-  setTier(framework: FrameworkId, tier: FrameworkTier): void;
-  /**
-   * Sets the roles in which the framework gets no offers, and rescinds its outstanding offers in
-   * them. A newly registered framework has no closed roles.
-   */
-  closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void;
-  /**
-   * Ends every outstanding offer without sending RESCIND, because the stream is gone. The framework
-   * gets no offers until `register` is called again.
-   */
-  unregister(framework: FrameworkId): void;
-  /** Suppresses offers in the given roles, or in all roles if `roles` is empty. */
-  suppress(framework: FrameworkId, roles: readonly RolePath[]): void;
-  /** Clears filters, lifts suppression and triggers an allocation immediately. */
-  revive(framework: FrameworkId, roles: readonly RolePath[]): void;
-  /** Declines offers, ignoring unknown ids. If `refuseMs` is 0, no filter is set. */
-  decline(framework: FrameworkId, offers: readonly OfferId[], refuseMs: number): void;
-  /**
-   * Runs operations on accepted offers. The whole call fails if any offer is no longer valid, or if
-   * the offers span several agents or roles.
-   */
-  perform(
-    framework: FrameworkId,
-    offers: readonly OfferId[],
-    operations: readonly OfferOperation[],
-    refuseMs: number,
-  ): PerformOutcome;
-  outstanding(framework: FrameworkId): readonly Offer[];
-  /** Looks up one of the framework's outstanding offers. */
-  offered(framework: FrameworkId, id: OfferId): Offer | undefined;
-  /**
-   * Reservations by name. Includes reservations that are still being written, because offers may
-   * already contain them.
-   */
-  reservations(): ReadonlyMap<string, ReservationObject>;
-  /**
-   * Records answers to inverse offers, ignoring unknown ids. The framework is not asked about the
-   * same agent again for `refuseMs`.
-   */
-  answerInverseOffers(
-    framework: FrameworkId,
-    offers: readonly OfferId[],
-    answer: 'accepted' | 'declined',
-    refuseMs: number,
-  ): void;
-}
 
 /** How a framework has answered offers of one agent and role. A time-out counts as a decline. */
 export interface OfferAnswer {
@@ -210,25 +124,22 @@ export interface AcceptedLaunch extends Pick<LaunchRequest, 'resources' | 'revoc
 export interface DemandListener {
   /** The roles in which a framework asks for offers, but has not said what it needs. Replaced on change. */
   readonly silentRoles: readonly RolePath[];
+  readonly demands: ReadonlyMap<FrameworkId, { readonly offers: OfferCuts }>;
   onSubscribe(framework: FrameworkId): void;
   onRevive(framework: FrameworkId, roles: Iterable<RolePath>): void;
   onAnswer(answer: OfferAnswer): void;
-  /** True if the framework waits for tasks in the offer's role, and `room` is too small for each. */
-  isScrap(offer: Offer, room: Resources): boolean;
-  /** Returns the size of the tasks that the offer would become, if the framework is likely to use it. */
-  taskSizeFor(offer: Offer): Resources | undefined;
 }
 
-/** What the division of an agent asks of one framework's demand, and tells it. */
+/** What the allocation cycle asks of one framework's demand, and tells it. */
 export interface OfferCuts {
+  /** True if the framework waits for tasks in the role, and `room` is too small for each. */
+  isScrap(role: RolePath, room: Resources): boolean;
+  /** Returns the size of the tasks that the offer would become, if the framework is likely to use it. */
+  taskSizeFor(offer: Offer): Resources | undefined;
   /** Returns the size of one task on the offer. Without one, the agent is not divided. */
   oneTaskOf(whole: PlannedOffer): Resources | undefined;
   /** `sent` is unset if the framework's filter or minimum has withheld what was left of `whole`. */
   noteCut(whole: PlannedOffer, sent: Offer | undefined): void;
-}
-
-export interface DivisionDemand extends Pick<DemandListener, 'taskSizeFor'> {
-  readonly demands: ReadonlyMap<FrameworkId, { readonly offers: OfferCuts }>;
 }
 
 /** How long other work waits for the answer to an offer, before it may take the offered room. */

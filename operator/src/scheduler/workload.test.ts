@@ -174,7 +174,7 @@ function startLeader(sliceMs?: number) {
   const preemption = createPreemptionController({
     ...shared,
     allocation: loop.state,
-    rescind: (offers) => loop.rescind(offers),
+    rescind: (offers) => loop.takeBack(offers),
     scheduler,
     recorder: events,
     holds,

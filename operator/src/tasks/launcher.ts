@@ -43,8 +43,13 @@ export interface Launch {
     | undefined;
   /** Set if the task is a successor that takes over the quota of its old task. */
   readonly inherits?: Inherited | undefined;
+  /** User to impersonate when creating the Pod. Defaults to the operator, as for Mezzo's own jobs. */
   readonly impersonate?: string | undefined;
-  /** See `LaunchRequest.instead`. */
+  /**
+   * Called instead of creating the Pod, for a task that joins an existing Pod. Resolves with the
+   * failure, if any. `placed` is the Pod that would have been created; the ledger counts that
+   * Pod until the call resolves. Meanwhile `assume` replaces it with a smaller one of the same name.
+   */
   readonly instead?:
     | ((placed: Pod, assume: (rest: Pod) => void) => Promise<LaunchFailure | undefined>)
     | undefined;

@@ -46,21 +46,15 @@ interface NodeDevice {
  * like any other resource.
  * Does not: write to Kubernetes; count devices that several nodes or several claims can use.
  */
-export class DeviceBook implements CountedDevices {
-  readonly byClass: CountedDevices['byClass'];
-  readonly byDriver = new Map<string, string>();
-  readonly slices: CountedDevices['slices'];
-  readonly claims: CountedDevices['claims'];
-  readonly taintRules: CountedDevices['taintRules'];
+export class DeviceBook {
+  readonly counted: CountedDevices;
+  readonly #byDriver = new Map<string, string>();
   readonly #sources: DeviceSources;
 
   constructor(sources: DeviceSources) {
     const { byClass, classes, slices, claims, pods, nodes } = sources;
     this.#sources = sources;
-    this.byClass = byClass;
-    this.slices = slices;
-    this.claims = claims;
-    this.taintRules = sources.taintRules;
+    this.counted = { ...sources, byDriver: this.#byDriver };
     classes.subscribe(({ object }) => {
       if (!Object.hasOwn(byClass, object.metadata.name)) return;
       this.#readDrivers();
@@ -122,11 +116,11 @@ export class DeviceBook implements CountedDevices {
   }
 
   #devicesOn(node: string): readonly NodeDevice[] {
-    return devicesOf(this.slices.byIndex('node', node)).flatMap(
+    return devicesOf(this.#sources.slices.byIndex('node', node)).flatMap(
       ({ id, driver, place, isShared }) => {
-        const resource = this.byDriver.get(driver);
+        const resource = this.#byDriver.get(driver);
         if (resource === undefined || isShared || place.nodeName !== node) return [];
-        return { resource, claim: this.claims.byIndex('device', id)[0] };
+        return { resource, claim: this.#sources.claims.byIndex('device', id)[0] };
       },
     );
   }
@@ -142,13 +136,13 @@ export class DeviceBook implements CountedDevices {
 
   #readDrivers(): void {
     const { classes, log } = this.#sources;
-    this.byDriver.clear();
-    for (const [name, resource] of Object.entries(this.byClass)) {
+    this.#byDriver.clear();
+    for (const [name, resource] of Object.entries(this.#sources.byClass)) {
       const found = classes.get({ name });
       if (found === undefined) continue;
       const driver = driverOf(found.spec.selectors);
-      if (driver !== undefined && (this.byDriver.get(driver) ?? resource) === resource)
-        this.byDriver.set(driver, resource);
+      if (driver !== undefined && (this.#byDriver.get(driver) ?? resource) === resource)
+        this.#byDriver.set(driver, resource);
       else
         log.warn(
           'an entry of --device-resources is ignored; its DeviceClass must select one driver with device.driver == "NAME", and a driver can have only one resource',

@@ -13,7 +13,7 @@ import type {
   SchedulerEvent,
 } from '../../../../common/schema/mesos/event.ts';
 import type { MesosCapability } from '../../../../common/schema/mesos/framework.ts';
-import type { Scheduling } from '../../offers/types.ts';
+import type { Scheduling } from '../../offers/frameworkCalls.ts';
 import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../reservations/planVolume.ts';
 import type { Recorder } from '../../runtime/recorder.ts';

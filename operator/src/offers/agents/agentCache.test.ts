@@ -69,7 +69,7 @@ test('returns the same facts for each agent as a full snapshot', () => {
   expect(nodes).toHaveLength(NAMES.length);
   for (const node of nodes) {
     const id = agentId(node.metadata.name);
-    const record = cache.record(id);
+    const record = cache.records.get(id);
     expect(record?.facts.agent).toEqual(snapshot.agents.find((agent) => agent.id === id));
     expect(record?.facts.allocations).toEqual(
       snapshot.allocations.filter((taken) => taken.agent === id),
@@ -102,7 +102,7 @@ function plainCache(): { readonly all: OperatorWorld; readonly cache: AgentCache
 
 test('creates a new agent object only when the agent itself has changed', () => {
   const { all, cache } = plainCache();
-  const facts = () => cache.record(agentId('node-1'))?.facts;
+  const facts = () => cache.records.get(agentId('node-1'))?.facts;
   const before = facts()?.agent;
   all.pod(taskPod({ cpus: '1' }));
   for (const _ of cache.refresh());
@@ -116,7 +116,7 @@ test('creates a new agent object only when the agent itself has changed', () => 
 test('returns the facts from before an offer when it ends, unless a Pod has changed', () => {
   const { all, cache } = plainCache();
   const id = agentId('node-1');
-  const before = cache.record(id)?.facts;
+  const before = cache.records.get(id)?.facts;
   const afterOffer = (meanwhile?: () => void) => {
     cache.addOffers(id, [offerAllocation(offerOn(id), new Map())]);
     meanwhile?.();

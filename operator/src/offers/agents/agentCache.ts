@@ -197,10 +197,6 @@ export class AgentCache {
     return changed;
   }
 
-  record(agent: AgentId): AgentRecord | undefined {
-    return this.#records.get(agent);
-  }
-
   /** The record of an agent, read again first if it is invalid. */
   freshRecord(agent: AgentId): AgentRecord | undefined {
     if (this.#invalid.delete(agent)) this.#read(agent);

@@ -69,7 +69,7 @@ export class SnapshotCache {
     const [facts, ledgers] = [this.#rows.facts.slice(), this.#rows.ledgers.slice()];
     let hasSameAgents = true;
     for (const agent of this.#changed) {
-      const [at, record] = [positions.get(agent) as number, this.#cache.record(agent)];
+      const [at, record] = [positions.get(agent) as number, this.#cache.records.get(agent)];
       if (record === undefined) return undefined;
       hasSameAgents &&= record.facts.agent === facts[at]?.agent;
       facts[at] = record.facts;

@@ -3,14 +3,13 @@ import { type FrameworkId, type RolePath, rolePath } from '../../../../common/mo
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { isSameList } from '../../capacity/changes.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
-import type { DemandListener, Offer, OfferAnswer } from '../../offers/types.ts';
+import type { DemandListener, OfferAnswer } from '../../offers/types.ts';
 import { Channel, type Watch, watch } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
@@ -229,14 +228,6 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   onAnswer(answer: OfferAnswer): void {
     this.#open(answer.offers[0].framework)?.noteAnswer(answer);
-  }
-
-  taskSizeFor(offer: Offer): Resources | undefined {
-    return this.#demands.get(offer.framework)?.offers.taskSizeFor(offer);
-  }
-
-  isScrap(offer: Offer, room: Resources): boolean {
-    return this.#demands.get(offer.framework)?.offers.isScrap(offer.role, room) === true;
   }
 
   /** Returns the roles in which a budget could keep the framework's tasks from being reclaimed. */

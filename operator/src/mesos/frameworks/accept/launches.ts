@@ -15,12 +15,12 @@ import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
+import type { Scheduling } from '../../../offers/frameworkCalls.ts';
 import type {
   LaunchRequest,
   Offer,
   OfferOperation,
   OperationVerdict,
-  Scheduling,
 } from '../../../offers/types.ts';
 import type { OperationResult } from '../../../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../../../reservations/planOperation.ts';

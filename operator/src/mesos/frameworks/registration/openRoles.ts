@@ -16,7 +16,7 @@ import {
 } from '../../../capacity/namespaceRoles.ts';
 import { allowsTier } from '../../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE } from '../../../capacity/roleTable.ts';
-import type { Scheduling } from '../../../offers/types.ts';
+import type { Scheduling } from '../../../offers/frameworkCalls.ts';
 import { isMadeBy } from '../../../reservations/operationRecords.ts';
 import { isSpecChange } from '../../../runtime/controller.ts';
 import type { World } from '../../../runtime/world.ts';

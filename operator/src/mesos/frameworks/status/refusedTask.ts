@@ -1,6 +1,6 @@
 import type { TaskId } from '../../../../../common/model/ids.ts';
 import type { MesosReason, MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
-import type { LaunchVerdict } from '../../../offers/types.ts';
+import type { RefusedLaunch } from '../../../offers/types.ts';
 import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import { limitRangeFault } from '../../../tasks/podRefusal.ts';
 
@@ -29,10 +29,7 @@ export const droppedForOffers = (task: string, message: string): RefusedTask => 
   message: `Task launched with invalid offers: ${message}`,
 });
 
-export function refusedByCycle(
-  verdict: Extract<LaunchVerdict, { readonly kind: 'refused' }>,
-  isGroup: boolean,
-): RefusedTask {
+export function refusedByCycle(verdict: RefusedLaunch, isGroup: boolean): RefusedTask {
   const { task, message, reason } = verdict;
   switch (reason) {
     case 'NotEnoughOffered':
