@@ -51,7 +51,7 @@ type HandWorld = Pick<World, 'nodes' | 'namespaces' | 'pods' | 'roles' | 'quotas
 /** An operation on reservations or volumes. */
 type ReservationOperation = Exclude<OfferOperation, { readonly kind: 'launch' }>;
 
-const NO_RESERVATIONS = { record: () => undefined, follow: () => () => undefined };
+const NO_RESERVATIONS = { records: new Map(), follow: () => () => undefined };
 
 export interface HandOffer {
   readonly agent?: string;

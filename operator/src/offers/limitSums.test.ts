@@ -32,7 +32,7 @@ function launcherUnder(quota: object) {
     retentionMs: 120_000,
     whyOverLimit: (pod, inherits) => sums.whyOverLimit(pod, inherits),
   });
-  const agentCache = { record: () => undefined, follow: () => () => undefined };
+  const agentCache = { records: new Map(), follow: () => () => undefined };
   const sums: LimitSums = new LimitSums({ world, launcher, agentCache });
   const launch = (job: string, cpus: string, more?: Partial<Launch>) =>
     new Promise<string>((resolve) => {
