@@ -53,7 +53,8 @@ export function blockingGuarantee(
     if (room.pools?.some(isClaimedIn) === true) continue;
     if (belowLimit !== undefined && amount > belowLimit.room)
       return { role: belowLimit.holder, resource, limitOf: belowLimit.limitOf };
-    if (amount > leftIn(backing, room, resource, unmet)) return { role: holder, resource };
+    if (unmet > 0 && amount > leftIn(backing, room, resource, unmet))
+      return { role: holder, resource };
   }
   return null;
 }
@@ -123,9 +124,10 @@ function readStanding(kept: KeptGuarantees, role: RolePath, isPreemptible: boole
   let room = Number.POSITIVE_INFINITY;
   let largest = 0;
   let below: string | undefined;
+  const keptUpTo = kept.upwards(isPreemptible);
   for (const path of [...pathAndAncestors(role), undefined]) {
     const keptHere = kept.below(path, below, isPreemptible);
-    standing.unmet += keptHere;
+    standing.unmet = keptUpTo(path);
     for (const child of figures.childrenOf(path)) {
       const unmet = child === below ? 0 : figures.of(child);
       ofSiblings += unmet;

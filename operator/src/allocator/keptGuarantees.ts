@@ -95,6 +95,27 @@ export class KeptGuarantees {
     return isPreemptible ? unlent : Math.max(unlent, open - all.spare);
   }
 
+  /**
+   * Returns a function to call with a task's role, each of its ancestors and `undefined`, in this
+   * order. Each call returns what the guarantees below that path keep from the task.
+   *
+   * A guarantee that no borrower covers at one level may be lent further up, so the borrowers there
+   * cover it too. Example: `a/y` has an unused guarantee of 1 CPU, and `b` borrows 1 CPU. Within `a`
+   * that CPU is kept from production in `a/x`, but in the whole cluster nothing is.
+   */
+  upwards(isPreemptible: boolean): (path: string | undefined, more?: number) => number {
+    let except: string | undefined;
+    let [settled, lent] = [0, 0];
+    return (path, more = 0) => {
+      const kept = this.below(path, except, isPreemptible, more + lent);
+      const isLent = kept > 0 && this.#reclaims(path) && !this.#isUnlent(path);
+      lent = isLent ? kept - this.below(path, except, true) : 0;
+      settled += kept - lent;
+      except = path;
+      return settled + lent;
+    };
+  }
+
   /** Whether the guarantees of a role add to the amount that its parent's children keep. */
   keeps(role: string, isPreemptible: boolean): boolean {
     const parent = parentPath(role);
@@ -121,10 +142,13 @@ export class KeptGuarantees {
     const lacking = Math.max(guaranteeLeft, children.open - occupied);
     const open = Math.max(0, Math.min(lacking, this.unmet.limitLeft(path)));
     const spare = Math.max(0, Math.min(children.spare - occupied, -guaranteeLeft));
-    const isUnlent = guaranteedRoles(this.#consumption.roles).specs.get(path)?.isUnlent;
-    const figures = { open, unlent: isUnlent ? open : Math.min(open, unlent), spare };
+    const figures = { open, unlent: this.#isUnlent(path) ? open : Math.min(open, unlent), spare };
     this.#ofRole.set(path, figures);
     return figures;
+  }
+
+  #isUnlent(path = ''): boolean {
+    return guaranteedRoles(this.#consumption.roles).specs.get(path)?.isUnlent === true;
   }
 
   #reclaims(path: string | undefined): boolean {

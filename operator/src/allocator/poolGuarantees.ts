@@ -163,10 +163,11 @@ const unlentTo = (kept: KeptGuarantees, role: string): number =>
 /** Walks from the role to the top. Returns its claim, and what is kept from it up to each level. */
 function walk({ dues, kept, written }: Figures, { role, pool, isPreemptible }: Asker) {
   const levels: { path: string; held: number }[] = [];
-  let [claim, claimRoom, unmet, held, own] = [0, Number.POSITIVE_INFINITY, 0, 0, 0];
+  let [claim, claimRoom, unmet, own] = [0, Number.POSITIVE_INFINITY, 0, 0];
   let below: string | undefined;
+  const keptUpTo = kept.upwards(isPreemptible);
   for (const path of pathAndAncestors(role)) {
-    held += kept.below(path, below, isPreemptible, own);
+    const held = keptUpTo(path, own);
     unmet += kept.unmet.below(path) - (below === undefined ? 0 : kept.unmet.of(below));
     // What other pools keep for this role stays kept, whatever the role takes here.
     own = pool === undefined ? 0 : Math.max(0, dues.outside(pool, path) - unmet);
@@ -176,8 +177,7 @@ function walk({ dues, kept, written }: Figures, { role, pool, isPreemptible }: A
     levels.push({ path, held });
     below = path;
   }
-  held += kept.below(undefined, below, isPreemptible, own);
-  return { claim, levels, held };
+  return { claim, levels, held: keptUpTo(undefined, own) };
 }
 
 /** Returns the other branches with an unmet guarantee, nearest first and at most `levels` levels up. */

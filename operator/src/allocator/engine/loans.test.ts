@@ -36,7 +36,7 @@ function newLedger() {
     allocator.setAgent(AGENT.id, { agent: AGENT, allocations });
     allocator.begin({ nowMs: 0, seed: 1 }).step(1000);
     const { quota, roles } = core.ledger;
-    return [ROOT, roles.find('a') ?? NONE].map((row) => quota.maxKept?.(row, NONE, false));
+    return [ROOT, roles.find('a') ?? NONE].map((row) => quota.maxKept?.(false)(row));
   };
 }
 

@@ -6,7 +6,7 @@ import type { AgentFacts, RoleConsumption, RoleSpec } from '../types.ts';
 import { guaranteedRoles } from '../unmetGuarantees.ts';
 import type { Ledger } from './ledger.ts';
 import type { MaxKept } from './quotaColumns.ts';
-import { NONE, ROOT } from './roleTree.ts';
+import { ROOT } from './roleTree.ts';
 
 /** The columns of the cluster, or of one pool. */
 type Columns = Pick<Ledger, 'space' | 'roles' | 'quota'>;
@@ -49,12 +49,12 @@ export class Loans {
   /** Returns the bounds for one run. Its offers can only lower the unmet guarantees. */
   maxKept(): MaxKept {
     let kept: readonly (KeptGuarantees | undefined)[] | undefined;
-    const pathOf = (row: number) =>
-      row === ROOT || row === NONE ? undefined : this.#ledger.roles.paths[row];
-    return (row, except, borrows) => {
-      kept ??= this.#read();
-      const [path, child] = [pathOf(row), pathOf(except)];
-      return kept.map((ofName) => ofName?.below(path, child, borrows) ?? 0);
+    return (borrows) => {
+      const walks = (kept ??= this.#read()).map((ofName) => ofName?.upwards(borrows));
+      return (row) => {
+        const path = row === ROOT ? undefined : this.#ledger.roles.paths[row];
+        return walks.map((keptUpTo) => keptUpTo?.(path) ?? 0);
+      };
     };
   }
 

@@ -3,10 +3,11 @@ import type { VectorColumn, VectorSpace } from './columns.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
- * Returns, for each resource, the maximum that the children of `row` other than `except` keep from
- * a client. `borrows` is true for a client that may run preemptible tasks.
+ * Returns a function to call with a client's role and then each row above it. It gives, for each
+ * resource, the maximum that the guarantees below that row keep from the client. `borrows` is true
+ * for a client that may run preemptible tasks.
  */
-export type MaxKept = (row: number, except: number, borrows: boolean) => readonly number[];
+export type MaxKept = (borrows: boolean) => (row: number) => readonly number[];
 
 /**
  * Guarantees, limits and consumption of each role, updated incrementally.
@@ -151,9 +152,10 @@ export class QuotaColumns {
     fill(into, Number.POSITIVE_INFINITY, stride);
     fill(held, 0, stride);
     if (this.limited.size === 0) return;
+    const maxKept = this.maxKept?.(borrows);
     let below = NONE;
     for (let row = role; row !== ROOT; row = this.#above(row)) {
-      this.#addUnmetOfChildren(held, row, below, this.maxKept?.(row, below, borrows));
+      this.#addUnmetOfChildren(held, row, below, maxKept?.(row));
       for (let k = 0; k < stride; k++) {
         const left = Math.max(0, this.limitLeft(row, k) - (held[k] as number));
         if (left < (into[k] as number)) into[k] = left;
@@ -207,9 +209,10 @@ export class QuotaColumns {
         into[k] = Math.max(0, (this.unmetBelow.data[k] as number) - (granted[k] as number));
       return;
     }
+    const maxKept = this.maxKept?.(borrows);
     let below = NONE;
     for (let row = role; row !== NONE; row = this.#tree.parent[row] as number) {
-      this.#addUnmetOfChildren(into, row, below, this.maxKept?.(row, below, borrows));
+      this.#addUnmetOfChildren(into, row, below, maxKept?.(row));
       below = row;
     }
   }
@@ -243,7 +246,8 @@ export class QuotaColumns {
     for (let k = 0; k < stride; k++) {
       let sum = this.unmetBelow.data[row * stride + k] as number;
       if (except !== NONE) sum -= this.unmet.data[except * stride + k] as number;
-      into[k] = (into[k] as number) + (max === undefined ? sum : Math.min(sum, max[k] ?? 0));
+      sum += into[k] as number;
+      into[k] = max === undefined ? sum : Math.min(sum, max[k] ?? 0);
     }
   }
 
