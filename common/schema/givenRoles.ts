@@ -2,7 +2,7 @@ import { groupBy } from '../model/groupBy.ts';
 import { NAMESPACE_ROLE } from '../model/guest.ts';
 import { type RolePath, rolePath } from '../model/ids.ts';
 import { entryOf, memoize } from '../model/memo.ts';
-import { roleLabel } from '../model/rolePaths.ts';
+import { comparePaths, roleLabel } from '../model/rolePaths.ts';
 import { ALL_STAGES, allowsNamespace } from '../model/stages/names.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
 import type { QuotaObject, RoleObject } from './mezzoKinds.ts';
@@ -49,8 +49,18 @@ export function namedRoleOf(
 export const findRole = (roles: Roles, name: string): RolePath | undefined =>
   roles.has(rolePath(name)) ? rolePath(name) : pathsByLabel(roles).get(name);
 
+/** Returns the paths, oldest Role first, then by name. Stand-ins come last. */
+export const pathsByAge = memoize((roles: Roles): readonly RolePath[] =>
+  Array.from(roles, ([path, { metadata }]) => ({
+    path,
+    age: `${metadata.creationTimestamp ?? '~'} ${metadata.name}`,
+  }))
+    .sort((left, right) => comparePaths(left.age, right.age))
+    .map(({ path }) => path),
+);
+
 const pathsByLabel = memoize(
-  (roles: Roles) => new Map([...roles.keys()].map((path) => [roleLabel(path), path])),
+  (roles: Roles) => new Map(pathsByAge(roles).map((path) => [roleLabel(path), path])),
 );
 
 /** The roles by each entry of their `spec.namespaces`, and the answers for each namespace. */

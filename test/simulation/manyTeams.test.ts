@@ -39,11 +39,11 @@ test('Reservations that arrive together are bound in linear time', () => {
 });
 
 test('an arrival of three times the teams costs less than five times as much', () => {
-  expect(growthOf('arrival')).toBeLessThan(4.8);
+  expect(growthOf('arrival')).toBeLessThan(4.3);
 });
 
-test('creating three times the teams one by one costs less than six times as much', () => {
-  expect(growthOf('creation')).toBeLessThan(6);
+test('creating three times the teams one by one costs less than five times as much', () => {
+  expect(growthOf('creation')).toBeLessThan(4.7);
 });
 
 test.each([
@@ -54,13 +54,17 @@ test.each([
 });
 
 test.each([
-  ['derives the policy of no other role', 'capacity/roleTable.ts sharingOf'],
-  ['parses the amounts of no other object', 'schema/quantity.ts parseAmounts'],
-])('a new object %s', (_what, where) => {
-  expect(growthOf('creation', where)).toBeLessThan(3.3);
+  ['derives the policy of no other role', 'capacity/roleTable.ts sharingOf', 3.3],
+  ['does not sum the guarantees for the allocator', 'allocator/unmetGuarantees.ts', 3.3],
+  ['sums the claims of no other Reservation', 'reservations/claimedRoom.ts', 3.5],
+  ['asks no other Reservation what it lacks', 'reservations/decideWant.ts decideWant', 3.3],
+  ['does not build the role table again', 'capacity/roleTable.ts', 3.8],
+  ['parses the amounts of no other object', 'schema/quantity.ts parseAmounts', 3.3],
+])('a new object %s', (_what, where, limit) => {
+  expect(growthOf('creation', where)).toBeLessThan(limit);
 });
 
 test('a new Quota does not add up all guarantees again for its verdict', () => {
   // Building the trees for each Quota takes about 14,000 steps for each.
-  expect(stepsIn(many.creation, 'role/guaranteeTrees.ts') / 300).toBeLessThan(2_000);
+  expect(stepsIn(many.creation, 'role/guaranteeTrees.ts') / 300).toBeLessThan(200);
 });

@@ -1,3 +1,4 @@
+import { changedRows } from '../../../common/model/changedRows.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { lazy, withGetters } from '../../../common/model/memo.ts';
@@ -212,10 +213,11 @@ export class IncrementalAllocator {
   setRoles(specs: readonly RoleSpec[]): boolean {
     if (specs === this.#specs) return false;
     this.#assertNotRunning();
+    const changes = changedRows(this.#specs ?? [], specs, ({ path }) => path);
     this.#specs = specs;
     const core = this.#core;
     let isChanged = false;
-    for (const spec of specs) {
+    for (const spec of changes?.map(([, now]) => now) ?? specs) {
       const known = this.#roles.get(spec.path);
       if (known === spec) continue;
       this.#roles.set(spec.path, spec);

@@ -1,3 +1,4 @@
+import { memoizeByRows } from '../../../common/model/changedRows.ts';
 import { lazy } from '../../../common/model/memo.ts';
 
 /** With more patches, a copy of the whole map is cheaper than copying them again and again. */
@@ -8,16 +9,26 @@ const EMPTY: ReadonlyMap<string, never> = new Map<string, never>();
  * Returns a map in which the values of some keys are replaced. It shares the other entries with
  * `map`, which must not change: a search tries hundreds of tasks against the sums of all roles.
  */
-export function patched<Value extends object>(
-  map: ReadonlyMap<string, Value> | undefined,
-  keys: readonly string[],
+export function patched<Value extends object, Key extends string = string>(
+  map: ReadonlyMap<Key, Value> | undefined,
+  keys: readonly NoInfer<Key>[],
   replace: (value: Value | undefined) => Value,
-): ReadonlyMap<string, Value> {
+): ReadonlyMap<Key, Value> {
   const { base, patches } = partsOf(map);
   const next = new Map(patches);
   for (const key of keys) next.set(key, replace(map?.get(key)));
-  return next.size > MAX_PATCHES ? new Map([...base, ...next]) : new PatchedMap(base, next);
+  const result = next.size > MAX_PATCHES ? new Map([...base, ...next]) : new PatchedMap(base, next);
+  return result as ReadonlyMap<string, Value> as ReadonlyMap<Key, Value>;
 }
+
+/** Returns a cached function that indexes a list by key. The order of the entries is unspecified. */
+export const indexByKey = <Row extends object>(keyOf: (row: Row) => string) =>
+  memoizeByRows<Row, ReadonlyMap<string, Row>>(
+    keyOf,
+    (rows) => new Map(rows.map((row) => [keyOf(row), row])),
+    (index, changes) =>
+      changes.reduce((map, [, row]) => patched(map, [keyOf(row)], () => row), index),
+  );
 
 /** Returns the keys whose values are different objects. A key may appear repeatedly. */
 export function changedKeys(

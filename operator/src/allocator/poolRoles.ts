@@ -1,8 +1,8 @@
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { byOrder, type Pool, poolOf } from '../../../common/model/pools.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
+import { rolesWith } from './rolesWith.ts';
 import type { AllocatorAgent, RoleSpec } from './types.ts';
-import { guaranteedRoles } from './unmetGuarantees.ts';
 
 const rolesByPool = memoize(
   (_roles: readonly RoleSpec[]) => new Map<string, readonly RoleSpec[]>(),
@@ -22,8 +22,10 @@ export const poolsAmong = memoize((agents: readonly AllocatorAgent[]): readonly 
   [...new Map(agents.map(poolOf).map((pool) => [pool.name, pool])).values()].sort(byOrder),
 );
 
+export const rolesWithPools = rolesWith(({ pools }) => pools);
+
 const poolQuotas = memoize((roles: readonly RoleSpec[]) =>
-  roles.flatMap(({ pools = [] }) => pools),
+  rolesWithPools(roles).flatMap(({ pools = [] }) => pools),
 );
 
 /** Returns the pools that a Quota names, whether or not they exist. */
@@ -33,6 +35,10 @@ export const poolsWithQuota = memoize(
 );
 
 /** Whether any role has a guarantee, in the whole cluster or in a pool. */
-export const hasGuarantees = (roles: readonly RoleSpec[]): boolean =>
-  guaranteedRoles(roles).resourceNames.size > 0 ||
-  poolQuotas(roles).some(({ guarantees }) => !isEmpty(guarantees));
+export const hasGuarantees = (roles: readonly RoleSpec[]): boolean => guaranteesAmong(roles).exist;
+
+const guaranteesAmong = memoize((roles: readonly RoleSpec[]) => ({
+  exist:
+    roles.some(({ guarantees }) => Object.keys(guarantees).length > 0) ||
+    poolQuotas(roles).some(({ guarantees }) => !isEmpty(guarantees)),
+}));

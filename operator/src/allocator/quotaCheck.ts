@@ -1,10 +1,10 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
 import { amountOf, isEmpty, type Resources, subtract } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { backingOf, reclaimableOn } from './backing.ts';
 import { chargeReservations } from './chargeReservations.ts';
+import { indexByKey } from './patchedMap.ts';
 import { hasGuarantees, rolesIn } from './poolRoles.ts';
 import { RoleSums } from './roleSums.ts';
 import { hasReclaim } from './sharingAt.ts';
@@ -180,10 +180,7 @@ export function limitExcesses(
 }
 
 /** Indexes role specs by path. Lists of roles are immutable, so each index is built once. */
-export const specsByPath = memoize(
-  (specs: readonly RoleSpec[]): ReadonlyMap<string, RoleSpec> =>
-    new Map(specs.map((spec) => [spec.path, spec])),
-);
+export const specsByPath = indexByKey<RoleSpec>(({ path }) => path);
 
 /** Whether a role has a limit, a tier limit or a guarantee for the whole cluster. */
 export const hasClusterQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>

@@ -1,8 +1,10 @@
 import { memoize } from '../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
+import { rolesWith } from './rolesWith.ts';
 import type { RoleSpec } from './types.ts';
 
+const withSharing = rolesWith((role) => role.sharing ?? role.topLevelSharing);
 const levels = new WeakMap<readonly RoleSpec[], ReadonlyMap<string | undefined, Sharing>>();
 
 /** Returns the roles whose children reclaim. The key of the top level is undefined. */
@@ -10,7 +12,7 @@ function reclaimingLevels(roles: readonly RoleSpec[]): ReadonlyMap<string | unde
   const known = levels.get(roles);
   if (known !== undefined) return known;
   const found = new Map<string | undefined, Sharing>();
-  for (const { path, sharing, topLevelSharing } of roles) {
+  for (const { path, sharing, topLevelSharing } of withSharing(roles)) {
     if (sharing && sharing.reclaim !== 'Never') found.set(path, sharing);
     if (topLevelSharing && topLevelSharing.reclaim !== 'Never')
       found.set(undefined, topLevelSharing);
@@ -45,7 +47,7 @@ export const hasFairShare = (roles: readonly RoleSpec[]): boolean =>
 /** Returns the half-life of each role whose children have one. The top level's key is undefined. */
 export const halfLivesOf = memoize((roles: readonly RoleSpec[]): HalfLives => {
   const found = new Map<string | undefined, number>();
-  for (const { path, sharing, topLevelSharing } of roles) {
+  for (const { path, sharing, topLevelSharing } of withSharing(roles)) {
     if (sharing?.halfLifeMs) found.set(path, sharing.halfLifeMs);
     if (topLevelSharing?.halfLifeMs) found.set(undefined, topLevelSharing.halfLifeMs);
   }

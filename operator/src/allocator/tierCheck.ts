@@ -2,6 +2,7 @@ import { TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { RoleSums } from './roleSums.ts';
+import { rolesWith } from './rolesWith.ts';
 import type { RoleSpec, TierAmounts } from './types.ts';
 import { guaranteedRoles } from './unmetGuarantees.ts';
 
@@ -32,8 +33,10 @@ export interface TierExcess {
   readonly requested: number;
 }
 
+const withTierLimits = rolesWith(({ tierLimits }) => tierLimits);
+
 export const hasTierLimits = (roles: readonly RoleSpec[]): boolean =>
-  roles.some((role) => role.tierLimits !== undefined);
+  withTierLimits(roles).length > 0;
 
 export function tierUseOf(tasks: Iterable<TierTask>): TierUse {
   const sums = new Map(TIERS.map((tier) => [tier, new RoleSums()]));

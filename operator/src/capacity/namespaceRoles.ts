@@ -1,6 +1,5 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
-import { entryOf } from '../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -26,15 +25,9 @@ export type RoleSources = Pick<World, 'namespaces' | 'roles' | 'quotas'>;
 export const gatherRoles = (world: Pick<World, 'roles' | 'quotas'>): Roles =>
   gatherRoleTable(world).roleOf;
 
-/** The first Role objects of each policy. `specs` stays the same while only statuses are written. */
-const rolesOfPolicy = new WeakMap<RoleTable['specs'], Roles>();
-
 /** Does not: show the present statuses of the Roles, so that their writes cost nothing here. */
-export function gatherTenancy(world: RoleSources): Tenancy {
-  const { specs, roleOf } = gatherRoleTable(world);
-  const known = entryOf(rolesOfPolicy, specs, () => roleOf);
-  return tenancyOf(known, world.namespaces.list());
-}
+export const gatherTenancy = (world: RoleSources): Tenancy =>
+  tenancyOf(gatherRoleTable(world).permissions, world.namespaces.list());
 
 /** Returns the role that `*` stands for in a namespace. */
 export const gatherNamespaceRole = (world: RoleSources, name: string): RolePath =>

@@ -1,3 +1,5 @@
+import { changedRows, type RowChange } from '../../../common/model/changedRows.ts';
+import { countWhile } from '../../../common/model/countWhile.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { memoize, memoizePair } from '../../../common/model/memo.ts';
@@ -8,8 +10,10 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { isDeletedRole, withDeletedRoles } from '../../../common/schema/givenRoles.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
+import { patched } from '../allocator/patchedMap.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
+import { objectName } from '../runtime/objectIndex.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 import { hasSubstituteLimits } from '../runtime/rules/substituteLimits.ts';
 import type { World } from '../runtime/world.ts';
@@ -18,8 +22,10 @@ import type { World } from '../runtime/world.ts';
 export interface RoleTable {
   /** Sorted by path. */
   readonly specs: readonly RoleSpec[];
-  /** Includes a stand-in for each deleted Role whose Quota still limits a namespace. */
+  /** Includes a stand-in for each deleted Role whose Quota still limits a namespace. Unordered. */
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
+  /** Like `roleOf`, but a new status or Quota leaves it the same object. Read only the specs in it. */
+  readonly permissions: ReadonlyMap<RolePath, RoleObject>;
   readonly quotaOf: ReadonlyMap<RolePath, QuotaObject>;
   /** Paths that have a Quota but no Role at or below them. These quotas hold no guarantee. */
   readonly withoutRole: ReadonlySet<string>;
@@ -40,10 +46,12 @@ export const DEFAULT_ROLE: RolePath = rolePath('*');
  * Returns the condition for an object that refers to an unknown role. Without a Role object, no job
  * or framework can use the role or its sub-roles.
  */
-export function unknownRole(table: RoleTable, path: string): ConditionValue | undefined {
-  const isKnown = sortedWithin(table.specs, path).some((spec) => storedRole(table, spec.path));
-  return path === DEFAULT_ROLE || isKnown ? undefined : roleNotFound(path);
-}
+export const unknownRole = (table: RoleTable, path: string): ConditionValue | undefined =>
+  isKnown(table, path) ? undefined : roleNotFound(path);
+
+const isKnown = (table: RoleTable, path: string): boolean =>
+  path === DEFAULT_ROLE ||
+  sortedWithin(table.specs, path).some((spec) => storedRole(table, spec.path));
 
 export function roleNotFound(path: string): ConditionValue {
   const message = `spec.role \`${path}\` does not exist, so no job or framework can use it; create a Role with spec.path \`${path}\`, or delete this object if the name is misspelt`;
@@ -57,7 +65,7 @@ export function roleNotFound(path: string): ConditionValue {
  */
 export const roleTableOf = memoizePair(
   (roles: readonly RoleObject[], quotas: readonly QuotaObject[]) => {
-    const table = withNewStatuses(roles, quotas) ?? joinByPath(roles, quotas);
+    const table = updateLatest(roles, quotas) ?? joinByPath(roles, quotas);
     latest = { roles, quotas, table };
     return table;
   },
@@ -74,44 +82,59 @@ let latest:
   | undefined;
 
 /**
- * Updates the latest table if no policy has changed. Statuses are written all the time, and new
- * `specs` would make every reader compute again what follows from them.
+ * Enters new and changed objects into the latest table. Deletions, shadowed objects and stand-ins
+ * affect other objects too, so it leaves those to `joinByPath`.
  */
-function withNewStatuses(
-  roles: readonly RoleObject[],
-  quotas: readonly QuotaObject[],
-): RoleTable | undefined {
-  if (latest === undefined) return undefined;
-  const { table } = latest;
-  const roleOf = withNewVersions(table.roleOf, [latest.roles, roles], ({ spec }) => [spec.path]);
-  const quotaOf = withNewVersions(table.quotaOf, [latest.quotas, quotas], (quota) => [
-    quota.spec.role,
-    quotaInEffect(quota),
-    quota.status?.roles,
-  ]);
-  return roleOf && quotaOf && { ...table, roleOf, quotaOf };
+function updateLatest(roles: readonly RoleObject[], quotas: readonly QuotaObject[]) {
+  const ofRoles = latest && changedRows(latest.roles, roles, objectName);
+  const ofQuotas = latest && changedRows(latest.quotas, quotas, objectName);
+  return ofRoles && ofQuotas?.reduce(withQuota, ofRoles.reduce(withRole, latest?.table));
 }
 
-function withNewVersions<T extends Policy>(
+function withRole(table: RoleTable | undefined, [before, role]: RowChange<RoleObject>) {
+  const path = rolePath(role.spec.path);
+  const roleOf = table && withVersion(table.roleOf, path, [before, role]);
+  if (!table || !roleOf) return undefined;
+  if (equalJson(before?.spec, role.spec)) return { ...table, roleOf };
+  const above = pathAndAncestors(path).filter((each) => table.withoutRole.has(each));
+  const next = { ...table, roleOf, permissions: roleOf };
+  return [path, ...above.map(rolePath)].reduce(withSpec, next);
+}
+
+function withQuota(table: RoleTable | undefined, [before, quota]: RowChange<QuotaObject>) {
+  const path = rolePath(quota.spec.role);
+  const quotaOf = table && withVersion(table.quotaOf, path, [before, quota]);
+  if (!table || !quotaOf || quotaOf === table.quotaOf) return quotaOf && table;
+  const [former = [], records = []] = [before?.status?.roles, quota.status?.roles];
+  const hasStandIn = [...former, ...records].some((record) => !storedRole(table, record.path));
+  if (hasStandIn && !equalJson(former, records)) return undefined;
+  // New `specs` would make every reader compute again what follows from them.
+  const isSame = before && equalJson(quotaInEffect(before), quotaInEffect(quota));
+  return isSame ? { ...table, quotaOf } : withSpec({ ...table, quotaOf }, path);
+}
+
+/** Enters an object if it has its path. Returns undefined if it may gain or lose it to another. */
+function withVersion<T extends Policy>(
   winners: ReadonlyMap<RolePath, T>,
-  [before, now]: readonly [readonly T[], readonly T[]],
-  policyOf: (object: T) => readonly [path: string, ...unknown[]],
+  path: RolePath,
+  [before, now]: RowChange<T>,
 ): ReadonlyMap<RolePath, T> | undefined {
-  if (before === now) return winners;
-  if (before.length !== now.length) return undefined;
-  const inputOf = (object: T) => {
-    const { name, creationTimestamp, deletionTimestamp } = object.metadata;
-    return [name, creationTimestamp, deletionTimestamp, object.spec, policyOf(object)];
-  };
-  const updated = new Map(winners);
-  for (const [at, object] of now.entries()) {
-    const former = before[at] as T;
-    if (object === former) continue;
-    if (!equalJson(inputOf(former), inputOf(object))) return undefined;
-    const path = rolePath(policyOf(object)[0]);
-    if (winners.get(path) === former) updated.set(path, object);
-  }
-  return updated;
+  const isDeleted = before?.metadata.deletionTimestamp !== now.metadata.deletionTimestamp;
+  if (isDeleted || byAge(before ?? now, now) !== 0) return undefined;
+  if (winners.get(path) === before) return patched(winners, [path], () => now);
+  return equalJson(before?.spec, now.spec) ? winners : undefined;
+}
+
+/** Derives the spec of one path again. */
+function withSpec(table: RoleTable, path: RolePath): RoleTable {
+  let { specs, withoutRole } = table;
+  const lacksRole = table.quotaOf.has(path) && !storedRole(table, path) && !isKnown(table, path);
+  if (lacksRole !== withoutRole.has(path))
+    withoutRole = withoutRole.symmetricDifference(new Set([path]));
+  const at = countWhile(specs, (spec) => spec.path < path);
+  const spec = specOf({ ...table, withoutRole }, path);
+  specs = specs.toSpliced(at, specs[at]?.path === path ? 1 : 0, spec);
+  return { ...table, specs, withoutRole };
 }
 
 function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]): RoleTable {
@@ -123,23 +146,28 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
   const withoutRole = new Set<string>(quotaOf.keys().filter((path) => !existing.has(path)));
   for (const role of withoutRole.size > 0 ? [DEFAULT_ROLE, ...existing.keys()] : [])
     for (const path of pathAndAncestors(role)) withoutRole.delete(path);
+  const table = { roleOf, permissions: roleOf, quotaOf, withoutRole, shadowed };
   const former = latest?.table;
-  const specs = [...paths].sort().map((path): RoleSpec => {
-    const [role, quota, lacksRole] = [roleOf.get(path), quotaOf.get(path), withoutRole.has(path)];
+  const specs = [...paths].sort().map((path) => {
     // A path whose objects are the same keeps its spec, so that readers can skip it.
-    const known =
-      former?.withoutRole.has(path) === lacksRole && specsByPath(former.specs).get(path);
-    if (known && former.roleOf.get(path) === role && former.quotaOf.get(path) === quota)
-      return known;
-    return {
-      path,
-      weightMilli: Math.round((role?.spec.weight ?? 1) * 1000),
-      ...(role?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
-      ...sharingOf(role),
-      ...(lacksRole ? withoutGuarantees(quotaInEffect(quota)) : quotaInEffect(quota)),
-    };
+    const isSame =
+      former?.withoutRole.has(path) === withoutRole.has(path) &&
+      former.roleOf.get(path) === roleOf.get(path) &&
+      former.quotaOf.get(path) === quotaOf.get(path);
+    return (isSame && specsByPath(former.specs).get(path)) || specOf(table, path);
   });
-  return { specs, roleOf, quotaOf, withoutRole, shadowed };
+  return { ...table, specs };
+}
+
+function specOf(table: Omit<RoleTable, 'specs'>, path: RolePath): RoleSpec {
+  const [role, values] = [table.roleOf.get(path), quotaInEffect(table.quotaOf.get(path))];
+  return {
+    path,
+    weightMilli: Math.round((role?.spec.weight ?? 1) * 1000),
+    ...(role?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
+    ...sharingOf(role),
+    ...(table.withoutRole.has(path) ? withoutGuarantees(values) : values),
+  };
 }
 
 const withoutGuarantees = (values: QuotaValues): QuotaValues => ({

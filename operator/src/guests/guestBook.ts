@@ -20,7 +20,7 @@ import {
 } from '../../../common/model/queues.ts';
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
+import { namedRoleOf, pathsByAge } from '../../../common/schema/givenRoles.ts';
 import { daemonNodeOf, owningPodOf, parentNameOf } from '../../../common/schema/guestOwner.ts';
 import {
   hasOtherScheduler,
@@ -285,7 +285,7 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
   // A role that is given to one namespace closes to the others.
   accessChanges(world).subscribe((concerns) => {
     if (world.pods.size === 0) return;
-    for (const path of gatherRoles(world).keys())
+    for (const path of pathsByAge(gatherRoles(world)))
       if (concerns('', path)) revise('dependsOn', `Role/${roleLabel(path)}`);
   });
   world.namespaces.subscribe((event) => {

@@ -7,7 +7,6 @@ import {
   type FrameworkReservationsOptions,
 } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
-import { reservedAmong } from '../reservations/reservedByAgent.ts';
 import type { World } from '../runtime/world.ts';
 
 interface Options extends FrameworkReservationsOptions {
@@ -39,7 +38,7 @@ export function wireReservations(
   return {
     forCycle: {
       frameworkReservations,
-      reservations: () => reservedAmong(frameworkReservations.current()),
+      reservations: () => frameworkReservations.reserved(),
       bindReservations: firstPick.review,
     },
     createController: () =>

@@ -1,4 +1,5 @@
 import { equalJson } from '../../../common/model/hash.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { equal } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
@@ -9,7 +10,7 @@ import { amountsOf, type Binding, isBindable } from './binding.ts';
 import { missingInStatus } from './missingAgents.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 
-/** The bindings of all Reservations by name, as decided at one moment. */
+/** The bindings that were decided at one moment, by name. It leaves out those that stand. */
 export type Decision = ReadonlyMap<string, Binding>;
 
 /**
@@ -19,13 +20,16 @@ export type Decision = ReadonlyMap<string, Binding>;
 export class AssumedBindings {
   /** Sends the name of a Reservation whose status the controller must write. */
   readonly unwritten = new Channel();
+  /** The decision that was adopted last. */
+  latest: Decision = new Map();
   readonly #cache: World['reservations'];
   /**
    * The key is the version from which the binding was decided. The write is conditional on it, so
    * the next version either has the binding, or makes the write fail.
    */
   readonly #assumed = new WeakMap<ReservationObject, ReservationObject>();
-  readonly #decisions = new WeakMap<ReservationObject, Decision>();
+  /** The key is the metadata, which a cached version shares with its assumed copy. */
+  readonly #decided = new WeakMap<ReservationObject['metadata'], Binding>();
   #known: Record<'of' | 'all', readonly ReservationObject[]> | undefined;
 
   constructor({ reservations }: Pick<World, 'reservations'>) {
@@ -43,45 +47,38 @@ export class AssumedBindings {
     return this.#assumed.get(cached) ?? cached;
   }
 
-  /** Returns the latest decision that holds for this version of a Reservation. */
-  decisionOn(cached: ReservationObject): Decision | undefined {
-    return this.#decisions.get(cached);
-  }
+  /** Returns the binding that was last decided for this version of a Reservation. */
+  readonly formerOf = ({ metadata }: ReservationObject): Binding | undefined =>
+    this.#decided.get(metadata);
 
-  /** Returns the binding that was last decided for the cached version of a Reservation. */
-  readonly formerOf = ({ metadata }: ReservationObject): Binding | undefined => {
-    const cached = this.#cache.get(metadata);
-    return cached && this.decisionOn(cached)?.get(metadata.name);
-  };
-
-  /** Puts all bindings into effect, and then has the new ones written. Returns true if one has changed. */
+  /** Puts the bindings into effect, and then has the new ones written. Returns true if one has changed. */
   adopt(decision: Decision): boolean {
     const before = this.list();
     const unwritten: string[] = [];
     for (const [name, binding] of decision) {
       const cached = this.#cache.get({ name });
       if (cached === undefined || this.#cache.isUnreadable({ name })) continue;
-      const former = this.decisionOn(cached)?.get(name);
+      const former = this.formerOf(cached);
       const isMoved = former !== binding && !hasRoomOf(this.of(cached), binding);
       const isSameReason = former?.reason === binding.reason;
       if (isMoved) this.#assume(cached, binding);
       if (isMoved || !(isSameReason || isAsBound(cached, binding))) unwritten.push(name);
-      this.#decisions.set(cached, decision);
+      this.#decided.set(cached.metadata, binding);
     }
+    this.latest = decision;
     for (const name of unwritten) this.unwritten.send(name);
     return this.list() !== before;
   }
 
   /**
-   * Passes the decision on to a new version that agrees with it, as the version does that its write
+   * Passes the binding on to a new version that agrees with it, as the version does that its write
    * has made. Returns false if the new version needs a decision of its own.
    */
   passOn(event: CacheEvent<ReservationObject>): boolean {
-    const decision = event.kind === 'modified' && this.decisionOn(event.previous);
-    if (!decision || isSpecChange(event) || !isBindable(event.object)) return false;
-    const binding = decision.get(event.object.metadata.name);
-    if (binding === undefined || !isAsBound(event.object, binding)) return false;
-    if (!this.#decisions.has(event.object)) this.#decisions.set(event.object, decision);
+    const binding = event.kind === 'modified' && this.formerOf(event.previous);
+    if (!binding || isSpecChange(event) || !isBindable(event.object)) return false;
+    if (!isAsBound(event.object, binding)) return false;
+    entryOf(this.#decided, event.object.metadata, () => binding);
     return true;
   }
 

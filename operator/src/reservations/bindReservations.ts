@@ -14,8 +14,10 @@ import {
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { indexByKey } from '../allocator/patchedMap.ts';
 import type { AgentReservation } from '../allocator/types.ts';
 import type { QuotaUse } from '../placement/quotaUse.ts';
+import { objectName } from '../runtime/objectIndex.ts';
 import {
   amountsOf,
   type BindAgent,
@@ -36,9 +38,9 @@ import {
 } from './missingAgents.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { whyRefused, withShare } from './poolQuota.ts';
-import { reservedIn } from './reservedByAgent.ts';
+import { reservedByAgent } from './reservedByAgent.ts';
 import { usedByReservation } from './reservedUse.ts';
-import { type FormerBinding, standingBindings } from './standingBindings.ts';
+import { type FormerBinding, withoutStanding } from './standingBindings.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
 
 export interface BindInput {
@@ -47,7 +49,7 @@ export interface BindInput {
   readonly nowMs: number;
   /** The present use, which includes the bindings in the statuses. Unset if there is no Quota. */
   readonly quota?: QuotaUse | undefined;
-  /** If set, the bindings that stand are taken over, and only the others are decided. */
+  /** If set, the bindings that stand are neither decided nor returned. */
   readonly formerOf?: FormerBinding | undefined;
 }
 
@@ -68,6 +70,8 @@ interface Board {
   readonly byName: ReadonlyMap<string, ReservationObject>;
 }
 
+const indexByName = indexByKey<ReservationObject>(objectName);
+
 /**
  * Binds reservations to agents, oldest reservation first. A bound reservation stays on its agent
  * while it fits there; no other reservation takes its resources, whatever their age. New
@@ -82,19 +86,19 @@ export function bindReservations(given: BindInput): ReadonlyMap<string, Binding>
   const cluster = { agents, nowMs: given.nowMs };
   const reservations = given.reservations.map((each) => withReturnedAgents(each, cluster));
   const input = { ...given, reservations };
+  const byName = indexByName(reservations);
   const board: Board = {
     input,
     quota: input.quota,
     agents,
     preferred: lazy(() => input.agents.toSorted(byPreference)),
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
-    claimed: new ClaimedRoom(input.reservations),
-    bindings: standingBindings(reservations, cluster, given.formerOf),
+    claimed: new ClaimedRoom(reservations, byName),
+    bindings: new Map(),
     unrefined: new Map(),
-    byName: new Map(input.reservations.map((object) => [object.metadata.name, object])),
+    byName,
   };
-  const ordered = reservations
-    .filter(({ metadata }) => !board.bindings.has(metadata.name))
+  const ordered = withoutStanding(reservations, cluster, given.formerOf)
     .map((reservation) => {
       const { creationTimestamp = '', name } = reservation.metadata;
       const age = `${creationTimestamp} ${name}`;
@@ -312,7 +316,7 @@ function usedOfParent(
   agent: BindAgent,
 ): Resources {
   const owner = byName.get(parent)?.spec.role ?? '';
-  const others = (reservedIn(input.reservations).get(agent.name) ?? [])
+  const others = (reservedByAgent(input.reservations).get(agent.name) ?? [])
     .filter(({ reservationId, role }) => reservationId !== parent && isAllocatableTo(owner, role))
     .map((other) => {
       const decided = unrefined.get(other.reservationId);
@@ -330,7 +334,7 @@ function usedOfFormer(
   agent: BindAgent,
 ): Resources {
   if (isPromised(reservation) || !agent.reservedUse?.length) return {};
-  const present = reservedIn(input.reservations).get(agent.name) ?? [];
+  const present = reservedByAgent(input.reservations).get(agent.name) ?? [];
   return usedBeyond(present, agent, (role) => !isAllocatableTo(reservation.spec.role, role));
 }
 

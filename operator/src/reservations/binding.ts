@@ -1,8 +1,10 @@
+import { filterByRows } from '../../../common/model/changedRows.ts';
 import { memoize } from '../../../common/model/memo.ts';
 import { isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
+import { objectName } from '../runtime/objectIndex.ts';
 import { reservesResources } from './operationRecords.ts';
 import { isVolume } from './volumeObjects.ts';
 
@@ -63,6 +65,8 @@ export const KEEP_MISSING_MS = 10 * 60_000;
 export const isBindable = (reservation: ReservationObject): boolean =>
   reservesResources(reservation) &&
   (isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined);
+
+export const bindableAmong = filterByRows<ReservationObject>(objectName, isBindable);
 
 /** Returns the amounts for each agent. Before the first binding, `held` is what the spec asks. */
 export const amountsOf = memoize(({ spec, status }: ReservationObject) => {

@@ -1,5 +1,7 @@
+import { memoizeByRows, type RowChange } from '../../../common/model/changedRows.ts';
 import { add, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { objectName } from '../runtime/objectIndex.ts';
 import { amountsOf } from './binding.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { isVolume, sourcesOf } from './volumeObjects.ts';
@@ -9,12 +11,13 @@ import { isVolume, sourcesOf } from './volumeObjects.ts';
  * after the other, this keeps a reservation from taking the resources of one that comes later.
  */
 export class ClaimedRoom {
-  readonly #claimed = new Map<string, Resources>();
-  readonly #names: ReadonlySet<string>;
+  readonly #claimed: Claims;
+  readonly #byName: Names;
 
-  constructor(reservations: readonly ReservationObject[]) {
-    this.#names = new Set(reservations.map(({ metadata }) => metadata.name));
-    for (const reservation of reservations) this.#change(reservation, add);
+  constructor(reservations: readonly ReservationObject[], byName: Names) {
+    this.#byName = byName;
+    this.#claimed = new Map(claimsBesideVolumes(reservations));
+    for (const volume of reservations.filter(isVolume)) change(this.#claimed, volume, add, byName);
   }
 
   /** Returns the claims on a parent reservation, or without `parent` on unreserved capacity. */
@@ -24,20 +27,50 @@ export class ClaimedRoom {
 
   /** Removes the claims of the reservation whose binding is decided next. */
   release(reservation: ReservationObject): void {
-    this.#change(reservation, subtract);
+    change(this.#claimed, reservation, subtract, this.#byName);
   }
+}
 
-  #change(reservation: ReservationObject, combine: typeof add): void {
-    const parts = isVolume(reservation)
-      ? sourcesOf(reservation).map((source) => ({
-          parent: this.#names.has(source.reservation) ? source.reservation : undefined,
-          amounts: { disk: source.bytes },
-        }))
-      : [{ parent: reservation.spec.parent, amounts: amountsOf(reservation).held }];
-    for (const agent of heldAgents(reservation))
-      for (const { parent, amounts } of parts)
-        this.#claimed.set(keyOf(agent, parent), combine(this.on(agent, parent), amounts));
+type Claims = Map<string, Resources>;
+type Names = Pick<ReadonlySet<string>, 'has'>;
+
+/** The claims of a volume depend on which other reservations exist, so they are not carried over. */
+const claimsBesideVolumes = memoizeByRows<ReservationObject, Claims>(
+  objectName,
+  (all) =>
+    withChanges(
+      new Map(),
+      all.map((each) => [undefined, each]),
+    ),
+  withChanges,
+);
+
+function withChanges(former: Claims, changes: readonly RowChange<ReservationObject>[]): Claims {
+  const claims = new Map(former);
+  for (const [before, now] of changes) {
+    if (before && !isVolume(before)) change(claims, before, subtract);
+    if (!isVolume(now)) change(claims, now, add);
   }
+  return claims;
+}
+
+function change(
+  claims: Claims,
+  reservation: ReservationObject,
+  combine: typeof add,
+  names?: Names,
+): void {
+  const parts = isVolume(reservation)
+    ? sourcesOf(reservation).map((source) => ({
+        parent: names?.has(source.reservation) ? source.reservation : undefined,
+        amounts: { disk: source.bytes },
+      }))
+    : [{ parent: reservation.spec.parent, amounts: amountsOf(reservation).held }];
+  for (const agent of heldAgents(reservation))
+    for (const { parent, amounts } of parts) {
+      const key = keyOf(agent, parent);
+      claims.set(key, combine(claims.get(key) ?? {}, amounts));
+    }
 }
 
 const keyOf = (agent: string, parent?: string): string => (parent ? `${agent}\n${parent}` : agent);

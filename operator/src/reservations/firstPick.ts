@@ -1,6 +1,9 @@
+import { changedRows } from '../../../common/model/changedRows.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { objectName } from '../runtime/objectIndex.ts';
 import type { Decision } from './assumedBindings.ts';
 import { isBindable } from './binding.ts';
 import { decideWant, mayTake, type Want } from './decideWant.ts';
@@ -10,7 +13,7 @@ import {
   gatherBindings,
   gatherQuotaUse,
 } from './gatherBindings.ts';
-import { reservedIn } from './reservedByAgent.ts';
+import { reservedByAgent } from './reservedByAgent.ts';
 import type { FormerBinding } from './standingBindings.ts';
 
 interface Sources extends BindSources {
@@ -30,9 +33,10 @@ export class FirstPick {
   readonly #sources: Sources;
   readonly #changed = new Set<string>();
   #stopFollowing: (() => void) | undefined;
-  /** The wants by key, and the lists that they follow from. */
-  #wants: ReadonlyMap<string, Want> = new Map();
-  #lists: readonly unknown[] = [];
+  /** The wants, and the lists that they follow from. */
+  #wants: readonly Want[] = [];
+  #reservations: readonly ReservationObject[] = [];
+  #nodes: readonly Node[] | undefined;
   /** A decision takes a snapshot, which asks for a review again. */
   #isReviewing = false;
 
@@ -74,13 +78,13 @@ export class FirstPick {
   #mayServeAny(): boolean {
     const { world, agents } = this.#sources;
     const added = this.#followWants();
-    if (this.#wants.size === 0) return false;
+    if (this.#wants.length === 0) return false;
     // This reads the changed agents again, and so reports them.
     const uses = agents();
     const changed = [...this.#changed].flatMap((name) => world.nodes.get({ name }) ?? []);
     this.#changed.clear();
     return (
-      (changed.length > 0 && this.#mayServe([...this.#wants.values()], changed, uses)) ||
+      (changed.length > 0 && this.#mayServe(this.#wants, changed, uses)) ||
       (added.length > 0 && this.#mayServe(added, world.nodes.list(), uses))
     );
   }
@@ -89,15 +93,21 @@ export class FirstPick {
   #followWants(): readonly Want[] {
     const { world, bindings, followAgents } = this.#sources;
     const reservations = bindings.list();
-    const lists = [reservations, reservations.length > 0 && world.nodes.list()];
-    if (lists.every((list, at) => list === this.#lists[at])) return [];
+    const nodes = reservations.length > 0 ? world.nodes.list() : undefined;
+    const changes =
+      nodes === this.#nodes ? changedRows(this.#reservations, reservations, objectName) : undefined;
+    [this.#reservations, this.#nodes] = [reservations, nodes];
+    if (changes?.length === 0) return [];
     const exists = (name: string) => world.nodes.get({ name }) !== undefined;
-    const wants = reservations
+    const wants = (changes?.map(([, now]) => now) ?? reservations)
       .flatMap((each) => decideWant(each, exists) ?? [])
       .filter(({ reservation }) => isBindable(reservation));
     const former = this.#wants;
-    [this.#lists, this.#wants] = [lists, new Map(wants.map((want) => [want.key, want]))];
-    if (former.size > 0 && wants.length > 0) return wants.filter(({ key }) => !former.has(key));
+    const isKept = ({ reservation }: Want) => changes?.every(([before]) => before !== reservation);
+    this.#wants = [...former.filter(isKept), ...wants];
+    const known = lazy(() => new Set(former.map(({ key }) => key)));
+    if (former.length > 0 && this.#wants.length > 0)
+      return wants.filter(({ key }) => !known().has(key));
     this.#stopFollowing?.();
     this.#changed.clear();
     this.#stopFollowing =
@@ -113,7 +123,7 @@ export class FirstPick {
     const gathered = lazy(() => ({ use: gatherQuotaUse(this.#sources) }));
     const quota = () => gathered().use;
     return nodes.map(bindAgentReader(this.#sources, uses)).some((agent) => {
-      const reserved = reservedIn(this.#sources.bindings.list()).get(agent.name) ?? [];
+      const reserved = reservedByAgent(this.#sources.bindings.list()).get(agent.name) ?? [];
       return wants.some((want) => mayTake(want, { agent, reserved, quota }));
     });
   }

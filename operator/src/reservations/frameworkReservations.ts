@@ -18,6 +18,7 @@ import {
   UNRESERVED,
 } from './operationRecords.ts';
 import { isUnchanged, type OperationPlan, type ReservationChange } from './planOperation.ts';
+import { type Reserved, reservedByAgent } from './reservedByAgent.ts';
 import {
   DESTROYED,
   isDestroyed,
@@ -49,6 +50,8 @@ export type OperationResult =
 export interface FrameworkReservations {
   /** Reservations by name, from the cache and with all pending changes applied. */
   current(): ReadonlyMap<string, ReservationObject>;
+  /** The same reservations, by agent. */
+  reserved(): Reserved;
   /**
    * Writes a plan, and later calls `done` once. `record` identifies the operation to report, and is
    * stored on the last object written.
@@ -95,11 +98,19 @@ class Writer implements FrameworkReservations {
 
   current(): ReadonlyMap<string, ReservationObject> {
     const list = this.#objects.list();
-    const isQuiet = this.#making.size === 0 && this.#changing.size === 0;
+    const isQuiet = this.#isQuiet();
     if (isQuiet && this.#known?.of === list) return this.#known.all;
     const all = this.#gather(list);
     this.#known = isQuiet ? { of: list, all } : undefined;
     return all;
+  }
+
+  reserved(): Reserved {
+    return reservedByAgent(this.#isQuiet() ? this.#objects.list() : [...this.current().values()]);
+  }
+
+  #isQuiet(): boolean {
+    return this.#making.size === 0 && this.#changing.size === 0;
   }
 
   #gather(list: readonly ReservationObject[]): ReadonlyMap<string, ReservationObject> {

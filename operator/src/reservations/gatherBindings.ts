@@ -12,7 +12,7 @@ import { quotaLedgerAt } from '../placement/clusterFigures.ts';
 import { type QuotaUse, quotaUseOf } from '../placement/quotaUse.ts';
 import type { World } from '../runtime/world.ts';
 import type { AssumedBindings, Decision } from './assumedBindings.ts';
-import { type BindAgent, isBindable } from './binding.ts';
+import { type BindAgent, bindableAmong } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
 import type { FormerBinding } from './standingBindings.ts';
 import { volumeSize } from './volumeObjects.ts';
@@ -43,7 +43,7 @@ export function gatherBindings(
 ): Decision {
   const quota = gatherQuotaUse(options);
   return bindReservations({
-    reservations: options.bindings.list().filter(isBindable),
+    reservations: bindableAmong(options.bindings.list()),
     agents: options.world.nodes.list().map(bindAgentReader(options, uses)),
     nowMs: options.clock.nowMs(),
     quota,

@@ -36,11 +36,12 @@ export function withReturnedAgents(
   reservation: ReservationObject,
   { agents, nowMs }: Cluster,
 ): ReservationObject {
+  const { status } = reservation;
+  if (status?.agents === undefined || !status.missing?.length) return reservation;
   const back = substitutedIn(reservation, nowMs).filter(
     ({ name, substitute }) => agents.has(name) || !agents.has(substitute),
   );
-  const { status } = reservation;
-  if (status?.agents === undefined || back.length === 0) return reservation;
+  if (back.length === 0) return reservation;
   const former = new Map(back.map(({ name, substitute }) => [substitute, name]));
   const names = status.agents.map((name) => former.get(name) ?? name);
   return { ...reservation, status: { ...status, agents: names } };

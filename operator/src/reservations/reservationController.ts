@@ -21,12 +21,12 @@ import { stallsAtMs, withMainCondition } from '../runtime/rules/progressConditio
 import { writeStatus } from '../runtime/statusWriter.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import type { Decision } from './assumedBindings.ts';
-import type { Binding } from './binding.ts';
+import type { AssumedBindings, Decision } from './assumedBindings.ts';
+import { type Binding, bindableAmong } from './binding.ts';
 import { explainSuspension } from './explainBinding.ts';
 import type { BindSources } from './gatherBindings.ts';
 import { missingInStatus } from './missingAgents.ts';
-import { reservedIn } from './reservedByAgent.ts';
+import { reservedByAgent } from './reservedByAgent.ts';
 import { reservedShares } from './reservedShares.ts';
 import { usedByReservation } from './reservedUse.ts';
 import type { FormerBinding } from './standingBindings.ts';
@@ -72,7 +72,7 @@ export function createReservationController(options: ReservationOptions): Contro
     const nowMs = clock.monotonicMs();
     const isDue = nowMs >= refreshedAtMs + intervalMs;
     const decision = options.bindAll(isDue || outdated.size > 0 ? undefined : bindings.formerOf);
-    intervalMs = refreshMsOf(decision);
+    intervalMs = refreshMsOf(bindings);
     if (isDue) refreshedAtMs = nowMs;
     const names = isDue ? [...decision.keys()] : [...outdated];
     outdated.clear();
@@ -99,10 +99,14 @@ export function createReservationController(options: ReservationOptions): Contro
       if (reservation === undefined || world.reservations.isUnreadable({ name }))
         return { kind: 'awaitChange' };
       // A version without a decision has asked for one, which queues its key again if need be.
-      const decision = bindings.decisionOn(reservation);
-      const binding = decision?.get(name);
-      if (decision === undefined || binding === undefined) return { kind: 'awaitChange' };
-      const { status } = await writeBinding(options, reservation, binding, figuresAfter(decision));
+      const binding = bindings.formerOf(reservation);
+      if (binding === undefined) return { kind: 'awaitChange' };
+      const { status } = await writeBinding(
+        options,
+        reservation,
+        binding,
+        figuresAfter(bindings.latest),
+      );
       const stallsMs = stallsAtMs('Reservation', status?.conditions);
       return stallsMs === undefined
         ? { kind: 'awaitChange' }
@@ -111,9 +115,13 @@ export function createReservationController(options: ReservationOptions): Contro
   };
 }
 
-function refreshMsOf(decision: Decision): number {
-  const waits = decision.values().some(({ reason }) => reason !== 'Bound' && reason !== 'Expired');
-  return Math.max(waits ? WAITING_MS : REFRESH_MS, (decision.size / RECONCILES_PER_SECOND) * 1000);
+function refreshMsOf(bindings: AssumedBindings): number {
+  const all = bindableAmong(bindings.list());
+  const waits = all.some((each) => {
+    const { reason } = bindings.latest.get(each.metadata.name) ?? bindings.formerOf(each) ?? {};
+    return reason !== 'Bound' && reason !== 'Expired';
+  });
+  return Math.max(waits ? WAITING_MS : REFRESH_MS, (all.length / RECONCILES_PER_SECOND) * 1000);
 }
 
 /** What the statuses of one decision show beside their bindings. */
@@ -126,7 +134,7 @@ interface Figures {
 
 function gatherFigures(options: ReservationOptions): Figures {
   const [uses, reservations] = [options.agents(), options.bindings.list()];
-  const reserved = reservedIn(reservations);
+  const reserved = reservedByAgent(reservations);
   const tasks = [...reserved.keys()].flatMap((name) => uses.get(agentId(name))?.ledger.tasks ?? []);
   const exceeded = new Map<string, readonly ReservedShare[]>();
   const gatherExceeded = (role: string) => {

@@ -1,41 +1,55 @@
+import { memoizeByRows } from '../../../common/model/changedRows.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
-import { entryOf, memoize } from '../../../common/model/memo.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { add, isEmpty, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { AgentReservation } from '../allocator/types.ts';
+import { objectName } from '../runtime/objectIndex.ts';
 import { amountsOf } from './binding.ts';
 import { reservesResources } from './operationRecords.ts';
 import { isVolume, sourcesOf, volumeSize } from './volumeObjects.ts';
 
-type Reserved = ReadonlyMap<string, readonly AgentReservation[]>;
-
-let last: { readonly bound: readonly ReservationObject[]; readonly reserved: Reserved } | undefined;
+export type Reserved = ReadonlyMap<string, readonly AgentReservation[]>;
 
 /**
  * Reservations on each agent, for the allocator. Resources of refinements and volumes are not
  * counted for their parents. The result stays the same object until a binding changes, so a new
  * Reservation or the write of a status does not make its readers start again.
  */
-export function reservedByAgent(reservations: readonly ReservationObject[]): Reserved {
-  const bound = reservations.filter(
-    (each) => each.status?.agents?.length && reservesResources(each),
-  );
-  const known = last?.bound.length === bound.length ? last : undefined;
-  const isSame = known?.bound.every((former, at) => isSameBinding(former, bound[at] ?? former));
-  last = { bound, reserved: known && isSame ? known.reserved : groupByAgent(bound) };
-  return last.reserved;
-}
+export const reservedByAgent = memoizeByRows<ReservationObject, Reserved>(
+  objectName,
+  (all) => groupByAgent(all.filter((each) => agentsOf(each).length > 0)),
+  (former, changes, all) => {
+    const moved = changes.filter(([before, now]) => !isSameBinding(before, now));
+    const agents = new Set(moved.flat().flatMap(agentsOf));
+    if (agents.size === 0) return former;
+    const isConcerned = (each: ReservationObject) =>
+      each.status?.agents?.some((name) => agents.has(name)) && reservesResources(each);
+    const regrouped = groupByAgent(all.filter(isConcerned));
+    const next = new Map(former);
+    for (const agent of agents) {
+      const here = regrouped.get(agent);
+      // Its first reservation gives an agent its place in the map.
+      if (!here || here[0]?.reservationId !== former.get(agent)?.[0]?.reservationId)
+        return undefined;
+      next.set(agent, here);
+    }
+    return next;
+  },
+);
 
-const bindingOf = ({ metadata, spec, status }: ReservationObject) => [
-  metadata.name,
-  spec,
-  status?.agents,
-  status?.resources,
+const agentsOf = (reservation: ReservationObject | undefined): readonly string[] =>
+  (reservation && reservesResources(reservation) && reservation.status?.agents) || [];
+
+const bindingOf = (reservation: ReservationObject | undefined) => [
+  agentsOf(reservation),
+  reservation?.spec,
+  reservation?.status?.resources,
 ];
 
-const isSameBinding = (left: ReservationObject, right: ReservationObject): boolean =>
-  left === right || equalJson(bindingOf(left), bindingOf(right));
+const isSameBinding = (left: ReservationObject | undefined, right: ReservationObject): boolean =>
+  equalJson(bindingOf(left), bindingOf(right));
 
 function groupByAgent(bound: readonly ReservationObject[]): Reserved {
   const parted = takenOutOf(bound);
@@ -57,14 +71,6 @@ function groupByAgent(bound: readonly ReservationObject[]): Reserved {
   }
   return byAgent;
 }
-
-/** Like `reservedByAgent`, but reads each list of an object cache only once. */
-export const reservedIn = memoize(reservedByAgent);
-
-/** Like `reservedIn`, for Reservations by name. */
-export const reservedAmong = memoize((byName: ReadonlyMap<string, ReservationObject>) =>
-  reservedByAgent([...byName.values()]),
-);
 
 /** Resources that refinements and volumes take, by reservation and agent. */
 function takenOutOf(reservations: readonly ReservationObject[]) {

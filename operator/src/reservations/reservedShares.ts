@@ -1,4 +1,3 @@
-import { memoize } from '../../../common/model/memo.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import { amountOf, min, type Resources } from '../../../common/model/resources.ts';
 import { rowsWithin } from '../../../common/model/rowsWithin.ts';
@@ -6,7 +5,7 @@ import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { isNodeReady, nodeBacking } from '../capacity/agents.ts';
 import { describeReserved, type ReservedShare } from '../capacity/describeReserved.ts';
 import type { World } from '../runtime/world.ts';
-import { reservedIn } from './reservedByAgent.ts';
+import { reservedByAgent } from './reservedByAgent.ts';
 
 export interface ShareSources {
   readonly world: Pick<World, 'nodes' | 'agents'>;
@@ -14,12 +13,6 @@ export interface ShareSources {
   readonly inMaintenance: () => ReadonlySet<string>;
   readonly suspensions?: { on(agent: string): ReadonlyMap<string, Resources> | undefined };
 }
-
-const partsIn = memoize((reservations: readonly ReservationObject[]) =>
-  [...reservedIn(reservations)].flatMap(([name, here]) =>
-    here.map((each) => ({ name, role: each.role, each })),
-  ),
-);
 
 /**
  * Finds the Reservations that count against each of these limits of a role. A suspended one counts
@@ -34,7 +27,10 @@ export function reservedShares(
   const resources = Object.keys(limits).toSorted();
   if (resources.length === 0) return [];
   const maintained = inMaintenance();
-  const counted = rowsWithin(partsIn(reservations), role).flatMap(({ name, each }) => {
+  const parts = [...reservedByAgent(reservations)].flatMap(([name, here]) =>
+    rowsWithin(here, role).map((each) => ({ name, each })),
+  );
+  const counted = parts.flatMap(({ name, each }) => {
     const node = nodes.get({ name });
     const isInPool = pool === undefined || poolOf(node?.status).name === pool;
     if (node === undefined || !isNodeReady(node) || !isInPool) return [];

@@ -146,8 +146,6 @@ test.each<[string, Arrival]>([
   });
 
   expect(after.get('z')?.agents).toEqual(gets);
-  expect(after).toEqual(bindReservations(input));
-  expect([...before.keys()].filter((name) => after.get(name) === before.get(name))).toEqual(
-    standing,
-  );
+  expect(new Map([...before, ...after])).toEqual(bindReservations(input));
+  expect([...before.keys()].filter((name) => !after.has(name))).toEqual(standing);
 });

@@ -10,6 +10,8 @@ export type Indexer<T> = (object: T) => readonly string[];
 export const cacheKey = (key: ObjectKey): string =>
   key.namespace === undefined ? key.name : `${key.namespace}/${key.name}`;
 
+export const objectName = ({ metadata }: KubeObject): string => metadata.name;
+
 /** Objects by key and by any number of named indexes. */
 export class ObjectIndex<T extends KubeObject> {
   readonly #objects = new Map<string, T>();

@@ -3,6 +3,7 @@ import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { amountOf } from '../../../common/model/resources.ts';
+import { pathsByAge } from '../../../common/schema/givenRoles.ts';
 import { strictNumbersField } from '../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
@@ -85,7 +86,7 @@ function roleNotFound(job: JobObject, group: TaskGroup, table: JobPolicy): JobFa
   const isUsable = (other: TaskGroup): boolean =>
     (namespaceNotAllowed(job, other, table) ?? tierNotAllowed(job, other, table)) === undefined;
   const known = shortList(
-    [...table.roleOf.keys()].filter((path) => isUsable({ ...group, role: path })),
+    pathsByAge(table.permissions).filter((path) => isUsable({ ...group, role: path })),
   );
   // The role of a stored job is immutable, unlike the role in the template of a CronJob.
   const isStored = job.metadata.creationTimestamp !== undefined;

@@ -2,7 +2,7 @@ import type { RolePath } from '../../../common/model/ids.ts';
 import { poolNamed } from '../../../common/schema/poolTable.ts';
 import { gatherTenancy } from '../capacity/namespaceRoles.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
-import { reservedIn } from '../reservations/reservedByAgent.ts';
+import { reservedByAgent } from '../reservations/reservedByAgent.ts';
 import type { World } from '../runtime/world.ts';
 import type { JobPolicy } from './decideJobFault.ts';
 import { gatherGangRoom } from './gatherGangRoom.ts';
@@ -14,5 +14,5 @@ export const gatherJobPolicy = (world: World, keptRole?: RolePath): JobPolicy =>
   ...roleTableOf(world.roles.list(), world.quotas.list()),
   gangRoom: (group) => (world.canGrow ? Number.POSITIVE_INFINITY : gatherGangRoom(world, group)),
   hasPool: (name) => poolNamed(world.pools.list(), name) !== undefined,
-  reserved: () => reservedIn(world.reservations.list()),
+  reserved: () => reservedByAgent(world.reservations.list()),
 });

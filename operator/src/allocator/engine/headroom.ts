@@ -1,4 +1,4 @@
-import { type Resources, subtract } from '../../../../common/model/resources.ts';
+import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
 import { freeBackingOf, keptOnTainted, untaintedCapacityOf } from '../backing.ts';
 import type { ClusterRoom } from '../guaranteeCheck.ts';
 import type { AllocatorAgent, Backing } from '../types.ts';
@@ -25,11 +25,12 @@ export class Headroom {
   readonly free: VectorColumn;
   /** Grows with each change of `free`. */
   version = 0;
+  /** Returns the sum of all guarantees, met or not. Only a search for capacity asks for it. */
+  guaranteed = (): Resources => ({});
   /** The amounts of each agent that `free` includes. */
   readonly #counted: VectorColumn;
   readonly #rowOfAgent: number[];
   readonly #untaintedCapacity: VectorColumn;
-  readonly #guaranteed: VectorColumn;
   readonly #space: VectorSpace;
   readonly #countsAll: boolean;
 
@@ -41,13 +42,6 @@ export class Headroom {
     this.#counted = ofPools?.counted ?? space.column();
     this.#rowOfAgent = ofPools?.rows ?? [];
     this.#untaintedCapacity = space.column();
-    this.#guaranteed = space.column();
-  }
-
-  /** Sets the sum of all guarantees, met or not. */
-  setGuaranteed(sum: Resources): void {
-    this.#space.admit(sum);
-    this.#space.read(sum, this.#guaranteed.data, 0);
   }
 
   /**
@@ -92,7 +86,7 @@ export class Headroom {
   room(): Pick<ClusterRoom, 'free' | 'tainted'> {
     const read = ({ data }: VectorColumn, row = 0) =>
       this.#space.write(data, row * this.#space.stride);
-    const excess = subtract(read(this.#guaranteed), read(this.#untaintedCapacity));
+    const excess = subtract(this.guaranteed(), read(this.#untaintedCapacity));
     return {
       free: read(this.free, BACKING_ROW.untainted),
       tainted: { free: read(this.free, BACKING_ROW.tainted), excess },
@@ -118,8 +112,8 @@ export class Headroom {
     for (let k = 0; k < stride; k++) {
       let kept = row === BACKING_ROW.none ? 0 : (into[k] as number);
       if (row === BACKING_ROW.tainted) {
-        const excess =
-          (this.#guaranteed.data[k] as number) - (this.#untaintedCapacity.data[k] as number);
+        const guaranteed = amountOf(this.guaranteed(), this.#space.names[k] ?? '');
+        const excess = guaranteed - (this.#untaintedCapacity.data[k] as number);
         kept = keptOnTainted(kept, free[BACKING_ROW.untainted * stride + k] as number, excess);
       }
       const left = (free[row * stride + k] as number) - (granted[k] as number) - kept;

@@ -1,7 +1,7 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { ClusterRoom } from '../guaranteeCheck.ts';
 import { type Asker, linkedResources, PoolGuarantees, withPoolHolders } from '../poolGuarantees.ts';
-import { rolesIn } from '../poolRoles.ts';
+import { rolesIn, rolesWithPools } from '../poolRoles.ts';
 import type { RoleConsumption, RoleSpec } from '../types.ts';
 import { guaranteedRoles } from '../unmetGuarantees.ts';
 import type { VectorSpace } from './columns.ts';
@@ -43,7 +43,8 @@ export class PoolBounds {
   /** Call it after the roles or the preemptible tasks have changed. */
   renew(roles: readonly RoleSpec[], preemptibleIn?: PreemptibleIn): void {
     this.#roles = roles;
-    this.#isLinked = this.#ledger.options.mode === 'mezzo' && linkedResources(roles).length > 0;
+    const mayLink = this.#ledger.options.mode === 'mezzo' && rolesWithPools(roles).length > 0;
+    this.#isLinked = mayLink && linkedResources(roles).length > 0;
     this.#preemptibleIn = preemptibleIn;
     this.#read = undefined;
   }

@@ -1,4 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import { byOrder, DEFAULT_POOL, type Pool, poolOf } from '../../../../common/model/pools.ts';
 import { rolesIn } from '../poolRoles.ts';
 import type { AllocatorAgent, PoolQuota, RoleSpec } from '../types.ts';
@@ -90,12 +91,12 @@ export class PoolTable {
   /** Gives the headroom of the cluster and of each pool the sum of its guarantees. */
   sumGuarantees(roles: readonly RoleSpec[]): void {
     this.#roles = roles;
-    this.#ledger.headroom.setGuaranteed(sumOfGuarantees(roles));
+    this.#ledger.headroom.guaranteed = lazy(() => sumOfGuarantees(roles));
     for (const pool of this.#byName.values()) this.#sumGuaranteesIn(pool);
   }
 
   #sumGuaranteesIn({ headroom, spec }: PoolSums): void {
-    headroom.setGuaranteed(sumOfGuarantees(rolesIn(this.#roles, spec.name)));
+    headroom.guaranteed = lazy(() => sumOfGuarantees(rolesIn(this.#roles, spec.name)));
   }
 
   /**

@@ -47,6 +47,7 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
   namedRoleOf: (job: Job) => string,
 ): Watch[] {
   const limitedJobsNear = (role: string): readonly string[] => {
+    if (jobs.size === 0) return [];
     const [top = role] = role.split('/');
     const limited = sortedWithin(roleTableOf(roles.list(), quotas.list()).specs, top).filter(
       (spec) => [spec, ...(spec.pools ?? [])].some(({ limits }) => Object.keys(limits).length > 0),

@@ -6,15 +6,18 @@
  * has the role any more.
  */
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { memoizePair } from '../../../../common/model/memo.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { indexByBranch } from '../../../../common/model/rowsWithin.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { MAX_RECORDED_ROLES } from '../../../../common/schema/crd/quota.ts';
 import {
   givenRoles,
   isDeletedRole,
   namedRoleOf,
+  pathsByAge,
   type RoleRecord,
+  type Roles,
 } from '../../../../common/schema/givenRoles.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
@@ -22,28 +25,24 @@ import { shortList } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, hasLimits, NO_QUOTA, type RoleTable } from '../../capacity/roleTable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 
-/** The roles that some namespace has, by the path of the nearest Quota with a limit. */
-interface RolesInUse {
-  readonly all: ReadonlySet<string>;
-  readonly byQuota: ReadonlyMap<string | undefined, readonly RolePath[]>;
-}
+/**
+ * Returns the roles that some namespace has. If the operator may not read namespaces, every
+ * namespace that a Role lists is taken to exist.
+ */
+const rolesInUse = memoizePair(
+  (roles: Roles, namespaces: readonly KubeObject[]): readonly RolePath[] => {
+    const given =
+      namespaces.length > 0
+        ? namespaces.flatMap((each) => givenRoles(roles, each.metadata.name, namedRoleOf(each)))
+        : pathsByAge(roles)
+            .flatMap((path) => roles.get(path)?.spec.namespaces ?? [])
+            .flatMap((name) => givenRoles(roles, name, undefined));
+    return [...new Set(given)].filter((path) => path !== DEFAULT_ROLE);
+  },
+);
 
-/** The specs stay the same object while only statuses change. */
-const known = memoize((_specs: RoleTable['specs']) => new WeakMap<object, RolesInUse>());
-
-/** If the operator may not read namespaces, every namespace that a Role lists is taken to exist. */
-function rolesInUse({ roleOf, specs }: RoleTable, namespaces: readonly KubeObject[]): RolesInUse {
-  const given =
-    namespaces.length > 0
-      ? namespaces.flatMap((each) => givenRoles(roleOf, each.metadata.name, namedRoleOf(each)))
-      : [...roleOf.values()]
-          .flatMap(({ spec }) => spec.namespaces ?? [])
-          .flatMap((name) => givenRoles(roleOf, name, undefined));
-  const all = new Set(given.filter((path) => path !== DEFAULT_ROLE));
-  const isLimited = (path: string) => hasLimits(specsByPath(specs).get(path) ?? NO_QUOTA);
-  const nearest = (path: string) => pathAndAncestors(path).find(isLimited);
-  return { all, byQuota: Map.groupBy(all, nearest) };
-}
+/** Groups roles by their own path, and by that of each ancestor. */
+const byBranch = indexByBranch((path: RolePath) => path);
 
 /** Returns the Roles that a Quota records, by path. The record of a deleted Role stays where it is. */
 export function decideRoleRecords(
@@ -51,10 +50,15 @@ export function decideRoleRecords(
   table: RoleTable,
   namespaces: readonly KubeObject[],
 ): readonly RoleRecord[] {
-  const used = known(table.specs).get(namespaces) ?? rolesInUse(table, namespaces);
-  known(table.specs).set(namespaces, used);
-  const deleted = deletedAmong(status?.roles ?? [], table).filter(({ path }) => used.all.has(path));
-  const existing = (used.byQuota.get(spec.role) ?? []).flatMap((path): RoleRecord[] => {
+  const used = rolesInUse(table.permissions, namespaces);
+  const deleted = deletedAmong(status?.roles ?? [], table).filter(({ path }) =>
+    used.includes(path as RolePath),
+  );
+  const isLimited = (path: string) => hasLimits(specsByPath(table.specs).get(path) ?? NO_QUOTA);
+  const nearest = (byBranch(used).get(spec.role) ?? []).filter(
+    (path) => pathAndAncestors(path).find(isLimited) === spec.role,
+  );
+  const existing = nearest.flatMap((path): RoleRecord[] => {
     const role = table.roleOf.get(path);
     if (role === undefined || isDeletedRole(role)) return [];
     const { namespaces: listed, tiers } = role.spec;

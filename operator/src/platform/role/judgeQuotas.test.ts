@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { judgeQuotas } from './judgeQuotas.ts';
+import { isHopeless, judgeQuotas } from './judgeQuotas.ts';
 
 interface Shape {
   readonly guarantees?: string;
@@ -175,4 +175,14 @@ describe('a guarantee', () => {
       Object.keys(faults({ quotas: { a: refused, b: { guarantees: '8', made: 2 } } })),
     ).toEqual(['a']);
   });
+});
+
+test.each<[string, string, number, boolean]>([
+  ['was only refused, and exceeds the cluster', '9', 0, true],
+  ['was only refused, but may fit now', '8', 0, false],
+  ['exceeds the cluster, but has former amounts in effect', '9', 1, false],
+])('whether others are judged without a quota that %s', (_name, guarantees, generation, is) => {
+  const object = { ...quota('web', { guarantees }), status: { inEffect: { generation } } };
+  const table = roleTableOf([{ metadata: { name: 'web' }, spec: { path: 'web' } }], [object]);
+  expect(isHopeless({ table, consumed: new Map(), capacity: { cpus: 8000 } }, object)).toBe(is);
 });

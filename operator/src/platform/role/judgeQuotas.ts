@@ -1,8 +1,9 @@
 import { TIERS } from '../../../../common/model/job.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
+import { amountOf, fits } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
 import {
   byAge,
   NO_QUOTA,
@@ -110,6 +111,14 @@ export function judgeAlone(input: JudgeInput, quota: QuotaObject): QuotaVerdict 
   });
   return verdict.kind === 'refused' ? verdict : undefined;
 }
+
+/**
+ * True for a quota that has only been refused, and guarantees more than the whole cluster has. It
+ * counts for nothing and is refused again, so the verdicts on the others do not depend on it.
+ */
+export const isHopeless = ({ table, capacity }: JudgeInput, quota: QuotaObject): boolean =>
+  specsByPath(table.specs).get(quota.spec.role)?.fault?.kind === 'refused' &&
+  !fits(quotaAsked(quota).guarantees, capacity);
 
 /** True for a new quota: no spec of it has been accepted or refused yet. */
 export const isUnjudged = (quota: QuotaObject): boolean =>

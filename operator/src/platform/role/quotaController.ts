@@ -1,3 +1,4 @@
+import { filterByRows } from '../../../../common/model/changedRows.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
@@ -11,10 +12,12 @@ import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares, type ShareSources } from '../../reservations/reservedShares.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
+import { objectName } from '../../runtime/objectIndex.ts';
 import { agentsInMaintenance } from '../maintenance/windows.ts';
 import { decideGuaranteeOccupied, withShareWarning } from './decideShareWarnings.ts';
 import {
   isDecided,
+  isHopeless,
   isUnjudged,
   type JudgeInput,
   judgeAlone,
@@ -45,6 +48,12 @@ const changesAmounts = (event: CacheEvent<QuotaObject>): boolean =>
       event.previous.status.inEffect.generation !== event.object.status?.inEffect?.generation
     : event.kind !== 'added';
 
+const undecidedAmong = filterByRows<QuotaObject>(objectName, (quota) => !isDecided(quota));
+
+/** False for a Quota that is shadowed or being deleted. */
+const isApplied = ({ table }: JudgeInput, quota: QuotaObject): boolean =>
+  table.quotaOf.get(rolePath(quota.spec.role)) === quota;
+
 /** Judges Quotas and updates their status. An edit takes effect only once it is judged. */
 export function createQuotaController(options: QuotaControllerOptions): Controller {
   const { world } = options;
@@ -52,8 +61,7 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
   const accepted = new WeakSet<QuotaObject>();
   const withPools = () =>
     world.quotas.list().flatMap(({ metadata, spec }) => (spec.pools ? metadata.name : []));
-  const undecided = () =>
-    world.quotas.list().flatMap((quota) => (isDecided(quota) ? [] : quota.metadata.name));
+  const undecided = () => undecidedAmong(world.quotas.list()).map(objectName);
   const over = (role: string) =>
     pathAndAncestors(role)
       .flatMap((path) => world.quotas.byIndex('role', path))
@@ -115,8 +123,7 @@ async function writeQuota(
       ),
     tierUse: taskTableOf(world.pods).sums.tiers,
   };
-  const applies = figures.table.quotaOf.get(rolePath(quota.spec.role)) === quota;
-  const verdict = applies
+  const verdict = isApplied(figures, quota)
     ? (judgeAlone(figures, quota) ?? judgeWithOthers(options, figures, quota))
     : undefined;
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
@@ -136,8 +143,12 @@ function judgeWithOthers(
   // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
   // it could get the Quota refused, although the preemption keeps the role within the limit.
   const use = isUnjudged(quota) && clusterUse(options.totals(true));
-  const verdicts = judgeQuotas({ ...input, ...use });
-  for (const each of input.table.quotaOf.values())
+  const rivals = undecidedAmong(options.world.quotas.list()).filter(
+    (each) => each === quota || (isApplied(input, each) && !isHopeless(input, each)),
+  );
+  const quotaOf = new Map(rivals.map((each) => [rolePath(each.spec.role), each]));
+  const verdicts = judgeQuotas({ ...input, ...use, table: { ...input.table, quotaOf } });
+  for (const each of rivals)
     if (verdicts.get(each.metadata.name)?.kind === 'inEffect') input.accepted.add(each);
   return verdicts.get(quota.metadata.name);
 }

@@ -1,3 +1,4 @@
+import { changedRows } from '../../../../common/model/changedRows.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { NO_QUOTA, type QuotaValues, type RoleTable } from '../../capacity/roleTable.ts';
 import { GuaranteeTrees } from './guaranteeTrees.ts';
@@ -49,7 +50,9 @@ function treesInEffect(policies: Policies): GuaranteeTrees {
     return last.trees;
   const isExact = Object.values(last?.trees.ofAll() ?? {}).every(Number.isSafeInteger);
   let trees = last?.live === live && isExact ? last.trees : undefined;
-  for (const spec of specs) {
+  const changes =
+    last?.withoutRole === withoutRole && changedRows(last.specs, specs, ({ path }) => path);
+  for (const spec of changes ? changes.map(([, now]) => now) : specs) {
     const values = valuesOf(spec, table);
     if (trees?.cluster.values.get(spec.path) !== values) trees?.set(spec.path, values);
   }
