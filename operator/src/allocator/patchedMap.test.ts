@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { changedKeys, patched } from './patchedMap.ts';
+import { changedKeys, indexByKey, patched } from './patchedMap.ts';
 
 type Sums = ReadonlyMap<string, { readonly count: number }>;
 
@@ -19,4 +19,14 @@ test('a patched map equals a changed copy, and knows how it differs from each fo
   }
   for (const { map, copy } of versions)
     expect(JSON.stringify([...map])).toBe(JSON.stringify([...copy]));
+});
+
+test('the index of a long list follows its rows, and leaves the former index as it is', () => {
+  const indexOf = indexByKey(({ key }: { key: string; value: number }) => key);
+  const rows = Array.from({ length: 100 }, (_, value) => ({ key: `k${value}`, value }));
+  const next = rows.with(3, { key: 'k3', value: -1 }).toSpliced(50, 0, { key: 'new', value: 0 });
+  const [before, after] = [indexOf(rows), indexOf(next)];
+  expect(new Map(after)).toEqual(new Map(next.map((row) => [row.key, row])));
+  expect([before.get('k3')?.value, before.has('new')]).toEqual([3, false]);
+  expect(indexOf(next.slice(1)).has('k0')).toBe(false);
 });

@@ -32,7 +32,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
       };
       const [role, quota, amounts] = [roles.get(name), quotas.get(name), { cpus: 1 + rng.int(3) }];
       const status = {
-        inEffect: { generation: rng.int(3), limits: amounts },
+        inEffect: { generation: rng.int(3), limits: { cpus: String(amounts.cpus) } },
         roles: rng.int(3) === 0 ? [{ path: path() }] : [],
       };
       const changes = [

@@ -130,7 +130,7 @@ function withSpec(table: RoleTable, path: RolePath): RoleTable {
   let { specs, withoutRole } = table;
   const lacksRole = table.quotaOf.has(path) && !storedRole(table, path) && !isKnown(table, path);
   if (lacksRole !== withoutRole.has(path))
-    withoutRole = withoutRole.symmetricDifference(new Set([path]));
+    withoutRole = new Set([...withoutRole, path].filter((each) => lacksRole || each !== path));
   const at = countWhile(specs, (spec) => spec.path < path);
   const spec = specOf({ ...table, withoutRole }, path);
   specs = specs.toSpliced(at, specs[at]?.path === path ? 1 : 0, spec);

@@ -68,6 +68,7 @@ function demandOf({
   const policy = {
     specs: [roleWith('web', { limits: { cpus: 10_000, gpus: 1000 } })],
     roleOf: new Map(),
+    permissions: new Map(),
     quotaOf: new Map(),
     withoutRole: new Set<string>(),
     shadowed: new Map(),
