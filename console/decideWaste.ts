@@ -2,7 +2,8 @@ import type { WastePart, WasteRow } from './wire.ts';
 
 const MAX_ROWS = 25;
 
-const unusedOf = ({ allocated, used }: WasteRow): number => Math.max(0, allocated - used);
+export const unusedOf = ({ allocated, used, unused }: WasteRow): number =>
+  unused ?? Math.max(0, allocated - used);
 
 /** The rows with the most unused resources, largest first, and the sum over all rows. */
 export function decideWaste(rows: readonly WasteRow[]): WastePart {

@@ -418,12 +418,13 @@ export interface PodUsage {
 export type TaskUsage = { readonly [task: string]: { readonly [resource: string]: string } };
 
 /**
- * `GET api/waste?days=1|7&resource=cpus|mem`: measured amounts multiplied by hours. Covers at most
- * the time since the console started.
+ * `GET api/waste?days=1|7&resource=cpus|mem`: measured amounts multiplied by hours.
  */
 export interface Waste {
+  /** The console's own measurements cover only the time since it started. */
+  readonly source: 'journal' | 'console';
   readonly jobs: WastePart;
-  /** Top-level roles. */
+  /** From the journal, each role without its sub-roles. Otherwise the top-level roles. */
   readonly roles: WastePart;
 }
 export interface WastePart {
@@ -437,6 +438,8 @@ export interface WasteRow {
   readonly name: string;
   readonly allocated: number;
   readonly used: number;
+  /** Set if it is not the difference: a job that uses more than it requests hides no other's waste. */
+  readonly unused?: number;
 }
 
 /**

@@ -8,6 +8,7 @@ import { bundleCommit, bundleOperator } from './bundles.ts';
 import { combined, ratio } from './figures.ts';
 import { measureOverload } from './measureOverload.ts';
 import { measureBare, measureFeed, measureReads, measureSize } from './measureSize.ts';
+import { measureUsage } from './measureUsage.ts';
 
 const AGENTS: typeof COUNT = {
   ...COUNT,
@@ -39,6 +40,7 @@ const FLAGS = {
     help: "Measure the requests of Mesos's tools, instead of rounds.",
   },
   feed: { type: SWITCH, help: "Measure what the console's feed costs the operator." },
+  usage: { type: SWITCH, help: 'Measure `mezzo usage`, over the running hour and over a year.' },
   overload: { type: SWITCH, help: 'Double the ends for two minutes, and measure the recovery.' },
   profile: { type: PATH, help: 'Profile further rounds, and write the CPU profile to this file.' },
 } as const;
@@ -46,7 +48,14 @@ const FLAGS = {
 async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   if (
     flags.agents % 500 !== 0 &&
-    !(flags.skipTenth || flags.bare || flags.mesosReads || flags.feed || flags.overload)
+    !(
+      flags.skipTenth ||
+      flags.bare ||
+      flags.mesosReads ||
+      flags.feed ||
+      flags.usage ||
+      flags.overload
+    )
   )
     throw new Error('the run on a tenth needs a multiple of 500 for --agents; or add --skip-tenth');
   const folder = mkdtempSync(join(tmpdir(), 'bench-full-'));
@@ -56,6 +65,7 @@ async function measure(flags: FlagValues<typeof FLAGS>): Promise<object[]> {
   if (flags.bare) return [await measureBare(size)];
   if (flags.mesosReads) return await measureReads(size);
   if (flags.feed) return [await measureFeed(size)];
+  if (flags.usage) return await measureUsage(size);
   if (flags.overload) return [await measureOverload(size)];
   const brief = { ...size, skipRestart: true, profile: undefined };
   const sizes = new Map([['full', size]]);

@@ -1,7 +1,9 @@
+import type { UsagePeriod, UsageSums } from '../model/usageRows.ts';
+
 /**
  * Kinds of journal entries. `framework` includes the calls of frameworks, `cluster` is a role,
- * quota, pool or reservation, `use` is a role's hourly allocation, and `gap` is a period whose entries
- * were lost.
+ * quota, pool or reservation, `use` is a role's hourly allocation, `jobUse` divides that among jobs,
+ * and `gap` is a period whose entries were lost.
  */
 export const JOURNAL_KINDS = [
   'task',
@@ -12,12 +14,15 @@ export const JOURNAL_KINDS = [
   'framework',
   'cluster',
   'use',
+  'jobUse',
   'gap',
 ] as const;
 export type JournalKind = (typeof JOURNAL_KINDS)[number];
 
 /** Teams are charged by usage, so it does not expire. Neither do the gaps, which say where it is missing. */
-export const KEPT_KINDS = ['use', 'gap'] as const satisfies readonly JournalKind[];
+export const KEPT_KINDS = ['use', 'jobUse', 'gap'] as const satisfies readonly JournalKind[];
+
+export const isUsage = ({ kind }: JournalEntry): boolean => kind === 'use' || kind === 'jobUse';
 
 /** One recorded event. */
 export interface JournalEntry {
@@ -66,6 +71,11 @@ export interface JournalPage {
   readonly next?: JournalPosition;
 }
 
+export interface UsageQuery extends UsagePeriod {
+  /** Entries that count as if they were stored, such as those of the running hour. */
+  readonly unwritten: readonly JournalEntry[];
+}
+
 export interface RefusedEntry {
   readonly id: string;
   readonly reason: string;
@@ -94,5 +104,12 @@ export interface Journal {
    * It removes none of `KEPT_KINDS`.
    */
   prune(beforeMs: number, limit: number): Promise<number>;
+  /** Guarantees: the rows of each role add up to its `use` entries in the period. */
+  sumUsage(query: UsageQuery): Promise<UsageSums>;
+  /**
+   * Replaces the `jobUse` entries of one day that ended before `beforeMs` with their sum. Resolves
+   * with false if no such day is left. Several processes may call it at once.
+   */
+  sumOldDay(beforeMs: number): Promise<boolean>;
   close(): Promise<void>;
 }

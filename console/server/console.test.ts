@@ -152,7 +152,8 @@ test('sends a reset to a browser page whose stream position was issued by anothe
 
 test('unmeasured usage is not reported as waste', async () => {
   const waste = await admin.get<Waste>('waste?days=7');
-  expect(waste).toEqual({ jobs: { rows: [], unused: 0 }, roles: { rows: [], unused: 0 } });
+  const none = { rows: [], unused: 0 };
+  expect(waste).toEqual({ source: 'console', jobs: none, roles: none });
 });
 
 test('the overview contains totals and stays under 20 KiB', async () => {

@@ -294,7 +294,9 @@ const READING: readonly Walk[] = [
     go: async (page, { url }) => {
       const jobs = { rows: [], unused: 0 };
       const roles = { rows: [{ name: 'data', allocated: 9_000, used: 1_000 }], unused: 8_000 };
-      await page.route('**/api/waste?*', (route) => route.fulfill({ json: { jobs, roles } }));
+      await page.route('**/api/waste?*', (route) =>
+        route.fulfill({ json: { source: 'console', jobs, roles } }),
+      );
       await page.goto(`${url}waste?days=7`);
       await page.waitForSelector('tr:has-text("data"):has-text("89 %")');
     },

@@ -1,6 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Journal, JournalEntry, JournalQuery } from '../../common/ports/journal.ts';
+import { usageEntries } from '../support/usageEntries.ts';
 
 export const entry = (
   id: string,
@@ -129,6 +130,33 @@ export function describeJournal(create: () => JournalUnderTest | Promise<Journal
     expect(await idsOf()).toEqual(['c', 'b']);
     expect(await journal.prune(3, 10)).toBe(1);
     expect(await idsOf()).toEqual(['c']);
+  });
+
+  test("sums an old day's jobs once, also from two processes, and adds the unwritten hour", async () => {
+    const [dayMs, hourMs] = [86_400_000, 3_600_000];
+    const web = { role: 'eng', job: 'Deployment/shop/web', cpus: 2, used: 0.5 };
+    const hours = [0, 23, 24].flatMap((hour) => usageEntries(dayMs + hour * hourMs, [web]));
+    await journal.append(hours);
+    const other = await open();
+    await other.read({ limit: 1 });
+    await Promise.all([journal, other].map((own) => own.sumOldDay(2 * dayMs + 5 * hourMs)));
+    await other.close();
+    expect(await journal.sumOldDay(2 * dayMs + 5 * hourMs)).toBe(false);
+    await journal.prune(3 * dayMs, 100);
+    expect(await idsOf({ kind: 'jobUse' })).toEqual([hours[5]?.id, `jobUse/day/${dayMs + 1}/2`]);
+    const unwritten = [...hours.slice(4), ...usageEntries(2 * dayMs + hourMs, [web])];
+    const rowsFrom = async (fromMs: number) =>
+      (await journal.sumUsage({ fromMs, toMs: 3 * dayMs, unwritten })).rows.toSorted(
+        (left, right) => right.job.localeCompare(left.job),
+      );
+    expect(await rowsFrom(dayMs)).toMatchObject([
+      { job: 'web', allocatedCpuHours: 8, unusedCpuHours: 6 },
+    ]);
+    // The sum does not say which jobs ran in the second half of its day.
+    expect(await rowsFrom(1.5 * dayMs)).toMatchObject([
+      { job: 'web', allocatedCpuHours: 4 },
+      { job: '', namespace: '', role: 'eng', allocatedCpuHours: 2 },
+    ]);
   });
 
   test('prunes neither usage nor gaps', async () => {

@@ -89,6 +89,9 @@ class Cluster {
     const { heldSeconds } = this;
     leader.stop();
     await this.clock.advance(5 * SECOND);
+    const all = { fromMs: 0, toMs: this.clock.nowMs() + HOUR, unwritten: [] };
+    const { rows } = await this.journal.sumUsage(all);
+    expect(rows.filter(({ job }) => job === '')).toEqual([]);
     const hours = (await this.entries('use')).map(({ details }) => Number(details['heldCpuHours']));
     return heldSeconds - 3_600 * hours.reduce((sum, part) => sum + part, 0);
   }

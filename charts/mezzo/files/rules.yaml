@@ -136,6 +136,7 @@ groups:
           description: >-
             Of the CPU that role {{ $labels.role }} usually holds in tasks and Reservations, only {{ $value | humanizePercentage }} was
             used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+            To see which jobs leave it unused, run: mezzo usage --by job --role '{{ $labels.role }}' --from 1d
           runbook: docs/runbooks/AllocatedCpuUnused.md
       - alert: AllocatedMemoryUnused
         expr: >-

@@ -18,7 +18,7 @@ tests:
           - exp_labels: {severity: info, role: eng/web}
             exp_annotations:
               summary: Role eng/web uses 10% of the CPU that it holds.
-              description: Of the CPU that role eng/web usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+              description: "Of the CPU that role eng/web usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity. To see which jobs leave it unused, run: mezzo usage --by job --role 'eng/web' --from 1d"
               runbook: docs/runbooks/AllocatedCpuUnused.md
     promql_expr_test:
       - expr: role:mezzo_cpu_used_per_allocated:ratio
@@ -86,7 +86,7 @@ tests:
           - exp_labels: {severity: info, role: eng}
             exp_annotations:
               summary: Role eng uses 10% of the CPU that it holds.
-              description: Of the CPU that role eng usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+              description: "Of the CPU that role eng usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity. To see which jobs leave it unused, run: mezzo usage --by job --role 'eng' --from 1d"
               runbook: docs/runbooks/AllocatedCpuUnused.md
 
   - name: what a standby exports does not count, and a change of leader does not start the wait again
@@ -109,7 +109,7 @@ tests:
           - exp_labels: {severity: info, role: idle}
             exp_annotations:
               summary: Role idle uses 10% of the CPU that it holds.
-              description: Of the CPU that role idle usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
+              description: "Of the CPU that role idle usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity. To see which jobs leave it unused, run: mezzo usage --by job --role 'idle' --from 1d"
               runbook: docs/runbooks/AllocatedCpuUnused.md
 
   - name: memory counts its peak, and needs more than 4 GiB idle

@@ -1,6 +1,7 @@
 import { type Answer, type Call, type CommandEntry, NO_HEADERS, UsageError } from '../command.ts';
 import { OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import { type Column, formatTable, remark } from '../table.ts';
+import { durationMsIn } from './durationMsIn.ts';
 import { parseJournalName } from './journalName.ts';
 import {
   type JournalEntry,
@@ -13,7 +14,6 @@ import {
 } from './readJournal.ts';
 
 const DEFAULT_COUNT = 50;
-const UNITS_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 /** Kinds of entries that may belong to no namespace. */
 const CLUSTER_KINDS: ReadonlySet<unknown> = new Set(['agent', 'cluster', 'use', 'gap']);
 
@@ -28,10 +28,7 @@ const columns = (isEverywhere: boolean): readonly Column<JournalEntry>[] => [
 ];
 
 function parseTime(option: string, text: string, now: Date): string {
-  const [, count, unit] = /^(\d{1,5})([smhd])$/.exec(text) ?? [];
-  const ms = /^\d{4}-\d\d-\d\d/.test(text)
-    ? Date.parse(text)
-    : now.getTime() - Number(count) * UNITS_MS[unit as keyof typeof UNITS_MS];
+  const ms = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : now.getTime() - durationMsIn(text);
   if (!Number.isNaN(ms)) return new Date(ms).toISOString();
   throw new UsageError(
     `--${option} ${text} is neither a duration such as 2h nor a time such as 2026-01-31T08:00:00Z`,

@@ -43,5 +43,10 @@ export const SentCall = z.discriminatedUnion('method', [
   z.object({ method: z.literal('read'), query: SentQuery }),
   // A store that ignored a newer operator's filter would delete too much.
   z.strictObject({ method: z.literal('prune'), beforeMs: z.number(), limit: z.int().min(1) }),
+  z.object({
+    method: z.literal('sumUsage'),
+    query: z.object({ fromMs: z.int(), toMs: z.int(), unwritten: z.array(SentEntry).readonly() }),
+  }),
+  z.strictObject({ method: z.literal('sumOldDay'), beforeMs: z.number() }),
 ]);
 export type SentCall = z.infer<typeof SentCall>;

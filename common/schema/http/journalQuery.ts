@@ -3,7 +3,7 @@ import { JOURNAL_KINDS, type JournalPosition, type JournalQuery } from '../../po
 
 const MAX_ENTRIES = 1_000;
 const Name = z.string().min(1).max(512);
-const Moment = z.iso
+export const Moment = z.iso
   .datetime({ offset: true, error: 'must be a time such as 2026-01-31T08:00:00Z' })
   .transform((text) => Date.parse(text));
 
@@ -23,7 +23,7 @@ const Position = z
  */
 export const JournalParameters = z
   .strictObject({
-    kind: z.enum(JOURNAL_KINDS).optional(),
+    kind: z.enum(JOURNAL_KINDS).exclude(['jobUse']).optional(),
     namespace: Name.optional(),
     subject: Name.optional(),
     job: Name.optional(),

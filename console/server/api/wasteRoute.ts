@@ -1,10 +1,13 @@
 import { markPartial } from '../../../common/http/markPartial.ts';
+import type { UsageRow } from '../../../common/model/usageRows.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideWaste } from '../../decideWaste.ts';
 import type { Waste, WasteRow } from '../../wire.ts';
 import type { AnyRow } from '../feed/feedRows.ts';
 import { Refused, sendJson } from '../http/reply.ts';
+import type { Visibility } from '../visibility/visibility.ts';
 import type { ApiContext, Handler } from './context.ts';
+import { readUsageRows, seenRows, wasteIn } from './journalWaste.ts';
 
 const RANGES = { 1: '24h', 7: '7d' } as const;
 const RESOURCES = ['cpus', 'mem'] as const;
@@ -14,9 +17,18 @@ const MAX_SHARED = 8;
 
 /**
  * Serves the resources that jobs and roles were allocated but did not use, over the last day or
- * week.
+ * week. The figures are those of `mezzo usage`. Without a journal, the console sums its own.
  */
-export function wasteHandler({ visibilities, history, clock }: ApiContext): Handler {
+export function wasteHandler(context: ApiContext): Handler {
+  const { visibilities, history, clock } = context;
+  const reports = new ExpiringCache<Promise<readonly UsageRow[] | undefined>>(clock, MAX_SHARED);
+  const reportOf = (days: 1 | 7) => {
+    const known = reports.get(`${days}`);
+    if (known !== undefined) return known;
+    const reading = readUsageRows(context, days);
+    reports.set(`${days}`, reading, SHARED_MS);
+    return reading;
+  };
   const shared = new ExpiringCache<readonly WasteRow[]>(clock, MAX_SHARED);
   const rowsOf = (
     kind: 'job' | 'role',
@@ -41,16 +53,27 @@ export function wasteHandler({ visibilities, history, clock }: ApiContext): Hand
     if (days === undefined) throw new Refused(400, 'days must be one of 1, 7');
     if (resource === undefined)
       throw new Refused(400, `resource must be one of ${RESOURCES.join(', ')}`);
-    // Only the name of a deleted job or role is known, but the name is enough to check the
-    // permission.
-    const sees = (table: 'jobs' | 'roles', row: object): boolean =>
-      visibility.sees(table, row as unknown as AnyRow);
-    const jobs = rowsOf('job', days, resource).filter(({ name }) => sees('jobs', { job: name }));
-    const roles = rowsOf('role', days, resource).filter(
-      ({ name }) => !name.includes('/') && sees('roles', { role: name }),
-    );
-    const waste: Waste = { jobs: decideWaste(jobs), roles: decideWaste(roles) };
+    const recorded = await reportOf(days);
+    const waste =
+      recorded === undefined
+        ? ownWaste(visibility, (kind) => rowsOf(kind, days, resource))
+        : wasteIn(await seenRows(context, session, recorded), resource);
     if ((visibility.missing.jobs ?? visibility.missing.roles) !== undefined) markPartial(response);
     await sendJson(request, response, waste);
   };
+}
+
+function ownWaste(
+  visibility: Visibility,
+  rowsOf: (kind: 'job' | 'role') => readonly WasteRow[],
+): Waste {
+  // Only the name of a deleted job or role is known, but the name is enough to check the
+  // permission.
+  const sees = (table: 'jobs' | 'roles', row: object): boolean =>
+    visibility.sees(table, row as unknown as AnyRow);
+  const jobs = rowsOf('job').filter(({ name }) => sees('jobs', { job: name }));
+  const roles = rowsOf('role').filter(
+    ({ name }) => !name.includes('/') && sees('roles', { role: name }),
+  );
+  return { source: 'console', jobs: decideWaste(jobs), roles: decideWaste(roles) };
 }

@@ -16,6 +16,7 @@ import { healthRoutes } from './routes/health.ts';
 import { journalRoutes } from './routes/journal.ts';
 import { type ProbeOptions, probeRoutes } from './routes/probes.ts';
 import { usageRoutes } from './routes/usage.ts';
+import { usageReportRoutes } from './routes/usageReport.ts';
 import { viewRoutes } from './routes/views.ts';
 import { whatIfRoutes } from './routes/whatIf.ts';
 import { whyRoutes } from './routes/why.ts';
@@ -49,6 +50,7 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
   app.use(executorRoutes(context));
   app.use(viewRoutes(context));
   app.use(journalRoutes(context));
+  app.use(usageReportRoutes(context));
   app.use(whatIfRoutes(context));
   app.use(whyRoutes(context));
   app.use(whyNoOffersRoutes(context));

@@ -81,6 +81,10 @@ function resultOf(journal: Journal, call: SentCall): Promise<unknown> {
       return journal.read(call.query);
     case 'prune':
       return journal.prune(call.beforeMs, call.limit);
+    case 'sumUsage':
+      return journal.sumUsage(call.query);
+    case 'sumOldDay':
+      return journal.sumOldDay(call.beforeMs);
   }
 }
 

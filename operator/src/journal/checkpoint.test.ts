@@ -11,8 +11,8 @@ function usageOf(roles: number) {
   const amounts = () => ({ cpus: 1 + rng.int(64_000), mem: rng.int(2 ** 30) * 64 });
   for (let index = 0; index < roles; index += 1) {
     const [role, allocated] = [`research/team-${index}`, amounts()];
-    sums.hold(role, [['default', allocated]], 3_000_000);
-    sums.sample(role, { allocated, used: amounts(), unmeasured: amounts() }, 3_000_000);
+    const job = `Deployment/team-${index}/service-${rng.int(1e6)}`;
+    sums.charge({ role, job }, { allocated, used: amounts(), unmeasured: amounts() }, 3_000_000);
   }
   return sums.entries({ sinceMs: 0, untilMs: 3_000_000 }, 'one');
 }
@@ -29,8 +29,15 @@ test('leaves out other entries before usage', () => {
   const usage = usageOf(50);
   const { text, entries } = packCheckpoint({ ...TERM, entries: [...others, ...usage] }, 10_000);
   expect(Buffer.byteLength(text, 'base64')).toBeLessThanOrEqual(10_000);
-  expect(entries.slice(0, 50)).toEqual(usage);
+  expect(entries.slice(0, usage.length)).toEqual(usage);
   expect(unpackCheckpoint(text)?.entries).toEqual(entries);
+});
+
+test('leaves out the hours of jobs before those of any role', () => {
+  const usage = usageOf(1_000);
+  const uses = usage.filter(({ kind }) => kind === 'use');
+  const bytes = Buffer.byteLength(packCheckpoint({ ...TERM, entries: uses }, 1e6).text, 'base64');
+  expect(packCheckpoint({ ...TERM, entries: usage }, bytes).entries).toEqual(uses);
 });
 
 test('a damaged checkpoint is undefined', () => {

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
-import type { JournalEntry } from '../../../common/ports/journal.ts';
+import { isUsage, type JournalEntry } from '../../../common/ports/journal.ts';
 import { SentEntry } from '../../../common/schema/http/journalCall.ts';
 
 const Checkpoint = z.object({
@@ -20,8 +20,8 @@ export type Checkpoint = z.infer<typeof Checkpoint>;
 const MAX_ENTRIES = 10_000;
 
 /**
- * Returns the checkpoint in base64, and the entries that fit in it. Usage comes first, because
- * teams are charged by it; otherwise the entries keep their order.
+ * Returns the checkpoint in base64, and the entries that fit in it. The usage of roles comes first,
+ * because teams are charged by it, and then that of jobs; otherwise the entries keep their order.
  */
 export function packCheckpoint(
   checkpoint: Checkpoint,
@@ -31,15 +31,19 @@ export function packCheckpoint(
   readonly entries: readonly JournalEntry[];
 } {
   const all = checkpoint.entries;
+  const uses = all.filter(({ kind }) => kind === 'use');
   let entries = [
-    ...all.filter(({ kind }) => kind === 'use'),
-    ...all.filter(({ kind }) => kind !== 'use'),
+    ...uses,
+    ...all.filter(({ kind }) => kind === 'jobUse'),
+    ...all.filter((entry) => !isUsage(entry)),
   ].slice(0, MAX_ENTRIES);
   for (;;) {
     const packed = gzipSync(JSON.stringify({ ...checkpoint, entries }));
     const fitting = maxBytes / packed.length;
     if (fitting >= 1 || entries.length === 0) return { text: packed.toString('base64'), entries };
-    entries = entries.slice(0, Math.floor(entries.length * fitting * 0.95));
+    // The entry with the jobs can be larger than all others together, and must not displace a role.
+    const least = entries.length > uses.length ? uses.length : 0;
+    entries = entries.slice(0, Math.max(least, Math.floor(entries.length * fitting * 0.95)));
   }
 }
 

@@ -3,6 +3,7 @@ import type {
   JournalEntry,
   JournalKind,
   JournalPosition,
+  JournalQuery,
   RefusedEntry,
 } from '../../../common/ports/journal.ts';
 
@@ -22,10 +23,11 @@ const PAGE = 1_000;
 export async function* pagesOf(
   from: Pick<Journal, 'read'>,
   kind?: JournalKind,
+  dated?: Pick<JournalQuery, 'sinceMs' | 'untilMs'>,
 ): AsyncGenerator<readonly JournalEntry[]> {
   let after: JournalPosition | undefined;
   do {
-    const { entries, next } = await from.read({ kind, limit: PAGE, after });
+    const { entries, next } = await from.read({ ...dated, kind, limit: PAGE, after });
     yield entries;
     after = next;
   } while (after !== undefined);

@@ -57,6 +57,13 @@ describe('JournalBuffer', () => {
     expect(buffer.waiting()).toBe(0);
   });
 
+  test('puts only one large entry with the hours of jobs in a batch', async () => {
+    const { clock, buffer, batches } = harness();
+    for (const id of ['a', 'b']) buffer.record({ ...entry(id), kind: 'jobUse' });
+    await clock.advance(2_000);
+    expect(batches.map((batch) => batch.map(({ id }) => id))).toEqual([['a'], ['b']]);
+  });
+
   test.each<Answer>(['refused', 'silent'])(
     'buffers entries up to its limit while the journal is %s, then writes them along with the number of lost entries',
     async (answer) => {

@@ -1,5 +1,10 @@
 import { type CancelTimer, type Clock, sleep, within } from '../../../common/ports/clock.ts';
-import type { Journal, JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
+import {
+  isUsage,
+  type Journal,
+  type JournalEntry,
+  type RefusedEntry,
+} from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { gapEntry, type JournalGap } from './journalGap.ts';
 
@@ -74,7 +79,7 @@ export class JournalBuffer {
 
   record(entry: JournalEntry): void {
     // Teams are charged by usage, so a flood of other entries must leave room for it.
-    const room = (this.#options.maxEntries ?? MAX_ENTRIES) * (entry.kind === 'use' ? 2 : 1);
+    const room = (this.#options.maxEntries ?? MAX_ENTRIES) * (isUsage(entry) ? 2 : 1);
     if (this.#stopped || this.#waiting.length >= room) {
       this.#lose('late', 1);
       return;
@@ -189,7 +194,9 @@ export class JournalBuffer {
   async #write(): Promise<boolean> {
     const { log } = this.#options;
     this.#report ??= this.#takeGap();
-    const batch = this.#waiting.slice(0, BATCH);
+    const next = this.#waiting.slice(0, BATCH);
+    // An entry with all jobs is large, and the hours of a long outage would not fit in one request.
+    const batch = next.slice(0, next.findIndex(({ kind }) => kind === 'jobUse') + 1 || BATCH);
     let refused: readonly RefusedEntry[];
     try {
       refused = await this.#append(

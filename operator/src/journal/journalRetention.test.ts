@@ -13,6 +13,7 @@ test('removes old entries in batches, and continues after a failure', async () =
     log: silentLog,
     keepMs: 1_000,
     journal: {
+      sumOldDay: () => Promise.resolve(false),
       prune: (beforeMs) => {
         calls.push({ afterMs: clock.nowMs() - startMs, limitMs: beforeMs - startMs });
         const answer = answers.shift() ?? 0;
@@ -32,4 +33,16 @@ test('removes old entries in batches, and continues after a failure', async () =
   stop();
   await clock.advance(3_600_000);
   expect(calls).toHaveLength(4);
+});
+
+test('sums one old day after the other, and none of the last week', async () => {
+  const clock = new FakeClock();
+  const agesInDays: number[] = [];
+  const sumOldDay = (beforeMs: number) =>
+    Promise.resolve(agesInDays.push((clock.nowMs() - beforeMs) / 86_400_000) < 3);
+  const journal = { prune: () => Promise.resolve(0), sumOldDay };
+  const stop = startJournalRetention({ clock, log: silentLog, keepMs: 1_000, journal });
+  await clock.advance(11 * 60_000);
+  stop();
+  expect(agesInDays).toEqual([7, 7, 7]);
 });

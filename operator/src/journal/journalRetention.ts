@@ -3,19 +3,22 @@ import type { Journal } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 
 export interface JournalRetentionOptions {
-  readonly journal: Pick<Journal, 'prune'>;
+  readonly journal: Pick<Journal, 'prune' | 'sumOldDay'>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly keepMs: number;
 }
 
+/** The jobs' hours of a day are summed when it has been over for this long. */
+const JOB_HOURS_MS = 7 * 86_400_000;
 const EVERY_MS = 10 * 60_000;
 /** Number of entries removed per batch. New entries are written between batches. */
 const BATCH_SIZE = 5_000;
 const PAUSE_MS = 200;
 
 /**
- * Removes entries older than `keepMs`, except for usage, in small batches. Returns a function that stops the removal.
+ * Removes entries older than `keepMs`, except for usage, and sums the old hours of jobs. It works in
+ * small batches. Returns a function that stops it.
  */
 export function startJournalRetention(options: JournalRetentionOptions): () => void {
   const { journal, clock, log, keepMs } = options;
@@ -27,7 +30,8 @@ export function startJournalRetention(options: JournalRetentionOptions): () => v
   const removeBatch = async (): Promise<void> => {
     try {
       const removed = await journal.prune(clock.nowMs() - keepMs, BATCH_SIZE);
-      plan(removed < BATCH_SIZE ? EVERY_MS : PAUSE_MS);
+      const hasSummed = await journal.sumOldDay(clock.nowMs() - JOB_HOURS_MS);
+      plan(removed < BATCH_SIZE && !hasSummed ? EVERY_MS : PAUSE_MS);
     } catch (error) {
       log.warn('old entries of the journal cannot be removed', { error });
       plan(EVERY_MS);

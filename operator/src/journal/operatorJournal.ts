@@ -1,5 +1,5 @@
 import { type Clock, within } from '../../../common/ports/clock.ts';
-import type { Journal, JournalEntry } from '../../../common/ports/journal.ts';
+import { isUsage, type Journal, type JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
@@ -14,6 +14,7 @@ import { JournalSource } from './journalSource.ts';
 import { recordMissedEnds } from './missedEnds.ts';
 import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
 import { UnwrittenNote } from './unwrittenNote.ts';
+import { usageJobOf } from './usage/usageJobOf.ts';
 
 /** Receives entries while this process leads. */
 export type JournalSink = Pick<
@@ -68,8 +69,7 @@ export class OperatorJournal {
       ...here,
       usage,
       lease,
-      pods: world.pods,
-      nodes: world.nodes,
+      world,
       // While the journal is away, recording early would only fill the buffer.
       save: async () => (await this.#handover?.save()) === true || sink.unwritten() !== undefined,
     });
@@ -133,6 +133,13 @@ export class OperatorJournal {
     this.#unwritten.update();
   }
 
+  /** Returns the usage that the journal may lack: the running hour, and what waits in the buffer. */
+  unwrittenUsage(): readonly JournalEntry[] {
+    const waiting = this.#options.journal.unconfirmed();
+    const kept = waiting.filter((entry) => isUsage(entry) || entry.kind === 'gap');
+    return [...kept, ...this.#roleUse.running().entries];
+  }
+
   #takeover(): Takeover {
     const { clock, config, lease, world } = this.#options;
     return {
@@ -142,6 +149,7 @@ export class OperatorJournal {
       former: lease.formerTerm(),
       pods: [...world.pods.list()],
       poolOf: (name) => world.nodes.get({ name })?.status?.pool?.name,
+      jobOf: (task) => usageJobOf(world, task),
     };
   }
 }

@@ -24,9 +24,8 @@ function startMeter(clock: Clock, ...running: Pod[]) {
     lease: { leadsUntilMonotonicMs: () => lease.untilMs },
     save: () => Promise.resolve(store.isUp),
     scheduler: 'operator-1',
-    record: ({ role, details }) => hours.push({ role, ...details }),
-    pods: all.world.pods,
-    nodes: all.world.nodes,
+    record: ({ kind, role, details }) => kind === 'use' && hours.push({ role, ...details }),
+    world: all.world,
   });
   meter.start();
   return { meter, hours, all, usage, lease, store };
@@ -114,4 +113,16 @@ test("splits a task's hours when its node changes its pool, and names no pool wi
     'heldCpuHours@default': 0.25,
     'heldCpuHours@gpu/T4': 0.5,
   });
+});
+
+test('a sample counts only for the time in which the job ran, and an hour ends on the hour', async () => {
+  const clock = new FakeClock();
+  await clock.advance(3_600_000 - 100_000);
+  const { hours, all, usage } = startMeter(clock);
+  await clock.advance(50_000);
+  const { uid = '' } = all.pod(taskPod({ cpus: '3.6' })).metadata;
+  repeat(clock, 5_000, () => usage.report('node-1', [{ uid, cpuMillis: 360, memoryBytes: 0 }]));
+  await clock.advance(100_000);
+  expect(hours).toMatchObject([{ heldCpuHours: 0.05, usedCpuHours: 0.005 }]);
+  expect(Number(hours[0]?.['untilMs']) % 3_600_000).toBe(0);
 });

@@ -1,8 +1,10 @@
-import { entryOf } from '../../../common/model/memo.ts';
 import { poolDetail } from '../../../common/model/poolHours.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import { roundHours } from '../../../common/model/usageRows.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
+import { folded, type HourRow, type Hours, HourTable, roleTotals } from './usage/hourTable.ts';
+import { jobsEntry, MAX_JOBS, storedRows } from './usage/jobEntries.ts';
 
 export const HOUR_MS = 3_600_000;
 
@@ -11,140 +13,123 @@ export interface Period {
   readonly untilMs: number;
 }
 
-interface Hours {
-  readonly cpu: number;
-  readonly memoryGib: number;
-  readonly gpu: number;
-}
-
-interface RoleHours {
-  held: Hours;
-  readonly heldByPool: Map<string, Hours>;
-  /** Held according to the samples, which miss short tasks. */
-  sampled: Hours;
-  used: Hours;
-  /** Held by sampled tasks whose usage is unknown. */
-  unmeasured: Hours;
-}
-
-interface Sample {
+/** What the tasks of a job hold and use at one moment. */
+export interface Sample {
   readonly allocated: Resources;
   readonly used?: Resources | undefined;
   readonly unmeasured?: Resources | undefined;
 }
 
-const NO_HOURS: Hours = { cpu: 0, memoryGib: 0, gpu: 0 };
+/** The number of rows above which the jobs that have ended are folded. */
+const MAX_ROWS = 10 * MAX_JOBS;
 
-/** What each role held and used in one period. */
+/** What each job held and used in one period, and what each role held in each pool. */
 export class UseSums {
-  readonly #sums = new Map<string, RoleHours>();
+  readonly #pools = new HourTable();
+  #jobs = new HourTable();
 
-  hold(role: string, byPool: Iterable<readonly [string, Resources]>, forMs: number): void {
-    const [sum, hours] = [this.#sumOf(role), forMs / HOUR_MS];
-    for (const [pool, resources] of byPool) {
-      sum.held = plus(sum.held, resources, hours);
-      sum.heldByPool.set(pool, plus(sum.heldByPool.get(pool) ?? NO_HOURS, resources, hours));
-    }
+  holdInPools(role: string, byPool: Iterable<readonly [string, Resources]>, forMs: number): void {
+    for (const [pool, allocated] of byPool)
+      this.#pools.add([role, pool, hourly({ allocated })], forMs / HOUR_MS);
   }
 
-  sample(role: string, { allocated, used, unmeasured }: Sample, forMs: number): void {
-    const [sum, hours] = [this.#sumOf(role), forMs / HOUR_MS];
-    sum.sampled = plus(sum.sampled, allocated, hours);
-    sum.used = plus(sum.used, used ?? {}, hours);
-    sum.unmeasured = plus(sum.unmeasured, unmeasured ?? {}, hours);
+  charge(of: { readonly role: string; readonly job: string }, sample: Sample, forMs: number): void {
+    this.#jobs.add([of.role, of.job, hourly(sample)], forMs / HOUR_MS);
+  }
+
+  /** Bounds the memory. A job that still runs keeps its row, because it may become large. */
+  foldEnded(running: Iterable<{ readonly role: string; readonly job: string }>): void {
+    if (this.#jobs.size <= MAX_ROWS) return;
+    const live = new Set(Array.from(running, ({ role, job }) => `${role} ${job}`));
+    const rows = Map.groupBy(this.#jobs.rows(), ([role, job]) => live.has(`${role} ${job}`));
+    const ended = folded(rows.get(false) ?? [], MAX_JOBS);
+    this.#jobs = new HourTable([...(rows.get(true) ?? []), ...ended]);
   }
 
   /**
-   * Returns an entry for each role that held anything. The id names only the start of the period,
-   * so the journal stores one version of a period, however often it was saved while it grew.
+   * Returns an entry for each role that held anything, and one with their jobs. A role's figures are
+   * the sum of its stored rows. The ids name only the start of the period, so the journal stores one
+   * version of a period, however often it was saved while it grew.
    */
   entries(period: Period, scheduler: string): JournalEntry[] {
-    return [...this.#sums]
-      .filter(([, { held }]) => held.cpu > 0 || held.memoryGib > 0 || held.gpu > 0)
-      .map(([role, sum]) => ({
-        id: `use/${role}/${period.sinceMs}/${scheduler}`,
-        timestampMs: period.untilMs,
-        kind: 'use',
-        namespace: '',
-        subject: role,
-        job: '',
-        role,
-        status: 'MEASURED',
-        scheduler,
-        ...figuresOf(sum, period),
-      }));
-  }
-
-  #sumOf(role: string): RoleHours {
-    return entryOf(this.#sums, role, () => ({
-      held: NO_HOURS,
-      heldByPool: new Map<string, Hours>(),
-      sampled: NO_HOURS,
-      used: NO_HOURS,
-      unmeasured: NO_HOURS,
-    }));
+    const { sinceMs: fromMs, untilMs: toMs } = period;
+    const jobs = storedRows(this.#jobs.rows());
+    const pools = Map.groupBy(this.#pools.rows(), ([role]) => role);
+    const uses = roleTotals(jobs)
+      .rows()
+      .filter(([, , hours]) => Object.values(heldDetails(hours)).some((held) => held > 0))
+      .map(
+        ([role, , hours]): JournalEntry => ({
+          id: `use/${role}/${fromMs}/${scheduler}`,
+          timestampMs: toMs,
+          kind: 'use',
+          namespace: '',
+          subject: role,
+          job: '',
+          role,
+          status: 'MEASURED',
+          scheduler,
+          ...figuresOf(hours, pools.get(role) ?? [], period),
+        }),
+      );
+    const id = `jobUse/${fromMs}/${scheduler}`;
+    return uses.length === 0 ? [] : [...uses, jobsEntry({ id, scheduler, fromMs, toMs }, jobs)];
   }
 }
 
-function figuresOf(sum: RoleHours, period: Period): Pick<JournalEntry, 'message' | 'details'> {
-  const { held, used } = sum;
-  const unmeasured = unmeasuredIn(sum);
-  const isWhole = unmeasured.cpu === 0 && unmeasured.memoryGib === 0;
-  const gap = isWhole ? '' : `; the use of ${shown(unmeasured)} was not measured`;
+const cpuIn = (amounts: Resources = {}): number => amountOf(amounts, 'cpus') / 1000;
+const memoryIn = (amounts: Resources = {}): number => amountOf(amounts, 'mem') / 2 ** 30;
+
+/** Returns the hours that a sample makes in one hour. GPU usage is not measured. */
+const hourly = ({ allocated, used, unmeasured }: Sample): Hours => [
+  cpuIn(allocated),
+  cpuIn(used),
+  cpuIn(unmeasured),
+  memoryIn(allocated),
+  memoryIn(used),
+  memoryIn(unmeasured),
+  amountOf(allocated, 'gpus') / 1000,
+];
+
+function figuresOf(
+  hours: Hours,
+  pools: readonly HourRow[],
+  period: Period,
+): Pick<JournalEntry, 'message' | 'details'> {
+  const [cpu = 0, usedCpu = 0, unmeasuredCpu = 0, ...more] = hours.map(roundHours);
+  const [memory = 0, usedMemory = 0, unmeasuredMemory = 0, gpu = 0] = more;
+  const isWhole = unmeasuredCpu === 0 && unmeasuredMemory === 0;
+  const gap = `; the use of ${shown(unmeasuredCpu, unmeasuredMemory)} was not measured`;
   return {
-    message: `held ${shown(held)}; used ${shown(used)}${gap}`,
+    message: `held ${shown(cpu, memory, gpu)}; used ${shown(usedCpu, usedMemory)}${isWhole ? '' : gap}`,
     details: {
       sinceMs: period.sinceMs,
       untilMs: period.untilMs,
-      ...heldDetails(held),
-      ...poolDetails(sum),
-      usedCpuHours: round(used.cpu),
-      usedMemoryGibHours: round(used.memoryGib),
+      ...heldDetails(hours),
+      ...poolDetails(pools),
+      usedCpuHours: usedCpu,
+      usedMemoryGibHours: usedMemory,
       ...(isWhole
         ? {}
-        : {
-            unmeasuredCpuHours: round(unmeasured.cpu),
-            unmeasuredMemoryGibHours: round(unmeasured.memoryGib),
-          }),
+        : { unmeasuredCpuHours: unmeasuredCpu, unmeasuredMemoryGibHours: unmeasuredMemory }),
     },
   };
 }
 
-const heldDetails = (held: Hours): Record<string, number> => ({
-  heldCpuHours: round(held.cpu),
-  heldMemoryGibHours: round(held.memoryGib),
-  ...(held.gpu === 0 ? {} : { heldGpuHours: round(held.gpu) }),
+const heldDetails = ([cpu = 0, , , memory = 0, , , gpu = 0]: Hours): Record<string, number> => ({
+  heldCpuHours: roundHours(cpu),
+  heldMemoryGibHours: roundHours(memory),
+  ...(gpu === 0 ? {} : { heldGpuHours: roundHours(gpu) }),
 });
 
-function poolDetails({ heldByPool }: RoleHours): Record<string, number> {
-  if (heldByPool.size === 1 && heldByPool.has(DEFAULT_POOL.name)) return {};
+function poolDetails(pools: readonly HourRow[]): Record<string, number> {
+  if (pools.every(([, pool]) => pool === DEFAULT_POOL.name)) return {};
   return Object.fromEntries(
-    [...heldByPool].flatMap(([pool, held]) =>
+    pools.flatMap(([, pool, held]) =>
       Object.entries(heldDetails(held)).map(([figure, hours]) => [poolDetail(figure, pool), hours]),
     ),
   );
 }
 
-/**
- * Corrects the sampled figure with the exact held time. Time that the samples missed was not
- * measured, and a sample must not count a short task for a whole minute.
- */
-function unmeasuredIn({ held, sampled, unmeasured }: RoleHours): Hours {
-  const corrected = (name: keyof Hours): number =>
-    round(Math.max(0, unmeasured[name] + held[name] - sampled[name]));
-  return { cpu: corrected('cpu'), memoryGib: corrected('memoryGib'), gpu: 0 };
-}
-
-const plus = (sum: Hours, amounts: Resources, hours: number): Hours => ({
-  cpu: sum.cpu + (amountOf(amounts, 'cpus') / 1000) * hours,
-  memoryGib: sum.memoryGib + (amountOf(amounts, 'mem') / 2 ** 30) * hours,
-  gpu: sum.gpu + (amountOf(amounts, 'gpus') / 1000) * hours,
-});
-
-const shown = ({ cpu, memoryGib, gpu }: Hours): string => {
-  const gpus = gpu === 0 ? '' : `, ${round(gpu)} GPU hours`;
-  return `${round(cpu)} CPU hours${gpus} and ${round(memoryGib)} GiB hours of memory`;
-};
-
-/** Five decimals keep a task that holds a tenth of a CPU for one second. */
-const round = (hours: number): number => Math.round(hours * 1e5) / 1e5;
+const shown = (cpu: number, memoryGib: number, gpu = 0): string =>
+  `${cpu} CPU hours${gpu === 0 ? '' : `, ${gpu} GPU hours`} and ${memoryGib} GiB hours of memory`;

@@ -1,15 +1,20 @@
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { written } from '../../../cli/src/print.ts';
+import type { UsageRow } from '../../../common/model/usageRows.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { journalCommand } from '../../../operator/src/commands/journal/command.ts';
 import type { SqlPlace } from '../../../operator/src/journal/store/journalPlace.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
-import { type Release, releasedFile, writeStoredJournal } from '../release.ts';
+import { usageEntries } from '../../support/usageEntries.ts';
+import { type Release, releasedFile, writeLastPrograms, writeStoredJournal } from '../release.ts';
 import { runCommand } from '../runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
 
@@ -114,6 +119,47 @@ test('the leader records the usage that 7d3f41466 handed over, and only once', a
   expect(handedOver.find(({ role }) => role === 'data')?.message).toMatch(
     /^held 0.02345 CPU hours/,
   );
+});
+
+test('the hours of 7d3f41466 keep their role and are not divided, also when they are summed', async () => {
+  const cluster = await serveStoredCluster('7d3f41466');
+  const report = async (by: string, to = '2027-01-05T12:08:06Z') => {
+    const { data } = await runCommand(cluster, ['usage', '--by', by, '--to', to]);
+    return (data as Record<string, readonly UsageRow[]>)[`${by}s`] ?? [];
+  };
+  const [roles, jobs] = [await report('role'), await report('job')];
+  await cluster.clock.advance(120_000);
+  const running = await report('job', '2027-02-01');
+  await cluster.journal.sumOldDay(Date.parse('2027-02-01'));
+  const summed = await report('job', '2027-02-01');
+  await cluster.stop();
+  expect(roles.find(({ role }) => role === 'data')?.allocatedCpuHours).toBeCloseTo(0.013, 3);
+  expect(jobs).toEqual(roles.map((row) => ({ ...row, job: '', namespace: '', kind: '' })));
+  expect(running).toContainEqual(expect.objectContaining({ kind: 'ServiceJob', job: 'hello' }));
+  expect(summed).toEqual(running);
+});
+
+test('after a rollback, 7d3f41466 opens the journal and finds each hour once', async () => {
+  const path = await copyOfJournal('rollback.db', '7d3f41466');
+  const journal = createSqlJournal({ kind: 'file', path });
+  const web = { role: 'new', job: 'Deployment/shop/web', cpus: 2 };
+  for (const day of ['2027-01-06', '2027-01-20'])
+    await journal.append(usageEntries(Date.parse(day), [web]));
+  while (await journal.sumOldDay(Date.parse('2027-01-10')));
+  await journal.close();
+  const programs = await writeLastPrograms(join(folder, 'programs'));
+  const operator = programs.find(({ program }) => program === 'operator')?.path ?? '';
+  const lines = join(folder, 'rollback.jsonl');
+  await promisify(execFile)(process.execPath, [operator, 'journal', 'copy', path, lines]);
+  const entries = (await readFile(lines, 'utf8'))
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as JournalEntry);
+  const uses = entries.filter(({ kind }) => kind === 'use');
+  expect(uses).toHaveLength(13 + 2);
+  expect(
+    uses.filter(({ role }) => role === 'new').map(({ details }) => details['heldCpuHours']),
+  ).toEqual([2, 2]);
 });
 
 describe('journal copy and backup', () => {

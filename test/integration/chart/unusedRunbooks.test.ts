@@ -106,7 +106,7 @@ test('a team of Deployments follows the runbooks at the moment when the alerts f
     AllocatedMemoryUnused: 'firing',
   });
 
-  const [list = '', suggest = '', ...others] = await runbookCommands('AllocatedCpuUnused');
+  const [, list = '', suggest = '', ...others] = await runbookCommands('AllocatedCpuUnused');
   const remedy = others.find((command) => command.startsWith('kubectl set resources deployment/'));
   if (remedy === undefined) throw new Error('the runbook no longer resizes a Deployment');
   expect((await follow(list)).rows).toMatchObject([{ JOB: 'web' }, { JOB: 'api' }]);

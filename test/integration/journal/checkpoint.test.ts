@@ -35,7 +35,11 @@ test('the checkpoint and the largest record of past use share one ConfigMap, and
   const store = new CheckpointStore({ ...metadata, kube, log, pastUseBytes: () => levels.length });
   const [rng, sums] = [createSeededRng('roles'), new UseSums()];
   for (let index = 0; index < 8_000; index += 1)
-    sums.hold(`team-${index}`, [['default', { cpus: 1 + rng.int(64_000) }]], 3_000_000);
+    sums.charge(
+      { role: `team-${index}`, job: '' },
+      { allocated: { cpus: 1 + rng.int(64_000) } },
+      3_000_000,
+    );
   const entries = sums.entries({ sinceMs: 0, untilMs: 3_000_000 }, 'one');
   const term = { scheduler: 'one', epoch: 1, meteredUntilMs: 0, meter: 'running' } as const;
 

@@ -16,6 +16,7 @@ import { send } from '../../compat/requests.ts';
 import { until } from '../../support/apiHarness.ts';
 import { ConsoleHarness } from '../../support/consoleHarness.ts';
 import { MesosHttpClient } from '../../support/mesosHttpClient.ts';
+import { usageEntries } from '../../support/usageEntries.ts';
 import {
   consoleRoutes,
   type HiddenNames,
@@ -116,6 +117,8 @@ beforeAll(async () => {
   await until('the task of the framework to run', runs(4), 60_000);
   // Add more entries than the console reads in one request.
   await journal.append(Array.from({ length: 9 }, (_, index) => cronEntry(Date.now() - index * 10)));
+  const salaries = { role: 'finance', job: 'ServiceJob/payroll/salaries', cpus: 3, used: 1 };
+  await journal.append(usageEntries(Date.now() - 7_200_000, [salaries]));
   const { items } = all.operator.api.list(PODS, { namespace: 'payroll' });
   const { name, uid = '' } =
     items.find((pod) => pod.metadata.name.startsWith('salaries'))?.metadata ?? {};

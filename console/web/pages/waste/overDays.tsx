@@ -15,15 +15,20 @@ export function OverDays({ days, resource }: { readonly days: string; readonly r
   return (
     <Answer of={answer} what="Computing the hours">
       {(waste) => (
-        <WasteBlocks
-          of={waste}
-          resource={resource}
-          title={`${amountText(resource, waste.jobs.unused)} ${unit} were allocated and not used`}
-        >
-          <Empty title="No waste, or no measurements yet">
-            The console sums up its measurements since its start.
-          </Empty>
-        </WasteBlocks>
+        <>
+          <WasteBlocks
+            of={waste}
+            resource={resource}
+            title={`${amountText(resource, waste.jobs.unused)} ${unit} were allocated and not used`}
+          >
+            <Empty title="No waste, or no measurements yet">The node agents measure use.</Empty>
+          </WasteBlocks>
+          <p class="note">
+            {waste.source === 'journal'
+              ? `From the journal. For all rows, run: mezzo usage --by job --from ${days}d`
+              : 'The journal is off or does not answer, so these hours cover only the time since the console started.'}
+          </p>
+        </>
       )}
     </Answer>
   );

@@ -1,18 +1,36 @@
 import type { ComponentChildren } from 'preact';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import { unnamedUsage } from '../../../../common/model/usageRows.ts';
 import type { Waste } from '../../../wire.ts';
 import { jobName } from '../../../words/jobKey.ts';
+import { useRows } from '../../data/live.ts';
 import { Block } from '../../parts/layout.tsx';
 import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { WasteTable } from './wasteTable.tsx';
 
-/**
- * Lists the jobs and roles with the most unused resources, or renders `children` if there are none.
- * Framework tasks count only toward their role.
- */
+/** The journal also has frameworks, deleted jobs and sums of small jobs, which have no such page. */
+function JobName({ job }: { readonly job: string }) {
+  const { kind, namespace, name } = parseJobKey(job);
+  if (useRows('jobs')?.has(job) === true)
+    return (
+      <>
+        <RowLink href={hrefOf(`jobs/${job}`, { tab: 'size' })}>{jobName(job)}</RowLink>
+        <OwnerKind job={job} />
+      </>
+    );
+  return (
+    <>
+      {name === '' ? `${namespace} ${unnamedUsage({ namespace })}` : jobName(job)}
+      <span class="muted at-600"> {kind}</span>
+    </>
+  );
+}
+
+/** Lists the jobs and roles with the most unused resources, or renders `children` if there are none. */
 export const WasteBlocks = (props: {
-  readonly of: Waste;
+  readonly of: Pick<Waste, 'jobs' | 'roles'>;
   readonly resource: string;
   /** Heading with the total over all jobs. */
   readonly title: string;
@@ -29,12 +47,7 @@ export const WasteBlocks = (props: {
             rows={jobs}
             resource={resource}
             title="Job"
-            link={(name) => (
-              <>
-                <RowLink href={hrefOf(`jobs/${name}`, { tab: 'size' })}>{jobName(name)}</RowLink>
-                <OwnerKind job={name} />
-              </>
-            )}
+            link={(name) => <JobName job={name} />}
           />
         </Block>
       )}

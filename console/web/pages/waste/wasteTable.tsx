@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { unusedOf } from '../../../decideWaste.ts';
 import type { WasteRow } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { percentText } from '../../../words/numbers.ts';
@@ -31,13 +32,15 @@ export function WasteTable(props: {
         </tr>
       </thead>
       <tbody>
-        {rows.map(({ name, allocated, used }) => (
-          <tr key={name}>
-            <td>{link(name)}</td>
-            <td class="right strong">{amountText(resource, allocated - used)}</td>
-            <td class="right at-600">{percentText((allocated - used) / allocated)}</td>
+        {rows.map((row) => (
+          <tr key={row.name}>
+            <td>{link(row.name)}</td>
+            <td class="right strong">{amountText(resource, unusedOf(row))}</td>
+            <td class="right at-600">
+              {percentText(unusedOf(row) / Math.max(row.allocated, unusedOf(row)))}
+            </td>
             <td class="wide">
-              <Bar resource={resource} total={scale} used={used} allocated={allocated} />
+              <Bar resource={resource} total={scale} used={row.used} allocated={row.allocated} />
             </td>
           </tr>
         ))}

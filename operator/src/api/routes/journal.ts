@@ -62,7 +62,9 @@ async function seenPart(
     const owner = frameworks.get(String(entry.details['framework']))?.owner;
     return { ref, namespace: entry.namespace || undefined, owner };
   };
-  const found = await seenRows(context, caller, { rows: entries, accessOf });
+  // Such an entry has the jobs of all namespaces. Only the report on usage shows them.
+  const rows = entries.filter(({ kind }) => kind !== 'jobUse');
+  const found = await seenRows(context, caller, { rows, accessOf });
   if (found === undefined) return undefined;
   return {
     entries: found.seen.map(shown),

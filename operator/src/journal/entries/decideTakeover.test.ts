@@ -13,6 +13,7 @@ const TAKEOVER: Takeover = {
   former: undefined,
   pods: [],
   poolOf: () => undefined,
+  jobOf: () => 'Deployment/apps/web',
 };
 const former = (clockBehindMs: number) => ({ latestEndMs: 60, clockBehindMs }) as FormerTerm;
 const left = (meter: Checkpoint['meter'], epoch: number) => ({
@@ -53,7 +54,13 @@ test.each([
   { when: 'waited', pod: guestPod('a', 'gated'), hours: [] },
 ])('between 1:00 and 2:30, a Pod that $when held $hours (from, until, CPU hours)', ({ pod, hours }) => {
   const entries = decideLeaderlessUse({ ...TAKEOVER, startMs: 2.5 * HOUR_MS, pods: [pod] }, HOUR_MS);
-  expect(entries.map(({ details }) => details)).toEqual(
+  expect(entries.filter(({ kind }) => kind === 'use').map(({ details }) => details)).toEqual(
     hours.map(([from = 0, until = 0, held]) => ({ sinceMs: from * HOUR_MS, untilMs: until * HOUR_MS, heldCpuHours: held, unmeasuredCpuHours: held, usedCpuHours: 0, heldMemoryGibHours: 0, unmeasuredMemoryGibHours: 0, usedMemoryGibHours: 0 })),
   );
+});
+
+test('no entry reaches past a full hour, so that each belongs to one day', () => {
+  const takeover = { ...TAKEOVER, startMs: 24.25 * HOUR_MS, pods: [guestPod('a', 'ready')] };
+  const ends = decideLeaderlessUse(takeover, 23.5 * HOUR_MS).map((entry) => entry.timestampMs);
+  expect([...new Set(ends)]).toEqual([24 * HOUR_MS, 24.25 * HOUR_MS]);
 });

@@ -3,7 +3,8 @@ import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
-import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { taskSums } from '../../capacity/sums.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import type { Checkpoint } from '../checkpoint.ts';
 import { HOUR_MS, type Period, UseSums } from '../useEntries.ts';
 
@@ -15,6 +16,7 @@ export interface Takeover {
   readonly former: FormerTerm | undefined;
   readonly pods: readonly Pod[];
   readonly poolOf: (agent: string) => string | undefined;
+  readonly jobOf: (task: TaskView) => string;
 }
 
 /**
@@ -33,11 +35,11 @@ export function decideMeteredUntil(
 }
 
 /**
- * Returns the usage between two leaders, from the times on the Pods, in entries of at most an hour.
+ * Returns the usage between two leaders, from the times on the Pods, in entries that end on the hour.
  * Nobody sampled it, so all of it is unmeasured.
  */
 export function decideLeaderlessUse(takeover: Takeover, fromMs: number): JournalEntry[] {
-  const { pods, poolOf, scheduler, startMs } = takeover;
+  const { pods, poolOf, jobOf, scheduler, startMs } = takeover;
   const held = pods.flatMap((pod) => {
     const task = chargedTaskOf(pod);
     const endMs = liveTaskOf(pod) === undefined ? task?.terminalAtMs : startMs;
@@ -50,14 +52,18 @@ export function decideLeaderlessUse(takeover: Takeover, fromMs: number): Journal
     for (const { task, endMs } of held) {
       const forMs = Math.min(endMs, period.untilMs) - Math.max(task.createdAtMs, period.sinceMs);
       const pool = poolOf(task.agent) ?? DEFAULT_POOL.name;
-      if (forMs > 0) sums.hold(task.role, [[pool, task.resources]], forMs);
+      if (forMs <= 0) continue;
+      sums.holdInPools(task.role, [[pool, task.resources]], forMs);
+      sums.charge({ role: task.role, job: jobOf(task) }, taskSums(task, undefined), forMs);
     }
     return sums.entries(period, scheduler);
   });
 }
 
-const hoursOf = ({ sinceMs, untilMs }: Period): readonly Period[] =>
-  Array.from({ length: Math.ceil((untilMs - sinceMs) / HOUR_MS) }, (_, index) => ({
-    sinceMs: sinceMs + index * HOUR_MS,
-    untilMs: Math.min(untilMs, sinceMs + (index + 1) * HOUR_MS),
+function hoursOf({ sinceMs, untilMs }: Period): readonly Period[] {
+  const first = Math.floor(sinceMs / HOUR_MS);
+  return Array.from({ length: Math.ceil(untilMs / HOUR_MS) - first }, (_, index) => ({
+    sinceMs: Math.max(sinceMs, (first + index) * HOUR_MS),
+    untilMs: Math.min(untilMs, (first + index + 1) * HOUR_MS),
   }));
+}

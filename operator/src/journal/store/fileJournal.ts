@@ -1,3 +1,4 @@
+import type { UsageSums } from '../../../../common/model/usageRows.ts';
 import {
   type Journal,
   type JournalEntry,
@@ -5,6 +6,7 @@ import {
   type JournalQuery,
   KEPT_KINDS,
   type RefusedEntry,
+  type UsageQuery,
 } from '../../../../common/ports/journal.ts';
 import { copyInto, pagesOf } from '../copyJournal.ts';
 import { lossOf, movedFileEntry } from '../journalGap.ts';
@@ -48,6 +50,14 @@ export class FileJournal implements Journal {
 
   async prune(beforeMs: number, limit: number): Promise<number> {
     return await (await this.#current()).prune(beforeMs, limit);
+  }
+
+  async sumUsage(query: UsageQuery): Promise<UsageSums> {
+    return await (await this.#current()).sumUsage(query);
+  }
+
+  async sumOldDay(beforeMs: number): Promise<boolean> {
+    return await (await this.#current()).sumOldDay(beforeMs);
   }
 
   async close(): Promise<void> {

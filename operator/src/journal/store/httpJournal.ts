@@ -1,10 +1,12 @@
 import { OperatorClient } from '../../../../common/http/operatorClient.ts';
+import type { UsageSums } from '../../../../common/model/usageRows.ts';
 import type {
   Journal,
   JournalEntry,
   JournalPage,
   JournalQuery,
   RefusedEntry,
+  UsageQuery,
 } from '../../../../common/ports/journal.ts';
 import { JOURNAL_CALL_PATH, type SentCall } from '../../../../common/schema/http/journalCall.ts';
 import type { JournalPlace } from './journalPlace.ts';
@@ -46,14 +48,22 @@ class HttpJournal implements Journal {
     return (await this.#call({ method: 'prune', beforeMs, limit })) as number;
   }
 
+  async sumUsage(query: UsageQuery): Promise<UsageSums> {
+    return (await this.#call({ method: 'sumUsage', query }, TIMEOUT_MS)) as UsageSums;
+  }
+
+  async sumOldDay(beforeMs: number): Promise<boolean> {
+    return (await this.#call({ method: 'sumOldDay', beforeMs })) as boolean;
+  }
+
   async close(): Promise<void> {
     await Promise.allSettled(this.#pending);
     this.#client.close();
   }
 
-  async #call(call: SentCall): Promise<unknown> {
+  async #call(call: SentCall, silenceMs = SILENCE_MS): Promise<unknown> {
     const body = JSON.stringify(call);
-    const reply = this.#client.text(JOURNAL_CALL_PATH, { body, silenceMs: SILENCE_MS });
+    const reply = this.#client.text(JOURNAL_CALL_PATH, { body, silenceMs });
     this.#pending.add(reply);
     const text = await reply.finally(() => this.#pending.delete(reply));
     return (JSON.parse(text) as { readonly value: unknown }).value;

@@ -1,5 +1,6 @@
 import { type Dialect, Kysely, SqliteDialect, sql } from 'kysely';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import type { UsageSums } from '../../../../common/model/usageRows.ts';
 import {
   type Journal,
   type JournalEntry,
@@ -8,8 +9,12 @@ import {
   type JournalQuery,
   KEPT_KINDS,
   type RefusedEntry,
+  type UsageQuery,
 } from '../../../../common/ports/journal.ts';
 import { deletedUsageEntry, lossOf } from '../journalGap.ts';
+import { type SummingStore, sumOldDay } from '../usage/sumOldDay.ts';
+import { sumUsage } from '../usage/sumUsage.ts';
+import type { Dated } from '../usage/usageDays.ts';
 import { FileJournal } from './fileJournal.ts';
 import type { SqlPlace } from './journalPlace.ts';
 import { migrate, migratePostgres } from './migrate.ts';
@@ -71,7 +76,7 @@ const EVER = { fromMs: Number.MIN_SAFE_INTEGER, beforeMs: Number.MAX_SAFE_INTEGE
  * A journal in a SQL database. It opens the database on the first call, and retries on the next
  * call if that fails.
  */
-class SqlJournal implements Journal {
+class SqlJournal implements Journal, SummingStore {
   readonly #database: Kysely<JournalTables>;
   readonly #applyMigrations: Database['migrate'];
   readonly #isRefused: Database['isRefused'];
@@ -232,6 +237,39 @@ class SqlJournal implements Journal {
           .orderBy('timestamp_ms')
           .limit(limit),
       );
+  }
+
+  sumUsage(query: UsageQuery): Promise<UsageSums> {
+    return sumUsage(this, query);
+  }
+
+  sumOldDay(beforeMs: number): Promise<boolean> {
+    return sumOldDay(this, beforeMs);
+  }
+
+  async countUse({ sinceMs, untilMs }: Dated): Promise<number> {
+    await this.#migrated();
+    const { count } = await this.#before('use', untilMs)
+      .where('timestamp_ms', '>=', sinceMs)
+      .select(({ fn }) => fn.countAll().as('count'))
+      .executeTakeFirstOrThrow();
+    return Number(count);
+  }
+
+  async listJobUse(untilMs: number): ReturnType<SummingStore['listJobUse']> {
+    await this.#migrated();
+    const rows = await this.#before('jobUse', untilMs).select(['id', 'timestamp_ms']).execute();
+    return rows.map(({ id, timestamp_ms }) => ({ id, timestampMs: Number(timestamp_ms) }));
+  }
+
+  async replace(ids: readonly string[], sum: JournalEntry): Promise<void> {
+    await this.#insertion([rowOf(sum)]).execute();
+    if (ids.length > 0) await this.#database.deleteFrom('journal').where('id', 'in', ids).execute();
+  }
+
+  #before(kind: JournalKind, untilMs: number) {
+    const ofKind = this.#database.selectFrom('journal').where('kind', '=', sql.lit(kind));
+    return ofKind.where('timestamp_ms', '<', untilMs);
   }
 
   close(): Promise<void> {

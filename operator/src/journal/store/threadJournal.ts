@@ -1,11 +1,13 @@
 import { Worker } from 'node:worker_threads';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import type { UsageSums } from '../../../../common/model/usageRows.ts';
 import type {
   Journal,
   JournalEntry,
   JournalPage,
   JournalQuery,
   RefusedEntry,
+  UsageQuery,
 } from '../../../../common/ports/journal.ts';
 import type { JournalPlace } from './journalPlace.ts';
 
@@ -65,6 +67,15 @@ class TwoThreadJournal implements Journal {
     return await this.#writer.prune(beforeMs, limit);
   }
 
+  async sumUsage(query: UsageQuery): Promise<UsageSums> {
+    if (!this.#isMade) await this.read({ limit: 1 });
+    return await this.#reader.sumUsage(query);
+  }
+
+  async sumOldDay(beforeMs: number): Promise<boolean> {
+    return await this.#writer.sumOldDay(beforeMs);
+  }
+
   async close(): Promise<void> {
     await Promise.all([this.#writer.close(), this.#reader.close()]);
   }
@@ -91,6 +102,14 @@ class ThreadJournal implements Journal {
 
   async prune(beforeMs: number, limit: number): Promise<number> {
     return (await this.#call('prune', beforeMs, limit)) as number;
+  }
+
+  async sumUsage(query: UsageQuery): Promise<UsageSums> {
+    return (await this.#call('sumUsage', query)) as UsageSums;
+  }
+
+  async sumOldDay(beforeMs: number): Promise<boolean> {
+    return (await this.#call('sumOldDay', beforeMs)) as boolean;
   }
 
   async close(): Promise<void> {

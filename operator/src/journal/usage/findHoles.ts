@@ -1,10 +1,4 @@
-import type { Period, UseEntry } from './sumUsage.ts';
-
-/** Returns the time that an entry of the kind `use` or `gap` covers. */
-export const timeCoveredBy = ({ details }: Pick<UseEntry, 'details'>): Period => ({
-  fromMs: Number(details['sinceMs']),
-  toMs: Number(details['untilMs']),
-});
+import type { UsagePeriod as Period } from '../../../../common/model/usageRows.ts';
 
 export interface Records {
   /** The times that have usage. They may reach beyond the period. */

@@ -1,0 +1,20 @@
+import { z } from 'zod';
+import type { UsageSums } from '../../model/usageRows.ts';
+import { Moment } from './journalQuery.ts';
+
+export const USAGE_REPORT_PATH = '/api/usage-report';
+
+export const UsageParameters = z.strictObject({
+  from: Moment,
+  to: Moment,
+  by: z.enum(['role', 'namespace', 'job', 'pool']),
+  role: z.string().min(1).max(512).optional(),
+});
+export type UsageGrouping = z.infer<typeof UsageParameters>['by'];
+
+/** The answer. Each row has the fields of its grouping, and only `job` has all of `UsageRow`. */
+export interface UsageReport<Row> extends Pick<UsageSums, 'recorded' | 'missing'> {
+  readonly rows: readonly Row[];
+  /** Set if the caller may not see all that it has asked for. */
+  readonly partial?: true;
+}
