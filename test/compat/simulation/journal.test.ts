@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { written } from '../../../cli/src/print.ts';
 import type { UsageRow } from '../../../common/model/usageRows.ts';
@@ -96,7 +97,8 @@ test('mezzo usage prints what it printed from the journal of 11a7ca72d', async (
   const text = await readFile(releasedFile('11a7ca72d', 'journal.txt'), 'utf8');
   const [, line = '', printed] = /^\$ mezzo (usage .*)\n((?:.+\n)+\n.+\n)/m.exec(text) ?? [];
   const cluster = await serveStoredCluster('11a7ca72d');
-  const answer = await runCommand(cluster, line.split(' '));
+  // What today's operator has metered since counts at once, so the period ends before that.
+  const answer = await runCommand(cluster, [...line.split(' '), '--to', '2027-01-04T02:00:41Z']);
   await cluster.stop();
   // That release did not say that its journal began in the middle of the month.
   const gap =
@@ -149,9 +151,10 @@ test('after a rollback, 7d3f41466 opens the journal and finds each hour once', a
   await journal.close();
   const programs = await writeLastPrograms(join(folder, 'programs'));
   const operator = programs.find(({ program }) => program === 'operator')?.path ?? '';
-  const lines = join(folder, 'rollback.jsonl');
+  const lines = join(folder, 'rollback.jsonl.gz');
   await promisify(execFile)(process.execPath, [operator, 'journal', 'copy', path, lines]);
-  const entries = (await readFile(lines, 'utf8'))
+  const entries = gunzipSync(await readFile(lines))
+    .toString()
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as JournalEntry);
