@@ -24,8 +24,6 @@ type Row = Partial<UsageRow & PoolUsage>;
 /** One form of the report. */
 interface Layout {
   readonly by: UsageGrouping;
-  /** The field of the rows in JSON. */
-  readonly list: string;
   readonly keys: readonly Exclude<keyof Row, UsageFigure>[];
   readonly figures: readonly UsageFigure[];
   readonly order: 'name' | 'waste';
@@ -46,7 +44,6 @@ const TITLES: Readonly<Record<UsageFigure, string>> = {
 /** The report without `--by`. Spreadsheets rely on its columns. */
 const FOR_CHARGING: Layout = {
   by: 'role',
-  list: 'roles',
   keys: ['role'],
   figures: USAGE_FIGURES.filter((name) => !name.startsWith('unused')),
   order: 'name',
@@ -78,7 +75,7 @@ function layoutOf({ by, byPool }: Options): Layout {
   if (byPool === true) throw new UsageError('use either --by or --by-pool');
   if (by !== 'role' && by !== 'namespace' && by !== 'job')
     throw new UsageError(`--by is "${String(by)}"; use role, namespace or job, or --by-pool`);
-  return { by, list: `${by}s`, keys: USAGE_GROUPINGS[by], figures: WASTE_FIGURES, order: 'waste' };
+  return { by, keys: USAGE_GROUPINGS[by], figures: WASTE_FIGURES, order: 'waste' };
 }
 
 const columnsOf = ({ keys, figures }: Layout): readonly Column<Row>[] => [
@@ -151,7 +148,7 @@ export async function usageReport(
 ): Promise<Answer> {
   const { layout } = question;
   const { from, to, rows, missing } = await readUsage(ask, question);
-  const data = { from, to, [layout.list]: rows, ...(missing.length > 0 && { missing }) };
+  const data = { from, to, [`${layout.keys[0]}s`]: rows, ...(missing.length > 0 && { missing }) };
   if (style === 'csv') {
     const names = [...layout.keys, 'from', 'to', ...layout.figures, 'missingSeconds'] as const;
     const missingSeconds = missing.reduce((sum, { seconds }) => sum + seconds, 0);

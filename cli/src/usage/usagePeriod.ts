@@ -4,17 +4,14 @@ import { durationMsIn } from '../journal/durationMsIn.ts';
 
 const DAY_MS = 86_400_000;
 const TIME = /^([12]\d{3}-\d\d-\d\d)(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d))?$/;
-const DAYS_AGO = new Map([
-  ['today', 0],
-  ['yesterday', 1],
-]);
+const DAYS_AGO = ['today', 'yesterday'];
 
 export const iso = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 
 function parseTime(option: string, text: Options[string], nowMs: number): number | undefined {
   if (typeof text !== 'string') return undefined;
-  const [daysAgo, agoMs] = [DAYS_AGO.get(text), durationMsIn(text)];
-  if (daysAgo !== undefined) return (Math.floor(nowMs / DAY_MS) - daysAgo) * DAY_MS;
+  const [daysAgo, agoMs] = [DAYS_AGO.indexOf(text), durationMsIn(text)];
+  if (daysAgo >= 0) return (Math.floor(nowMs / DAY_MS) - daysAgo) * DAY_MS;
   if (!Number.isNaN(agoMs)) return nowMs - agoMs;
   const day = TIME.exec(text)?.[1];
   const ms = Date.parse(text);

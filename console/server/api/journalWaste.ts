@@ -16,19 +16,8 @@ import type { ApiContext } from './context.ts';
 /** A user who may not list all Pods is checked for this many namespaces, the most wasteful first. */
 const MAX_NAMESPACES = 256;
 
-/** The hours of a row in the console's units: thousandths of a CPU, and bytes. */
-const AMOUNTS = {
-  cpus: (row: UsageFigures) => ({
-    allocated: (row.allocatedCpuHours - row.unmeasuredCpuHours) * 1000,
-    used: row.usedCpuHours * 1000,
-    unused: row.unusedCpuHours * 1000,
-  }),
-  mem: (row: UsageFigures) => ({
-    allocated: (row.allocatedMemoryGibHours - row.unmeasuredMemoryGibHours) * 2 ** 30,
-    used: row.usedMemoryGibHours * 2 ** 30,
-    unused: row.unusedMemoryGibHours * 2 ** 30,
-  }),
-} as const;
+/** The name of a resource in the figures, and the console's units: thousandths of a CPU, and bytes. */
+const UNITS = { cpus: ['Cpu', 1000], mem: ['MemoryGib', 2 ** 30] } as const;
 
 /** Returns the rows of `mezzo usage --by job`; undefined if the operator has no journal or is away. */
 export async function readUsageRows(
@@ -61,10 +50,13 @@ export async function seenRows(
   return seenUsage(rows, { roles, namespace: (name) => listable.has(name) });
 }
 
-export function wasteIn(rows: readonly UsageRow[], resource: keyof typeof AMOUNTS): Waste {
+export function wasteIn(rows: readonly UsageRow[], resource: keyof typeof UNITS): Waste {
+  const [of, units] = UNITS[resource];
   const named = (name: string, row: UsageFigures): WasteRow => ({
     name,
-    ...AMOUNTS[resource](row),
+    allocated: (row[`allocated${of}Hours`] - row[`unmeasured${of}Hours`]) * units,
+    used: row[`used${of}Hours`] * units,
+    unused: row[`unused${of}Hours`] * units,
   });
   const jobs = groupUsage(rows, ['kind', 'namespace', 'job']);
   return {
