@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import type { Journal } from '../../../common/ports/journal.ts';
+import type { Journal, JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentReport, AgentReportAnswer } from '../../../common/schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
@@ -112,7 +112,9 @@ export interface AppOptions {
   readonly onStream?: (reader: StreamedTo, change: 1 | -1) => void;
   readonly views: Views;
   /** Absent if the journal is disabled. */
-  readonly journal?: Pick<Journal, 'read'> | undefined;
+  readonly journal?: Pick<Journal, 'read' | 'sumUsage'> | undefined;
+  /** Returns the usage that the leader has metered and the journal may lack. */
+  readonly unwrittenUsage?: () => readonly JournalEntry[];
   /** Evaluates a hypothetical workload. If absent, what-if requests are not supported. */
   readonly whatIf?: (imagined: ImaginedJob | ImaginedOwner) => Promise<WhatIf>;
   readonly whatIfManifest?: (imagined: ImaginedManifest) => Promise<ManifestAnswer>;

@@ -44,6 +44,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     metricsAccess,
     metricsToken: http.metricsToken,
     journal,
+    unwrittenUsage: () => operator.unwrittenUsage(),
     limits,
     version,
     views,

@@ -123,6 +123,10 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
       { path: `/api/usage?task=${task}`, ...FILTERED },
       { path: `/api/usage?pod=${uid}`, ...FILTERED },
     ],
+    'GET /api/usage-report': ['role', 'namespace', 'job', 'pool'].map((by) => ({
+      path: `/api/usage-report?by=${by}&from=2020-01-01T00:00:00Z&to=2999-01-01T00:00:00Z`,
+      ...FILTERED,
+    })),
     'GET /api/journal': [
       FILTERED,
       // The cursor for the next page is derived from a hidden entry.

@@ -42,7 +42,10 @@ beforeEach(async () => {
   const { operatorApi } = first;
   await first.stop();
   api = await ApiHarness.start({
-    journal: { read: () => Promise.resolve({ entries: [entry, gap] }) },
+    journal: {
+      read: () => Promise.resolve({ entries: [entry, gap] }),
+      sumUsage: () => Promise.resolve({ rows: [], pools: [], missing: [] }),
+    },
     whatIf: () => Promise.resolve({ running: 0, wanted: 0, asked: 0, starts: [] }),
     whatIfManifest: ({ workloads, objects }) =>
       Promise.resolve({
