@@ -155,7 +155,7 @@ const structureRules = [
 const sandboxRules = [
   rule(
     'sandbox-is-the-last-module',
-    'No program contains the Kubernetes in memory. The command starts the sandbox by its path.',
+    'No program contains the Kubernetes in memory. The command loads the sandbox and the preview by their paths.',
     { path: `^(common|${PROGRAMS})/` },
     { path: '^sandbox/' },
   ),
@@ -167,14 +167,14 @@ const sandboxRules = [
   ),
   rule(
     'sandbox-composes-the-operator-in-one-file',
-    'Use the operator through Leader.',
-    { path: '^sandbox/', pathNot: '^sandbox/leader\\.ts$' },
+    'Use the operator through Leader, or in the preview through copiedOperator.ts.',
+    { path: '^sandbox/', pathNot: '^sandbox/(leader|preview/copiedOperator)\\.ts$' },
     { path: '^operator/' },
   ),
   rule(
     'simulated-kubernetes-stands-alone',
     'Oracles trust it, so it imports only common/, the API server and rfc6902.',
-    { path: '^sandbox/([^/]+)/' },
+    { path: '^sandbox/([^/]+)/', pathNot: '^sandbox/preview/' },
     { pathNot: '^(common|sandbox/fakeApi|sandbox/$1)/|node_modules/rfc6902/' },
   ),
 ];

@@ -5,8 +5,9 @@ import { UsageError } from './src/command.ts';
 import { written } from './src/print.ts';
 import { createProgram } from './src/program.ts';
 import { printNote } from './src/terminal.ts';
+import { EXIT_CODES } from './src/whatIf.ts';
 
-/** Exit codes: 0 for success, 1 for failure, 2 for an invalid command line. */
+/** Exit codes: 0 for success, 1 for failure, 2 for an invalid command line. `--exit-code` has its own. */
 export async function main(argv: readonly string[]): Promise<number> {
   endWithReader();
   try {
@@ -18,8 +19,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     await mezzo.parseAsync(argv);
     return code;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    printNote(`mezzo: ${errorMessage(error)}`);
-    return error instanceof UsageError ? 2 : 1;
+    const isPrinted = error instanceof CommanderError;
+    if (isPrinted && error.exitCode === 0) return 0;
+    if (!isPrinted) printNote(`mezzo: ${errorMessage(error)}`);
+    if (argv.includes('--exit-code')) return EXIT_CODES.failed;
+    return isPrinted || error instanceof UsageError ? 2 : 1;
   }
 }

@@ -15,6 +15,7 @@ const SOURCES = {
   status: 'local-cluster/status.ts',
   down: 'local-cluster/down.ts',
   sandbox: 'sandbox/main.ts',
+  preview: 'sandbox/preview/previewChange.ts',
   framework: 'local-cluster/examples/framework.ts',
   operator: 'operator/src/main.ts',
   journal: 'operator/src/journal/store/thread.ts',

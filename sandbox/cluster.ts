@@ -6,10 +6,10 @@ import {
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
-  PODS,
 } from '../common/schema/kubeKinds.ts';
 import type { Node, PersistentVolumeClaim, Pod } from '../common/schema/kubeObjects.ts';
 import { AGENTS } from '../common/schema/mezzoKinds.ts';
+import { collectPods } from './controllers/collectPods.ts';
 import { GarbageCollector } from './fakeApi/garbageCollector.ts';
 import { type Admission, MemoryApiServer, tolerant } from './fakeApi/memoryApiServer.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
@@ -42,8 +42,9 @@ export class Cluster {
     });
     void new GarbageCollector(this.api, clock, () => STEP_MS);
     this.api.onCommit(({ ref, change }) => {
-      if (ref === NODES && change.type === 'deleted')
-        clock.setTimer(STEP_MS, () => this.#collectPods(change.key));
+      if (ref !== NODES || change.type !== 'deleted') return;
+      this.idleCpuMillis.delete(change.key);
+      clock.setTimer(STEP_MS, () => collectPods(this.api, change.key));
     });
     this.#timers = [
       repeat(clock, REPORT_MS, () => this.#reportIdleCpu()),
@@ -68,18 +69,6 @@ export class Cluster {
       tolerant(() =>
         this.api.patch(AGENTS, { name }, 'merge', { status }, { subresource: 'status' }),
       );
-    }
-  }
-
-  /** Removes the Pods of a deleted node, as the Pod garbage collector of Kubernetes does. */
-  #collectPods(node: string): void {
-    this.idleCpuMillis.delete(node);
-    const conditions = [{ type: 'DisruptionTarget', status: 'True', reason: 'DeletionByPodGC' }];
-    const failed = { status: { phase: 'Failed', conditions } };
-    const fieldSelector = `spec.nodeName=${node},status.phase!=Succeeded,status.phase!=Failed`;
-    for (const { metadata } of this.api.list(PODS, { fieldSelector }).items) {
-      this.api.patch(PODS, metadata, 'merge', failed, { subresource: 'status' });
-      this.api.delete(PODS, metadata, { gracePeriodSeconds: 0 });
     }
   }
 

@@ -119,7 +119,7 @@ function applyEntry(api: MemoryApiServer, { ref, object }: Entry, dryRun: boolea
 }
 
 /** On a cluster, a policy of the chart does this. */
-function refuseUnknownFields(ref: ResourceRef, object: KubeObject): void {
+export function refuseUnknownFields(ref: ResourceRef, object: KubeObject): void {
   const entry = kindEntryOf(ref);
   const unknown = entry && laterSettingsOf(entry, object)?.settings;
   if (entry === undefined || unknown === undefined) return;

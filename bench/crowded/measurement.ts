@@ -13,6 +13,7 @@ import { type ConfigChanges, createTestOperator } from '../../test/support/testO
 import { round } from '../statistics.ts';
 import { GuestCluster, isRelease } from './guestCluster.ts';
 import { OwnCore } from './ownCore.ts';
+import type { PreviewCost } from './preview.ts';
 import { StepTimes } from './threadTime.ts';
 import { TimedTransport } from './timedTransport.ts';
 
@@ -43,6 +44,7 @@ export interface Figures extends ReturnType<typeof noCounts> {
   readonly left: number;
   /** The median time of the answer to each what-if question. */
   readonly answerMs?: Readonly<Record<string, number>>;
+  readonly preview?: PreviewCost;
 }
 
 /** Runs the whole operator on a cluster of guests, and counts what it does. */

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { CancelTimer, Clock } from '../../common/ports/clock.ts';
-import { TimerHeap } from '../../test/support/timerHeap.ts';
+import { TimerHeap } from '../../sandbox/clock/timerHeap.ts';
 import { type StepTimes, threadMs } from './threadTime.ts';
 
 const EPOCH_MS = Date.UTC(2026, 0, 1);

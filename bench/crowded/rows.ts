@@ -69,4 +69,16 @@ export const ROWS = {
       `ms to answer for ${question}`,
       ms,
     ]),
+  preview(play) {
+    const {
+      processorSeconds = Infinity,
+      peakMb = Infinity,
+      victims = 0,
+    } = play('preview', 500).preview ?? {};
+    return [
+      ['processor seconds to preview a weight with 500 nodes', processorSeconds, 60],
+      ['peak memory, in MB', peakMb, 600],
+      ['evictions that it names', victims],
+    ];
+  },
 } as const satisfies Record<string, (play: Play) => readonly Result[]>;

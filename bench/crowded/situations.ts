@@ -4,6 +4,7 @@ import type { BatchJob } from '../../test/simulation/guests/controllers.ts';
 import { keyOf } from '../../test/simulation/jobs.ts';
 import type { GuestCluster } from './guestCluster.ts';
 import type { Figures, Measurement } from './measurement.ts';
+import { measurePreview } from './preview.ts';
 import { timeAnswers } from './whatIf.ts';
 
 type Situation = (run: Measurement, size: number) => Promise<Figures>;
@@ -195,6 +196,23 @@ export const SITUATIONS = {
     await run.warmUp(Math.max(8, size / 100));
     const answerMs = await timeAnswers(run, team);
     return { ...(await run.measure(1)), answerMs };
+  },
+
+  /** Twenty teams fill `size` nodes with 20 Pods each, in Deployments of ten. A tenth as many Pods wait. */
+  async preview(run, size) {
+    const { cluster } = run;
+    const [teams, nodes] = [teamsOf(cluster, 20), nodesOf(cluster, size, { cpus: 20 })];
+    const plan = { cpus: 1, tier: 'preemptible', replicas: 10 };
+    for (const at of range(2 * size)) {
+      const runsOn = range(10).map((each) => cycled(nodes, 10 * at + each));
+      cluster.deployment(cycled(teams, at), `web-${at}`, { ...plan, runsOn });
+    }
+    await run.warmUp(8);
+    // The first team has half of them, and gets the higher weight.
+    for (const at of range(size / 5))
+      cluster.deployment(cycled(teams, at % 2 === 0 ? 0 : at), `late-${at}`, plan);
+    const figures = await run.measure(10);
+    return { ...figures, preview: await measurePreview(cluster.api) };
   },
 } as const satisfies Record<string, Situation>;
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WHAT_IF_RECLAIM_PATH } from '../../common/schema/http/whatIf.ts';
+import { WHAT_IF_ADMIT_PATH } from '../../common/schema/http/whatIf.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
@@ -97,7 +97,7 @@ export async function until(
 /** Waits until the operator leads and has reconciled every object once. */
 export async function untilLeading(load: Load): Promise<void> {
   const ask = () =>
-    load.text(WHAT_IF_RECLAIM_PATH, { method: 'POST', body: '{"reclaim":"Guarantee"}' });
+    load.text(WHAT_IF_ADMIT_PATH, { method: 'POST', body: '{"namespace":"mezzo-system"}' });
   for (const endMs = performance.now() + START_PATIENCE_MS; ; await sleep(POLL_MS)) {
     try {
       await ask();

@@ -30,6 +30,11 @@ interface Program {
   readonly obstacle: () => string | undefined;
 }
 
+export function programFile({ source, bundle }: Pick<Program, 'source' | 'bundle'>): URL {
+  const checkout = packageFile(source);
+  return existsSync(checkout) ? checkout : packageFile(`local-cluster/programs/${bundle}.mjs`);
+}
+
 /** Hands control to another program, which parses its own options and sets the exit code. */
 export const continueAs =
   ({ command, source, bundle, words = [], obstacle }: Program): CommandEntry['run'] =>
@@ -41,10 +46,7 @@ export const continueAs =
       );
     const reason = obstacle();
     if (reason !== undefined) throw new Error(reason);
-    const checkout = packageFile(source);
-    const program = existsSync(checkout)
-      ? checkout
-      : packageFile(`local-cluster/programs/${bundle}.mjs`);
+    const program = programFile({ source, bundle });
     process.argv = [process.execPath, fileURLToPath(program), ...words, ...args];
     await import(program.href);
     return { text: '', data: undefined, exitCode: Number(process.exitCode ?? 0) };

@@ -32,6 +32,9 @@ const isOfMezzo = ({ apiVersion }: KubeObject): boolean =>
 const isCron = (object: KubeObject): object is CronObject =>
   object.kind === 'CronJob' && isOfMezzo(object);
 
+export const asksAbout = (object: KubeObject): boolean =>
+  isOfMezzo(object) ? isCron(object) || isJob(object) : isWorkload(object);
+
 /**
  * Returns the jobs to evaluate for a manifest. A job is evaluated as it is. A CronJob is evaluated
  * as a run that starts at `now`. Exposed for tests.

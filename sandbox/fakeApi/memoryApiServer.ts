@@ -34,6 +34,8 @@ export interface MemoryApiServerOptions {
   readonly clock: Clock;
   /** Kinds beyond the built-in ones. */
   readonly kinds?: readonly KindOptions[];
+  /** Uids are numbered from here, so that they differ from those of another server in memory. */
+  readonly firstUid?: number;
   /** Receives what a commit listener throws. The write succeeds all the same. */
   readonly onListenerError: (error: unknown) => void;
 }
@@ -81,10 +83,11 @@ export class MemoryApiServer {
   readonly #onListenerError: (error: unknown) => void;
   #rv = 1000;
   #compactedRv = 0;
-  #uids = 0;
+  #uids: number;
 
-  constructor({ clock, kinds = [], onListenerError }: MemoryApiServerOptions) {
+  constructor({ clock, kinds = [], firstUid = 0, onListenerError }: MemoryApiServerOptions) {
     this.clock = clock;
+    this.#uids = firstUid;
     this.#onListenerError = onListenerError;
     for (const kind of [...BUILT_IN_KINDS, ...kinds]) this.register(kind);
   }

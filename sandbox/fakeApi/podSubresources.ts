@@ -1,3 +1,5 @@
+import { selects } from '../../common/model/labelSelector.ts';
+import type { LabelSelector } from '../../common/model/podPlacement.ts';
 import type {
   BindOptions,
   DeleteOptions,
@@ -12,7 +14,7 @@ import { timestamp } from './objectRules.ts';
 
 interface DisruptionBudget extends KubeObject {
   readonly spec?: {
-    readonly selector?: { readonly matchLabels?: { readonly [label: string]: string } };
+    readonly selector?: LabelSelector;
     readonly unhealthyPodEvictionPolicy?: string;
   };
   readonly status?: {
@@ -26,7 +28,7 @@ interface DisruptionBudget extends KubeObject {
  * Implements `pods/eviction`: checks the disruption budgets, adds the DisruptionTarget condition,
  * and deletes the Pod.
  * Source: Kubernetes `pkg/registry/core/pod/storage/eviction.go`.
- * Does not: support the policy `IfHealthyBudget` for unready Pods, or selector expressions.
+ * Does not: support the policy `IfHealthyBudget` for unready Pods.
  */
 export function evictPod(
   api: MemoryApiServer,
@@ -123,8 +125,7 @@ function spendBudget(
 }
 
 function covers({ spec }: DisruptionBudget, { metadata }: Pod): boolean {
-  const wanted = Object.entries(spec?.selector?.matchLabels ?? {});
-  return wanted.every(([label, value]) => metadata.labels?.[label] === value);
+  return selects(spec?.selector, metadata.labels ?? {});
 }
 
 function refused(message: string): Error {

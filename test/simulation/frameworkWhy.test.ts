@@ -66,10 +66,9 @@ test('requested tasks count as waiting work, and assumed tasks do not', async ()
       inPool: pools.flatMap(({ pendingTasks }) => [...pendingTasks]),
       inFeed: row[FEED_COLUMNS.frameworks.indexOf('waiting')] ?? 0,
       warning: world.conditionOf(QUOTAS, 'spark', 'GuaranteeOccupied')?.reason,
-      victims: (await operator.whatIfReclaim({ reclaim: 'Guarantee' }))?.victims.length,
     };
   };
-  expect(await shown()).toEqual({ waiting: [], owed: 0, inPool: [], inFeed: 0, victims: 0 });
+  expect(await shown()).toEqual({ waiting: [], owed: 0, inPool: [], inFeed: 0 });
   expect(why()).toMatchObject({ waitingTasks: 0, waiting: [] });
   expect(why()?.notes?.join('\n')).toMatch(
     /^it asks for offers, so Mezzo assumes .*\nif it has such a task: none of 2 agents fits/,
@@ -81,7 +80,6 @@ test('requested tasks count as waiting work, and assumed tasks do not', async ()
     inPool: [['spark', 3]],
     inFeed: 3,
     warning: 'ReclaimOff',
-    victims: 2,
   });
   expect(why()).toMatchObject({
     waitingTasks: 3,

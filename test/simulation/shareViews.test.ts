@@ -7,6 +7,7 @@ import { createMetrics } from '../../operator/src/views/metrics.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { createTestOperator } from '../support/testOperator.ts';
 import { ExampleWorld, plainWorld } from './exampleWorld.ts';
+import { previewOf } from './preview/previewOf.ts';
 
 // The roles org/first, org/late and other share 8 CPUs, and every task has one.
 
@@ -115,8 +116,13 @@ describe('what-if for reclaim', () => {
     guarantee('2');
     await addJob('org/late', spec);
     const before = livePods();
-    expect((await operator.whatIfReclaim({ reclaim, role: 'org' }))?.victims).toMatchObject(
-      Array.from({ length: stops }, () => ({ role: 'org/first', forJob: 'ServiceJob/apps/late' })),
+    expect(
+      (await previewOf(world.api, { reclaim: { policy: reclaim, role: 'org' } })).victims,
+    ).toMatchObject(
+      Array.from({ length: stops }, () => ({
+        role: 'org/first',
+        why: expect.stringContaining('late'),
+      })),
     );
     await settle();
     expect(livePods()).toEqual(before);
@@ -129,8 +135,10 @@ describe('what-if for reclaim', () => {
     setSharing({ reclaim: 'FairShare' });
     await addJob('org/first');
     await addJob('org/late');
-    expect((await operator.whatIfReclaim({ reclaim: 'FairShare' }))?.victims).toEqual([]);
+    expect((await previewOf(world.api, { reclaim: { policy: 'FairShare' } })).victims).toEqual([]);
     await addJob('other');
-    expect((await operator.whatIfReclaim({ reclaim: 'FairShare' }))?.victims).toHaveLength(4);
+    expect((await previewOf(world.api, { reclaim: { policy: 'FairShare' } })).victims).toHaveLength(
+      4,
+    );
   });
 });

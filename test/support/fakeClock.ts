@@ -1,21 +1,9 @@
 import type { CancelTimer, Clock } from '../../common/ports/clock.ts';
+import { SimulatedClock } from '../../sandbox/clock/simulatedClock.ts';
 import { throwFailureOf } from './failures/runFailure.ts';
-import { type HeapTimer, TimerHeap } from './timerHeap.ts';
-
-/** The real `setImmediate`, taken before any test could replace it. */
-const realSetImmediate = globalThis.setImmediate;
-
-/**
- * Waits for one turn of the real event loop. By then, every promise continuation that was ready has
- * run.
- */
-const turn = (): Promise<void> => new Promise((resolve) => realSetImmediate(resolve));
 
 /** Where simulated time starts by default: 2026-01-01T00:00:00Z, a Thursday. */
 export const SIMULATION_START_MS = Date.UTC(2026, 0, 1);
-
-/** Maximum number of timers in one instant. More than this indicates an endless zero-delay loop. */
-const MAX_AT_ONCE = 100_000;
 
 export interface FakeClockOptions {
   /** Wall clock at the start, ms since the epoch. */
@@ -30,113 +18,19 @@ export interface ProcessClockOptions {
 }
 
 /**
- * Simulated time, which advances only while `advance` or `runUntil` is awaited. Timers then fire
- * one at a time, ordered by time and then by creation. All promise continuations of a timer settle
- * before the next timer fires.
- * This clock shows the world's time. `forProcess` gives each simulated process its own clock.
+ * The world's time in a test. It throws the run's first failure after the step that recorded it.
+ * `forProcess` gives each simulated process its own clock.
  */
-export class FakeClock implements Clock {
-  readonly #timers = new TimerHeap();
-  readonly #startMs: number;
-  readonly #checks = new Set<() => void>();
-  #elapsedMs = 0;
-  #wallStepMs = 0;
-  #seq = 0;
-  #fired = 0;
-  #running = false;
-
+export class FakeClock extends SimulatedClock {
   constructor(options: FakeClockOptions = {}) {
-    this.#startMs = options.startMs ?? SIMULATION_START_MS;
+    super(options.startMs ?? SIMULATION_START_MS);
+    // A crash comes first, because it may be the reason why a check fails.
+    this.afterEachStep(() => throwFailureOf(this));
   }
 
-  nowMs(): number {
-    return Math.floor(this.#startMs + this.#elapsedMs + this.#wallStepMs);
-  }
-
-  monotonicMs(): number {
-    return this.#elapsedMs;
-  }
-
-  /** Number of timers that have fired since the start. Used to test speed and idleness. */
-  get firedCount(): number {
-    return this.#fired;
-  }
-
-  setTimer(delayMs: number, fire: () => void): CancelTimer {
-    const timer: HeapTimer = {
-      atMs: this.#elapsedMs + Math.max(0, delayMs),
-      seq: this.#seq++,
-      fire,
-      cancelled: false,
-    };
-    this.#timers.push(timer);
-    return () => {
-      timer.cancelled = true;
-    };
-  }
-
-  /** Calls `check` after each timer and its promises. Returns a function that ends the calls. */
-  afterEachStep(check: () => void): () => void {
-    this.#checks.add(check);
-    return () => this.#checks.delete(check);
-  }
-
-  /** Steps the wall clock of every process without affecting monotonic time, as NTP does. */
-  stepWall(byMs: number): void {
-    this.#wallStepMs += byMs;
-  }
-
-  /** Advances time by `byMs`, firing due timers in order, then lets pending promises settle. */
-  async advance(byMs: number): Promise<void> {
-    await this.#run(this.#elapsedMs + byMs, undefined);
-  }
-
-  /**
-   * Runs until `predicate` holds or `limitMs` has passed, and returns whether the predicate held.
-   * The predicate is checked after each timer. If no timer is left, time jumps to the limit.
-   */
-  async runUntil(predicate: () => boolean, limitMs = 3_600_000): Promise<boolean> {
-    return this.#run(this.#elapsedMs + limitMs, predicate);
-  }
-
-  /** Lets ready promise continuations run without moving time. */
-  async settle(): Promise<void> {
-    await turn();
+  override async settle(): Promise<void> {
+    await super.settle();
     throwFailureOf(this);
-  }
-
-  async #run(untilMs: number, predicate: (() => boolean) | undefined): Promise<boolean> {
-    if (this.#running)
-      throw new Error('FakeClock: advance and runUntil cannot run inside each other');
-    this.#running = true;
-    let firedNow = 0;
-    try {
-      await turn();
-      for (;;) {
-        // A crash comes first, because it may be the reason why a check fails.
-        throwFailureOf(this);
-        for (const check of this.#checks) check();
-        if (predicate?.()) return true;
-        const next = this.#timers.peek();
-        if (next === undefined || next.atMs > untilMs) break;
-        this.#timers.pop();
-        this.#fired += 1;
-        if (next.atMs > this.#elapsedMs) {
-          this.#elapsedMs = next.atMs;
-          firedNow = 0;
-        } else if (++firedNow > MAX_AT_ONCE) {
-          throw new Error(
-            `FakeClock: ${MAX_AT_ONCE} timers fired at ${next.atMs} ms; time stands still`,
-          );
-        }
-        next.fire();
-        await turn();
-      }
-      this.#elapsedMs = untilMs;
-      return predicate?.() ?? false;
-    } finally {
-      this.#running = false;
-    }
   }
 
   forProcess(options: ProcessClockOptions = {}): ProcessClock {

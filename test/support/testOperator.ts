@@ -1,12 +1,11 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { IdSource } from '../../common/ports/idSource.ts';
-import type { Rng } from '../../common/ports/rng.ts';
 import {
   createOperator,
   type Operator,
   type OperatorOptions,
 } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
+import { seededIds } from '../../sandbox/seededIds.ts';
 import { judgedLog } from './failures/judgedLog.ts';
 import { judgedPort } from './failures/judgedPort.ts';
 import { isForeseen, isProgrammingError } from './failures/judgeLogEntry.ts';
@@ -99,8 +98,4 @@ export async function startOperatorIn(
   return operator;
 }
 
-export function seededIds(rng: Rng): IdSource {
-  const hex = (length: number): string =>
-    Array.from({ length }, () => rng.int(16).toString(16)).join('');
-  return { uuid: () => `${hex(8)}-${hex(4)}-4${hex(3)}-a${hex(3)}-${hex(12)}` };
-}
+export { seededIds };

@@ -148,6 +148,11 @@ describe('the import rules between layers', () => {
       from: 'sandbox/b.ts',
       to: 'operator/src/api/x.ts',
     },
+    {
+      rule: 'sandbox-composes-the-operator-in-one-file',
+      from: 'sandbox/preview/a.ts',
+      to: 'operator/src/api/x.ts',
+    },
     { rule: 'simulated-kubernetes-stands-alone', from: 'sandbox/fakeApi/a.ts', to: 'sandbox/x.ts' },
     { rule: 'command-stays-light', from: 'cli/src/a.ts', to: 'common/http/x.ts' },
     { rule: 'pages-know-no-server', from: 'console/web/a.ts', to: 'console/server/x.ts' },

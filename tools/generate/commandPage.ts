@@ -76,7 +76,7 @@ Control characters in the text of tasks are printed visibly, such as \`^[\` for 
 | 2 | The command line is wrong. |
 | 3 | Only \`mezzo status\`: no local cluster is running. |
 
-\`mezzo task exec\` exits with the code of the command that it ran.
+\`mezzo task exec\` exits with the code of the command that it ran. \`mezzo what-if --exit-code\` has [codes of its own](../guide/gitops.md#check-a-pull-request-for-evictions).
 
 \`mezzo import\` writes jobs to the standard output, and warnings about settings without an equivalent to the standard error:
 

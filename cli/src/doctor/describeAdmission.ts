@@ -1,5 +1,5 @@
+import type { ReclaimVictim } from '../../../common/schema/http/whatIf.ts';
 import { type Column, formatTable, type TableStyle } from '../table.ts';
-import { VICTIM_COLUMNS } from '../whatIfReclaim.ts';
 import { countPods } from './check.ts';
 import type { Admission } from './decideAdmission.ts';
 import { describeReport } from './describeReport.ts';
@@ -14,6 +14,14 @@ const OWNER_COLUMNS: readonly Column<Admission['owners'][number]>[] = [
   ['EVICTABLE', ({ evictable }) => evictable.length],
   ['SPARE', ({ evictable, essential }) => evictable.length - essential.length, 'minor'],
   ['ESSENTIAL', ({ essential }) => essential.length],
+];
+
+const VICTIM_COLUMNS: readonly Column<ReclaimVictim>[] = [
+  ['TASK', ({ pod }) => pod],
+  ['ROLE', ({ role }) => role],
+  ['AGENT', ({ agent }) => agent],
+  ['FOR JOB', ({ forJob }) => forJob],
+  ['RULE', ({ rule }) => rule],
 ];
 
 const ABOUT_ESSENTIAL =

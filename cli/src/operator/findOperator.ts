@@ -1,3 +1,4 @@
+import type { OperatorSettings } from '../../../common/schema/changePreview.ts';
 import type { Container } from '../../../common/schema/kubeObjects.ts';
 import type { Cluster } from '../cluster.ts';
 import type { KubeObject } from '../objects.ts';
@@ -24,7 +25,7 @@ interface LeaseObject extends KubeObject {
 export interface OperatorPod extends KubeObject {
   readonly spec: {
     readonly serviceAccountName?: string;
-    readonly containers: readonly Pick<Container, 'name' | 'args' | 'ports'>[];
+    readonly containers: readonly Pick<Container, 'name' | 'args' | 'env' | 'ports'>[];
   };
 }
 
@@ -34,6 +35,12 @@ const ON_THIS_MACHINE = /^(127\.[0-9.]+|localhost|\[::1\]):/;
 
 /** Locates the leader. `cluster` must be scoped to the namespace where Mezzo is installed. */
 export async function findOperator(cluster: Cluster): Promise<OperatorPlace> {
+  const leader = await findLeader(cluster);
+  return typeof leader === 'string' ? { kind: 'here', url: leader } : placeIn(leader);
+}
+
+/** Returns the leader's Pod, or its URL if it runs on this machine. */
+export async function findLeader(cluster: Cluster): Promise<OperatorPod | string> {
   const [lease] = await cluster.find<LeaseObject>(LEASE);
   const holder = lease?.spec?.holderIdentity ?? '';
   if (lease !== undefined && holder === '')
@@ -45,11 +52,26 @@ export async function findOperator(cluster: Cluster): Promise<OperatorPlace> {
       `no operator leader found in namespace ${await cluster.namespace()}; use --operator-namespace to select another namespace`,
     );
   const address = lease?.metadata.annotations?.[ADDRESS] ?? '';
-  if (ON_THIS_MACHINE.test(address)) return { kind: 'here', url: `http://${address}` };
+  if (ON_THIS_MACHINE.test(address)) return `http://${address}`;
   const name = podOf(holder);
   const [pod] = await cluster.find<OperatorPod>(`pods/${name}`);
   if (pod === undefined) throw new Error(`the operator ${name} has just ended; try again`);
-  return placeIn(pod);
+  return pod;
+}
+
+const containerIn = ({ containers }: OperatorPod['spec']) =>
+  containers.find(({ name }) => name === 'operator') ?? containers[0];
+
+/** Returns what the operator in this Pod was started with. No value of a Secret is read. */
+export function settingsIn({ metadata, spec }: OperatorPod): OperatorSettings {
+  const { args = [], env = [] } = containerIn(spec) ?? {};
+  const given = env.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]]));
+  const variables = { ...Object.fromEntries(given), POD_NAMESPACE: metadata.namespace };
+  return {
+    args: args.map((arg) => arg.replace(/\$\((\w+)\)/g, (all, name) => variables[name] ?? all)),
+    variables,
+    version: metadata.labels?.['app.kubernetes.io/version'],
+  };
 }
 
 /**
@@ -59,8 +81,7 @@ const podOf = (identity: string): string => identity.slice(0, identity.lastIndex
 
 /** Address of the operator in this Pod, from its flags. */
 export function placeIn({ metadata, spec }: OperatorPod): OperatorPlace {
-  const container = spec.containers.find(({ name }) => name === 'operator') ?? spec.containers[0];
-  const { args = [], ports = [] } = container ?? {};
+  const { args = [], ports = [] } = containerIn(spec) ?? {};
   const portNamed = (wanted: string) => ports.find(({ name }) => name === wanted)?.containerPort;
   const secure = portNamed('https');
   return {

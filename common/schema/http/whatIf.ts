@@ -103,8 +103,6 @@ export const READ_FIELDS: ReadonlyMap<string, z.ZodType> = new Map<string, z.Zod
   ],
 ]);
 
-export const WHAT_IF_RECLAIM_PATH = `${WHAT_IF_PATH}/reclaim`;
-
 /** A reclaim policy between the children of `role`, or without it between the top-level roles. */
 export const ImaginedPolicy = z.strictObject({
   reclaim: z.enum(['Guarantee', 'FairShare']),
@@ -122,7 +120,7 @@ export interface ReclaimVictim {
   readonly forJob?: string | undefined;
 }
 
-/** The tasks that a policy would stop at the present demand. */
+/** The tasks that would be stopped at the present demand. */
 export interface ReclaimPreview {
   readonly victims: readonly ReclaimVictim[];
   /** The number of further victims, which the caller may not list. */

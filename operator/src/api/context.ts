@@ -6,11 +6,7 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentReport, AgentReportAnswer } from '../../../common/schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
 import type { SelfChecks } from '../../../common/schema/http/operatorHealth.ts';
-import type {
-  AdmissionPreview,
-  ImaginedPolicy,
-  ReclaimPreview,
-} from '../../../common/schema/http/whatIf.ts';
+import type { AdmissionPreview } from '../../../common/schema/http/whatIf.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { Feed } from '../views/feed/feed.ts';
@@ -118,8 +114,6 @@ export interface AppOptions {
   /** Evaluates a hypothetical workload. If absent, what-if requests are not supported. */
   readonly whatIf?: (imagined: ImaginedJob | ImaginedOwner) => Promise<WhatIf>;
   readonly whatIfManifest?: (imagined: ImaginedManifest) => Promise<ManifestAnswer>;
-  /** Returns undefined while the waiting tasks are unknown. */
-  readonly whatIfReclaim?: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   /** Returns undefined while the waiting tasks are unknown. */
   readonly whatIfAdmit?: (...namespaces: string[]) => Promise<AdmissionPreview> | undefined;
   readonly selfChecks?: SelfChecks | undefined;

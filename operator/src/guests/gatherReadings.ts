@@ -91,7 +91,7 @@ async function readGangOwner(
   return controllerOf(cluster.object)?.uid === object.metadata.uid ? cluster : { owner, object };
 }
 
-const POD_GROUPS = customKind('scheduling.k8s.io', 'v1beta1', 'PodGroup');
+export const POD_GROUPS = customKind('scheduling.k8s.io', 'v1beta1', 'PodGroup');
 
 /** Reads the PodGroups of Pods of one namespace, and returns the field `group` of each Pod's reading. */
 export async function gatherPodGroups(sources: ReadingSources, pods: readonly Pod[]) {

@@ -52,7 +52,6 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     feed,
     whatIf,
     whatIfManifest: operator.whatIfManifest,
-    whatIfReclaim: operator.whatIfReclaim,
     whatIfAdmit: operator.whatIfAdmit,
     selfChecks: http.selfChecks,
     logUrl: http.logUrl,

@@ -7,9 +7,9 @@ import {
   STATEFUL_SETS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
+import { KubeScheduler } from '../../../sandbox/controllers/kubeScheduler.ts';
 import { timestamp } from '../../../sandbox/fakeApi/objectRules.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
-import { KubeScheduler } from '../../support/kubeScheduler/kubeScheduler.ts';
 import { keyOf } from '../jobs.ts';
 import { isTerminal } from '../podFacts.ts';
 import { gatePolicy, isActive, isRunning, isTracked, JOB_TRACKING } from './guestFacts.ts';

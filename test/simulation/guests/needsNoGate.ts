@@ -1,7 +1,7 @@
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { reasonAgainst } from '../../../sandbox/controllers/nodeFilters.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { reasonAgainst } from '../../support/kubeScheduler/nodeFilters.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
 import { guestRoleOf, isOfDaemonSet } from './guestFacts.ts';
 import { isOnlyCounted } from './isOnlyCounted.ts';

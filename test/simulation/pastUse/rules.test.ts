@@ -1,5 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
+import { previewOf } from '../preview/previewOf.ts';
 import {
   begin,
   events,
@@ -119,7 +120,8 @@ test('use counts in the pool where a flexible task runs', async () => {
 test('what-if previews reclaim by the same weights', async () => {
   await begin({ ...FAIR, reclaim: 'Never' }, job('a'));
   await play(10, job('b'));
-  const preview = stage.operator?.whatIfReclaim({ reclaim: 'FairShare' });
   expect(await play(1)).toBe('8:0');
-  expect((await preview)?.victims).toHaveLength(6);
+  const flags = [`--half-life-seconds=${FAIR.halfLifeMs / 1000}`];
+  const { victims = [] } = await previewOf(stage.api, { reclaim: { policy: 'FairShare' } }, flags);
+  expect(victims.filter(({ afterSeconds }) => afterSeconds < 120)).toHaveLength(6);
 });

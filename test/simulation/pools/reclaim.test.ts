@@ -7,6 +7,7 @@ import { PretendFramework } from '../../support/pretendFramework.ts';
 import { Deployment } from '../guests/controllers.ts';
 import { offersOnly } from '../jobs.ts';
 import { placeOf, roleOf } from '../podFacts.ts';
+import { previewOf } from '../preview/previewOf.ts';
 import type { JobPlan } from '../untidy/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
 
@@ -297,9 +298,8 @@ test('the preview of reclaim goes by pool', async () => {
   world.quota('b', { pools: [{ name: 'dear', guarantees: { cpus: '1' } }] });
   await world.add('a', 4, DEAR);
   await world.add('b', 4, DEAR);
-  const preview = world.leader.operator.whatIfReclaim({ reclaim: 'FairShare' });
-  await world.pass(1);
-  expect((await preview)?.victims).toMatchObject([{ role: 'a', rule: 'ReclaimFairShare' }]);
+  const preview = await previewOf(world.api, { reclaim: { policy: 'FairShare' } });
+  expect(preview.victims).toMatchObject([{ role: 'a', rule: 'ReclaimFairShare' }]);
 });
 
 describe('the pending summary', () => {

@@ -46,7 +46,6 @@ export function ask(run: Run, question: Question): void {
     operator.whatIf({ object, mayReadClaims: true }),
   ])
     prediction.then(({ starts }) => judgeStarts(starts), fail);
-  operator.whatIfReclaim({ reclaim: 'FairShare' })?.catch(fail);
   operator.whatIfAdmit(NAMESPACE)?.catch(fail);
   for (const framework of api.all(FRAMEWORKS) as Iterable<FrameworkObject>)
     if (framework.spec.frameworkId) operator.views.whyNoOffers(framework.spec.frameworkId);

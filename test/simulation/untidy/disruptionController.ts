@@ -1,10 +1,10 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DEPLOYMENTS, DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { keepBudgets } from '../../../sandbox/controllers/disruptionController.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { keyOf } from '../jobs.ts';
 
 export interface BudgetObject extends KubeObject {
   readonly spec: {
@@ -15,54 +15,10 @@ export interface BudgetObject extends KubeObject {
   readonly status?: { readonly disruptionsAllowed?: number; readonly desiredHealthy?: number };
 }
 
-export const SYNC_DELAY_MS = 20;
+export { SYNC_DELAY_MS } from '../../../sandbox/controllers/disruptionController.ts';
 
-/**
- * Keeps the status of every PodDisruptionBudget, shortly after a Pod or a budget has changed.
- * Source: Kubernetes `pkg/controller/disruption`.
- * Does not: support percentages, selector expressions or several namespaces.
- */
-export function startDisruptionController(api: FakeApiServer): void {
-  const by = 'disruption-controller';
-  const watched = new Set([PODS.plural, DISRUPTION_BUDGETS.plural, SERVICE_JOBS.plural]);
-  let isDue = false;
-  const sync = (): void => {
-    for (const budget of [...api.all(DISRUPTION_BUDGETS)] as BudgetObject[]) {
-      const patch = { status: statusOf(api, budget) };
-      api.patch(DISRUPTION_BUDGETS, keyOf(budget), 'merge', patch, { subresource: 'status', by });
-    }
-    isDue = false;
-  };
-  api.onCommit(({ ref }) => {
-    if (isDue || !watched.has(ref.plural) || [...api.all(DISRUPTION_BUDGETS)].length === 0) return;
-    isDue = true;
-    api.clock.setTimer(SYNC_DELAY_MS, sync);
-  });
-}
-
-function statusOf(api: FakeApiServer, { metadata, spec }: BudgetObject): object {
-  const wanted = Object.entries(spec.selector.matchLabels);
-  const pods = ([...api.all(PODS)] as Pod[]).filter((pod) =>
-    wanted.every(([label, value]) => pod.metadata.labels?.[label] === value),
-  );
-  const currentHealthy = pods.filter(isHealthy).length;
-  const expectedPods = spec.maxUnavailable === undefined ? pods.length : scaleOf(api, pods);
-  const desiredHealthy =
-    spec.minAvailable ?? Math.max(0, expectedPods - (spec.maxUnavailable ?? 0));
-  return {
-    observedGeneration: metadata.generation,
-    expectedPods,
-    currentHealthy,
-    desiredHealthy,
-    disruptionsAllowed: expectedPods === 0 ? 0 : Math.max(0, currentHealthy - desiredHealthy),
-    // An evicted Pod is terminating by now, so it no longer needs an entry.
-    disruptedPods: null,
-  };
-}
-
-const isHealthy = ({ metadata, status }: Pod): boolean =>
-  metadata.deletionTimestamp === undefined &&
-  status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+export const startDisruptionController = (api: FakeApiServer): void =>
+  keepBudgets(api, (pods) => scaleOf(api, pods));
 
 /** Sums the instances of the services that own the Pods. */
 function scaleOf(api: FakeApiServer, pods: readonly Pod[]): number {

@@ -132,7 +132,6 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
       // The cursor for the next page is derived from a hidden entry.
       { path: '/api/journal?kind=cron&limit=1', ...FILTERED },
     ],
-    'POST /api/what-if/reclaim': [{ body: { reclaim: 'FairShare' } }],
     'POST /api/what-if/admit': [{ body: { namespace: 'payroll' }, status: 403 }],
     'POST /api/what-if/manifest': [
       { body: { workloads: [workload('sales'), workload('sales', 'empty')] }, ...FILTERED },

@@ -34,6 +34,7 @@ const access: AccessReviewer = {
 
 const victim = { pod: 'apps/shop-1-0', role: 'eng', agent: 'node-1', rule: 'ReclaimFairShare' };
 const forJob = 'AdhocJob/payroll/salaries';
+const hidden = { ...victim, pod: 'payroll/salaries-0' };
 const forFramework = { ...victim, forJob: 'Framework/apps/spark' };
 
 let api: ApiHarness;
@@ -54,10 +55,12 @@ beforeEach(async () => {
           ({ apiVersion, kind, metadata }) => `${apiVersion} ${kind} ${metadata.name}`,
         ),
       }),
-    whatIfReclaim: () =>
-      Promise.resolve({ victims: [{ ...victim, forJob }, forFramework], truncated: false }),
     whatIfAdmit: () =>
-      Promise.resolve({ pods: [], victims: [{ ...victim, forJob }], truncated: false }),
+      Promise.resolve({
+        pods: [],
+        victims: [{ ...victim, forJob }, forFramework, hidden],
+        truncated: false,
+      }),
     operatorApi: { ...operatorApi, access },
   });
 });
@@ -141,15 +144,14 @@ test('a framework may query /api/why-no-offers for itself without any permission
 });
 
 test.each([
-  ['console', { victims: [{ ...victim, forJob }, forFramework] }],
-  ['viewer', { victims: [victim, forFramework], hiddenVictims: 0, partial: true }],
-  ['stranger', { victims: [], hiddenVictims: 2, partial: true }],
+  ['console', { victims: [{ ...victim, forJob }, forFramework, hidden] }],
+  ['viewer', { victims: [victim, forFramework], hiddenVictims: 1, partial: true }],
 ])(
-  'a preview of reclaim names only the tasks and jobs that the %s may list',
+  'a preview of an admission names only the tasks and jobs that the %s may list',
   async (user, seen) => {
     const headers = { authorization: `Bearer ${user}` };
-    const response = await api.post({ reclaim: 'FairShare' }, headers, '/api/what-if/reclaim');
-    expect(await response.json()).toEqual({ ...seen, truncated: false });
+    const response = await api.post({ namespace: 'apps' }, headers, '/api/what-if/admit');
+    expect(await response.json()).toEqual({ ...seen, pods: [], truncated: false });
   },
 );
 

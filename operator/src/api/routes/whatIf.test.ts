@@ -77,17 +77,6 @@ describe('POST /api/what-if', () => {
     expect(asked).toEqual([]);
   });
 
-  test.each([
-    ['{', 400, 'not valid JSON'],
-    [{ reclaim: 'Never' }, 400, 'policy.reclaim'],
-    [{ reclaim: 'FairShare', role: 'typo' }, 400, 'No Role has the path typo'],
-    [{ reclaim: 'FairShare', role: 'eng' }, 503, 'has not read all jobs'],
-  ])('answers the reclaim policy %j with %d', async (body, status, expectedText) => {
-    const response = await api.post(body, {}, '/api/what-if/reclaim');
-    expect(response.status).toBe(status);
-    expect(await response.text()).toContain(expectedText);
-  });
-
   test('rate-limits requests to protect the leader', async () => {
     const codes = await Promise.all(
       Array.from({ length: 15 }, async () => (await post(job())).status),

@@ -2,11 +2,7 @@ import type { Response } from 'express';
 import { guardOfJobs } from '../../../../common/access/entryKind.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
-import {
-  ImaginedAdmission,
-  ImaginedPolicy,
-  type ReclaimPreview,
-} from '../../../../common/schema/http/whatIf.ts';
+import { ImaginedAdmission, type ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { FRAMEWORKS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
@@ -16,27 +12,6 @@ import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
 import { type Caller, reviewVisibility } from '../feed/seenRows.ts';
 
 type RouteCaller = Caller & { readonly response: Response };
-
-/** Answers which tasks the reclaim policy in `body` would stop. */
-export async function answerReclaim(
-  context: RouteContext,
-  caller: RouteCaller,
-  body: unknown,
-): Promise<void> {
-  const { response } = caller;
-  const policy = ImaginedPolicy.safeParse(body);
-  if (!policy.success) {
-    sendError(response, 400, faultOf(policy.error, 'policy'));
-    return;
-  }
-  const { role } = policy.data;
-  const views = context.views.sliced ?? context.views;
-  if (role !== undefined && !(await views.roles()).some((view) => view.role === role)) {
-    sendError(response, 400, `No Role has the path ${role}; kubectl get mrole lists the paths`);
-    return;
-  }
-  await sendVisible(context, caller, await context.whatIfReclaim?.(policy.data));
-}
 
 /** Answers what the admission of a namespace would do, to a caller that may list its Pods. */
 export async function answerAdmission(

@@ -1,16 +1,17 @@
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../common/schema/kubeKinds.ts';
+import { selects as selectsLabels } from '../../common/model/labelSelector.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../common/schema/kubeKinds.ts';
 import type {
   Node,
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
-} from '../../../common/schema/kubeObjects.ts';
-import { parseQuantity } from '../../../common/schema/quantity.ts';
-import type { FakeApiServer } from '../fakeApiServer.ts';
+} from '../../common/schema/kubeObjects.ts';
+import { parseQuantity } from '../../common/schema/quantity.ts';
+import type { MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
 
 /** A node that is tried for a Pod. */
 export interface Attempt {
-  readonly api: FakeApiServer;
+  readonly api: MemoryApiServer;
   readonly pod: Pod;
   readonly node: Node;
   readonly nodes: readonly Node[];
@@ -28,11 +29,14 @@ const parse = (resource: string, quantity = '0'): number =>
 
 const parsedRequests = new WeakMap<object, ReadonlyMap<string, number>>();
 
-function requestsOf({ spec: { containers } }: Pod): ReadonlyMap<string, number> {
+function requestsOf({
+  spec: { containers, initContainers = [] },
+}: Pod): ReadonlyMap<string, number> {
   const known = parsedRequests.get(containers);
   if (known !== undefined) return known;
   const total = new Map([['pods', 1]]);
-  for (const { resources } of containers)
+  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always');
+  for (const { resources } of [...containers, ...sidecars])
     for (const [name, quantity] of Object.entries(resources?.requests ?? {}))
       total.set(name, (total.get(name) ?? 0) + parse(name, quantity));
   parsedRequests.set(containers, total);
@@ -54,7 +58,7 @@ type Term = ReturnType<typeof requiredTerms>[number];
 
 const selects = (term: Term, author: Pod, { metadata }: Pod): boolean =>
   author.metadata.namespace === metadata.namespace &&
-  matches(term.labelSelector?.matchLabels, metadata.labels);
+  selectsLabels(term.labelSelector, metadata.labels ?? {});
 
 const podsNear = ({ node, nodes, podsOn }: Attempt, { topologyKey }: Term): readonly Pod[] =>
   nodes
@@ -148,7 +152,7 @@ const FILTERS: readonly ((attempt: Attempt, avoiders: readonly Pod[]) => string 
 /**
  * Returns the first reason why the Pod may not run on the node. `avoiders` are the Pods that have
  * anti-affinity.
- * Does not: know the operators Gt and Lt, topology spread, selector expressions or init containers.
+ * Does not: know the operators Gt and Lt, topology spread, or init containers that end.
  */
 export function reasonAgainst(attempt: Attempt, avoiders: readonly Pod[]): string | undefined {
   for (const filter of FILTERS) {

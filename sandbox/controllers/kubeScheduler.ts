@@ -1,12 +1,11 @@
-import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
+import type { Commit, MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
 import { conditionsWith } from '../fakeApi/podSubresources.ts';
-import type { Commit, FakeApiServer } from '../fakeApiServer.ts';
-import { provisionAndBind } from '../pretendScheduler.ts';
 import { type Attempt, freeAmount, hasAntiAffinity, reasonAgainst } from './nodeFilters.ts';
+import { type Provisioning, provisionAndBind } from './provisionAndBind.ts';
 
 const by = 'kube-scheduler';
-const BACKOFF_MS = 1000;
 
 const priorityOf = ({ spec }: Pod): number => spec.priority ?? 0;
 const placeOf = ({ spec, status }: Pod): string => spec.nodeName ?? status?.nominatedNodeName ?? '';
@@ -27,9 +26,11 @@ export class KubeScheduler {
   refuses: (pod: Pod) => boolean = () => false;
   /** Selects the Pods that are bound to any node that fits, as if they had no nomination. */
   ignoresNomination: (pod: Pod) => boolean = () => false;
+  backOffMs = 1_000;
+  devices: Provisioning['devices'];
   /** The names of the Pods that it has preempted. */
   readonly victims: string[] = [];
-  readonly #api: FakeApiServer;
+  readonly #api: MemoryApiServer;
   readonly #delayMs: number;
   /** Pods that are bound or nominated, by node and UID. */
   readonly #occupants = new Map<string, Map<string, Pod>>();
@@ -37,7 +38,7 @@ export class KubeScheduler {
   readonly #queue = new Map<string, Pod>();
   readonly #plannedDelays = new Set<number>();
 
-  constructor(api: FakeApiServer, delayMs = 50) {
+  constructor(api: MemoryApiServer, delayMs = 50) {
     this.#api = api;
     this.#delayMs = delayMs;
     api.onCommit(({ ref, change }) => {
@@ -75,7 +76,7 @@ export class KubeScheduler {
       const pods = this.isPaused ? [] : [...this.#queue.values()];
       for (const pod of pods.toSorted((left, right) => priorityOf(right) - priorityOf(left)))
         this.#schedule(pod);
-      if (this.#queue.size > 0) this.#planPass(BACKOFF_MS);
+      if (this.#queue.size > 0) this.#planPass(this.backOffMs);
     });
   }
 
@@ -97,7 +98,7 @@ export class KubeScheduler {
         .filter(fits)
         .toSorted((left, right) => freeAmount(right, 'cpu') - freeAmount(left, 'cpu'))[0];
     if (chosen === undefined) this.#fail(pod, attempts);
-    else provisionAndBind({ api }, pod, chosen.node.metadata.name);
+    else provisionAndBind({ api, devices: this.devices }, pod, chosen.node.metadata.name);
   }
 
   #reasonAgainst(attempt: Attempt): string | undefined {

@@ -1,0 +1,131 @@
+/**
+ * Stands in for the controllers and webhooks of the real cluster. A new Pod is modelled on an
+ * existing Pod of its owner and not on a template, so it has what webhooks and LimitRanges add.
+ */
+import {
+  ADMISSION_GATE,
+  ADMITTED_AS,
+  isNeverGated,
+  NAMESPACE_ADMIT,
+  UNTRACKED_AT,
+} from '../../common/model/guest.ts';
+import { LABEL, PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
+import { RELEASE_RECORD } from '../../common/model/releaseRecord.ts';
+import { isStandIn } from '../../common/model/standIn.ts';
+import { controllerOf } from '../../common/schema/guestOwner.ts';
+import { NAMESPACES, PODS, PRIORITY_CLASSES } from '../../common/schema/kubeKinds.ts';
+import type { Container, Pod } from '../../common/schema/kubeObjects.ts';
+import { equalJson, valueAt } from '../fakeApi/json.ts';
+import { type Admission, type MemoryApiServer, tolerant } from '../fakeApi/memoryApiServer.ts';
+
+const CONTROLLER_MS = 50;
+const OF_FORMER_POD = new Set<string>([
+  ...RELEASE_RECORD.labels,
+  ...RELEASE_RECORD.annotations,
+  UNTRACKED_AT,
+]);
+
+export const isActive = (pod: Pod | undefined): pod is Pod =>
+  pod !== undefined &&
+  !pod.metadata.deletionTimestamp &&
+  !/Succeeded|Failed/.test(pod.status?.phase ?? '');
+
+/** True for a Pod that only keeps capacity free for another. */
+export const isHelper = (pod: Pod): boolean =>
+  isStandIn(pod) || pod.metadata.labels?.[PLACEHOLDER_LABEL] !== undefined;
+
+export const isOfNode = (pod: Pod): boolean =>
+  /^(DaemonSet|Node)$/.test(controllerOf(pod)?.kind ?? '');
+
+/** Replaces each stopped Pod of another controller, and removes that controller's finalizers. */
+export function replacePods(api: MemoryApiServer, ownNamespace: string): void {
+  let count = 0;
+  const later = (step: () => unknown) => api.clock.setTimer(CONTROLLER_MS, () => tolerant(step));
+  api.onCommit(({ ref, change: { type, object, previous } }) => {
+    const pod = object as Pod;
+    if (ref !== PODS || pod.metadata.labels?.[LABEL.framework] || isHelper(pod)) return;
+    const { name, finalizers } = pod.metadata;
+    if (finalizers && !isActive(pod) && type !== 'deleted')
+      later(() => api.patch(PODS, pod.metadata, 'merge', { metadata: { finalizers: null } }));
+    const owner = controllerOf(pod);
+    if (owner === undefined || isOfNode(pod)) return;
+    const create = (next: string) =>
+      later(() => api.create(PODS, podLike(api, pod, { name: next, ownNamespace })));
+    if (owner.kind === 'StatefulSet') return void (type === 'deleted' && create(name));
+    if (isActive(previous as Pod | undefined) && (type === 'deleted' || !isActive(pod)))
+      create(`${owner.name}-new-${(count += 1)}`);
+  });
+}
+
+/** Returns a Pod as its controller would create it again, with the gate if its namespace has one. */
+export function podLike(
+  api: MemoryApiServer,
+  pod: Pod,
+  { name, ownNamespace }: { name: string; ownNamespace: string },
+): Pod {
+  const { namespace = '', labels, annotations, ownerReferences = [] } = pod.metadata;
+  const own = (marks = {}) =>
+    Object.fromEntries(Object.entries<string>(marks).filter(([key]) => !OF_FORMER_POD.has(key)));
+  const isManaged =
+    api.peek(NAMESPACES, { name: namespace })?.metadata.labels?.[NAMESPACE_ADMIT] === 'true';
+  const isGated = isManaged && namespace !== ownNamespace && !isNeverGated(pod);
+  const { nodeName: _node, ...spec } = withoutPin(pod);
+  return {
+    metadata: {
+      name,
+      namespace,
+      ownerReferences,
+      labels: own(labels),
+      annotations: own(annotations),
+    },
+    spec: { ...spec, schedulingGates: isGated ? [{ name: ADMISSION_GATE }] : [] },
+  };
+}
+
+/** Removes the requirements with which Mezzo has kept an admitted Pod in its pool. */
+function withoutPin({ metadata, spec }: Pod): Pod['spec'] {
+  const { pin } = JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '{}') as { pin?: unknown[] };
+  const { requiredDuringSchedulingIgnoredDuringExecution: required, ...preferred } =
+    spec.affinity?.nodeAffinity ?? {};
+  if (pin === undefined || required === undefined) return spec;
+  const nodeSelectorTerms = required.nodeSelectorTerms
+    .map(({ matchExpressions: all = [], ...term }) => ({
+      ...term,
+      matchExpressions: equalJson(all.slice(-pin.length), pin) ? all.slice(0, -pin.length) : all,
+    }))
+    .filter(
+      ({ matchExpressions, matchFields }) => matchExpressions.length > 0 || matchFields?.length,
+    );
+  const own = nodeSelectorTerms[0] && {
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
+  };
+  return { ...spec, affinity: { ...spec.affinity, nodeAffinity: { ...preferred, ...own } } };
+}
+
+const templateOf = ({ metadata: { labels = {} } }: Pod): string | undefined =>
+  labels[LABEL.templateHash] && `${labels[LABEL.jobUid]} ${labels[LABEL.templateHash]}`;
+
+/** Gives a new Pod its priority, and a Pod of a Mezzo job the size of a sibling in `pods`. */
+export function admitLike(api: MemoryApiServer, pods: readonly Pod[]): Admission {
+  const siblings = new Map(pods.filter(templateOf).map((pod) => [templateOf(pod), pod.spec]));
+  const sized = (seen: readonly Container[], own: readonly Container[] = []) =>
+    seen.map((each) => ({
+      ...each,
+      ...own.find(({ name }) => name === each.name),
+      resources: each.resources,
+    }));
+  return (object, { ref, old }) => {
+    if (ref !== PODS || old !== undefined) return object;
+    const { spec } = object as Pod;
+    const seen = siblings.get(templateOf(object as Pod));
+    const size = seen && {
+      containers: sized(seen.containers, spec.containers),
+      initContainers: seen.initContainers && sized(seen.initContainers, spec.initContainers),
+      overhead: seen.overhead,
+    };
+    const priority = valueAt(api.peek(PRIORITY_CLASSES, { name: spec.priorityClassName ?? '' }), [
+      'value',
+    ]);
+    return { ...object, spec: { priority, ...spec, ...size } };
+  };
+}

@@ -1,0 +1,93 @@
+import { ANNOTATION } from '../../common/model/labels.ts';
+import type { PreviewedPod, Victim } from '../../common/schema/changePreview.ts';
+import { guestOwnerOf } from '../../common/schema/guestOwner.ts';
+import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
+import { type CopiedOperator, STOP_EVENTS } from './copiedOperator.ts';
+import { isActive, isHelper, isOfNode } from './newPods.ts';
+
+export function workloadOf(pod: Pod): string {
+  const { kind, name } = guestOwnerOf(pod);
+  return `${kind}/${pod.metadata.namespace}/${name}`;
+}
+
+/** Names a stop by the operator's reason or else by Kubernetes's. Any other has the name of its event. */
+function ruleOf({ metadata, status }: Pod, why = ''): string | undefined {
+  const disruption = status?.conditions?.find(({ type }) => type === 'DisruptionTarget')?.reason;
+  if (disruption === 'DeletionByPodGC') return 'NodeRemoved';
+  if (disruption === 'PreemptionByScheduler') return disruption;
+  if (why.startsWith('maintenance window')) return 'Drain';
+  if (why.startsWith('moved to')) return 'TaskMoved';
+  const isPreempted = metadata.annotations?.[ANNOTATION.intent] === 'preempt';
+  return /\((\w+), record /.exec(why)?.[1] ?? (isPreempted ? 'GangStopped' : undefined);
+}
+
+export type PodLog = ReturnType<typeof logPods>;
+
+/** Notes from now on which of the present Pods lose their nodes, and which Pods start. */
+export function logPods(
+  api: MemoryApiServer,
+  operator: Pick<CopiedOperator, 'roleOf' | 'whyStopped'>,
+) {
+  const fromMs = api.clock.monotonicMs();
+  const pods = [...api.all(PODS)] as Pod[];
+  const placed = new Set(
+    pods.filter((pod) => isActive(pod) && pod.spec.nodeName).map(({ metadata }) => metadata.uid),
+  );
+  const stops = new Map<string | undefined, Omit<Victim, 'rule'> & { rule: string | undefined }>();
+  const [starts, events] = [
+    new Map<string | undefined, PreviewedPod>(),
+    new Map<unknown, string>(),
+  ];
+  const rowOf = (pod: Pod): PreviewedPod => ({
+    pod: `${pod.metadata.namespace}/${pod.metadata.name}`,
+    workload: workloadOf(pod),
+    role: operator.roleOf(pod),
+    node: pod.spec.nodeName ?? '',
+  });
+  api.onCommit(({ ref, change: { type, object, previous } }) => {
+    const { reason = '', regarding } = object as { reason?: string; regarding?: { uid?: string } };
+    if (ref === EVENTS && STOP_EVENTS.has(reason)) events.set(regarding?.uid, reason);
+    const [pod, { uid }] = [object as Pod, object.metadata];
+    if (ref !== PODS || isHelper(pod)) return;
+    if (type !== 'deleted' && isActive(pod)) {
+      if (
+        pod.status?.phase === 'Running' &&
+        (previous as Pod | undefined)?.status?.phase !== 'Running'
+      )
+        starts.set(uid, rowOf(pod));
+      return;
+    }
+    starts.delete(uid);
+    const why = operator.whyStopped(pod);
+    const rule = ruleOf(pod, why);
+    if (!placed.delete(uid) || (rule === 'NodeRemoved' && isOfNode(pod))) return;
+    const afterSeconds = Math.round((api.clock.monotonicMs() - fromMs) / 1000);
+    stops.set(uid, { ...rowOf(pod), rule, why: why ?? '', afterSeconds });
+  });
+  return {
+    starts: () => [...starts.values()],
+    victims: (): readonly Victim[] =>
+      Array.from(stops, ([uid, stop]) => ({
+        ...stop,
+        rule: stop.rule ?? events.get(uid) ?? 'TaskKilled',
+      })),
+  };
+}
+
+/**
+ * Returns the rows that `others` does not account for. A row of the same Pod accounts for one, and
+ * so does any other row of its workload, because which replica is chosen makes no difference.
+ */
+export function beyond<Row extends PreviewedPod>(rows: readonly Row[], others: readonly Row[]) {
+  const [own, common] = [
+    new Set(rows.map(({ pod }) => pod)),
+    new Set(others.map(({ pod }) => pod)),
+  ];
+  const spare = Map.groupBy(
+    others.filter(({ pod }) => !own.has(pod)),
+    ({ workload }) => workload,
+  );
+  return rows.filter(({ pod, workload }) => !common.has(pod) && !spare.get(workload)?.pop());
+}

@@ -1,0 +1,153 @@
+import { errorMessage } from '../../common/model/errorMessage.ts';
+import { ANNOTATION } from '../../common/model/labels.ts';
+import { STALLED } from '../../common/model/progress.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import type { Logger } from '../../common/ports/logger.ts';
+import { type ClusterChange, policyKindOf } from '../../common/schema/changePreview.ts';
+import { nameOf } from '../../common/schema/http/whatIfKinds.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
+import type { RoleObject } from '../../common/schema/mezzoKinds.ts';
+import { SimulatedClock } from '../clock/simulatedClock.ts';
+import { keepBudgets } from '../controllers/disruptionController.ts';
+import { KubeScheduler } from '../controllers/kubeScheduler.ts';
+import { directClient } from '../fakeApi/directTransport.ts';
+import { BUILT_IN_KINDS, customKind } from '../fakeApi/kinds.ts';
+import { MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
+import { MEZZO_KINDS } from '../fakeApi/mezzoKinds.ts';
+import { Kubelets } from '../kubelets/kubelets.ts';
+import { applyChange } from './applyChange.ts';
+import { createCopiedOperator, type OperatorConfig } from './copiedOperator.ts';
+import { longestDelayMs } from './longestDelay.ts';
+import { admitLike, replacePods } from './newPods.ts';
+import { logPods, type PodLog } from './podLog.ts';
+import type { Snapshot } from './snapshot.ts';
+
+export interface Origin {
+  readonly snapshot: Snapshot;
+  readonly nowMs: number;
+  readonly config: OperatorConfig;
+}
+
+/** The time in which a Pod starts or stops. */
+const POD_MS = 1_000;
+/** The copy skips time only between steps. A step has room for a search for victims and its evictions. */
+const STEP_MS = 2_500;
+/** A skip is at most this part of the time since the last eviction. */
+const SKIP_PART = 1 / 4;
+/** These stops follow from a Pod's own limits, and are no reason to wait for further ones. */
+const BY_OWNER = new Set(['TaskKilled', 'RanTooLong']);
+
+/** Runs the operator on a copy for `seconds`, or else until all delays have passed since the last eviction. */
+export async function runCopy(
+  { snapshot, nowMs, config }: Origin,
+  change: ClusterChange,
+  seconds?: number,
+) {
+  const errors = new Set<string>();
+  const clock = new SimulatedClock(nowMs);
+  const api = loadCopy(snapshot, clock, (error) => errors.add(errorMessage(error)));
+  replacePods(api, config.namespace);
+  for (const [ref, objects] of snapshot) for (const object of objects) api.restore(ref, object);
+  const log: Logger = {
+    debug() {},
+    info() {},
+    warn() {},
+    error: (text) => errors.add(text),
+    child: () => log,
+  };
+  const operator = createCopiedOperator({
+    kube: directClient(api, 'operator'),
+    clock,
+    log,
+    config,
+  });
+  const pods = logPods(api, operator);
+  await operator.start();
+  if (!(await clock.runUntil(operator.isLeading, 60_000)))
+    throw new Error(
+      `the operator does not start on the copy of the cluster: ${[...errors].join('; ')}`,
+    );
+  // The operator reads every object once before it sees the change.
+  await clock.advance(STEP_MS);
+  const changed = applyChange(api, change, config.namespace);
+  const delayMs = longestDelayMs(api, config);
+  await passTime({ api, clock, pods }, (lastMs) => (seconds ? 1000 * seconds : lastMs + delayMs));
+  return {
+    seconds: Math.ceil(clock.monotonicMs() / 1000),
+    victims: pods.victims(),
+    starts: pods.starts(),
+    roles: operator.roles(),
+    refused: changed.flatMap((object) => refusalOf(api, object)),
+    errors,
+  };
+}
+
+function loadCopy(
+  snapshot: Snapshot,
+  clock: SimulatedClock,
+  onListenerError: (error: unknown) => void,
+) {
+  const known = new Set([...BUILT_IN_KINDS, ...MEZZO_KINDS].map(({ ref }) => ref));
+  const owners = [...snapshot.keys()]
+    .filter((ref) => !known.has(ref))
+    .map((ref) => customKind(ref));
+  const api = new MemoryApiServer({
+    clock,
+    kinds: [...MEZZO_KINDS, ...owners],
+    firstUid: 2 ** 32,
+    onListenerError,
+  });
+  api.clearsNominations = true;
+  api.admissions.add(admitLike(api, (snapshot.get(PODS) ?? []) as Pod[]));
+  const kubelets = new Kubelets(api, {
+    startMs: () => POD_MS,
+    stopMs: () => POD_MS,
+    lifeOf: () => [],
+    expireMs: ({ metadata }) => (metadata.annotations?.[ANNOTATION.intent] ? POD_MS : undefined),
+  });
+  for (const { metadata, status } of (snapshot.get(NODES) ?? []) as Node[])
+    if (status?.conditions?.find(({ type }) => type === 'Ready')?.status !== 'True')
+      kubelets.cutOff(metadata.name);
+  Object.assign(new KubeScheduler(api), { backOffMs: 10_000, devices: { give: () => true } });
+  keepBudgets(api);
+  return api;
+}
+
+/**
+ * A delay of reclaim can be a month, and the operator has timers of one second. So after a step in
+ * which no Pod changed, the clock jumps as for a process that has slept. Every timer still fires,
+ * but a repeating one only once for each jump. The jumps grow, so a month takes about fifty.
+ */
+async function passTime(
+  { api, clock, pods }: { api: MemoryApiServer; clock: SimulatedClock; pods: PodLog },
+  endMs: (lastEvictionMs: number) => number,
+): Promise<void> {
+  let busySteps = 0;
+  let isBusy = false;
+  api.onCommit(({ ref }) => void (isBusy ||= ref === PODS));
+  for (;;) {
+    isBusy = false;
+    await clock.advance(STEP_MS);
+    api.compact();
+    const lastMs =
+      1000 * (pods.victims().findLast(({ rule }) => !BY_OWNER.has(rule))?.afterSeconds ?? 0);
+    const leftMs = endMs(lastMs) - clock.monotonicMs();
+    if (leftMs <= 0) return;
+    // Some Pods never come to rest, such as those that keep reserved capacity free.
+    if (isBusy && (busySteps += 1) % 8 !== 0) continue;
+    clock.skip(
+      Math.floor(
+        Math.max(0, Math.min(leftMs - STEP_MS, SKIP_PART * (clock.monotonicMs() - lastMs))),
+      ),
+    );
+  }
+}
+
+/** Mezzo refuses an object as it tells Helm and Flux: by the condition Stalled. */
+function refusalOf(api: MemoryApiServer, object: KubeObject) {
+  const { status } = api.get(policyKindOf(object) as ResourceRef, object.metadata) as RoleObject;
+  return (status?.conditions ?? [])
+    .filter(({ type }) => type === STALLED)
+    .map(({ reason, message }) => ({ object: nameOf(object), reason, message }));
+}

@@ -1,0 +1,12 @@
+import { expect, test } from '@jest/globals';
+import { compareSeed } from './compare.ts';
+
+test.each([1, 2, 3, 9])('the copy names the stops of seed %d by Pod and rule', async (seed) => {
+  const { matched, missed, extra, errors } = await compareSeed(seed);
+  expect({ missed, extra, errors }).toEqual({ missed: [], extra: [], errors: [] });
+  expect(matched.length).toBeGreaterThan(0);
+});
+
+test('the comparison fails for a copy that does not get the change', async () => {
+  expect((await compareSeed(3, { blind: true })).missed).not.toEqual([]);
+});
