@@ -2,21 +2,9 @@ import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Gap, PreviewedPod, PreviewRequest } from '../../common/schema/changePreview.ts';
 import { controllerOf } from '../../common/schema/guestOwner.ts';
-import {
-  BATCH_JOBS,
-  DEPLOYMENTS,
-  POD_AUTOSCALERS,
-  PODS,
-  RESOURCE_QUOTAS,
-  STATEFUL_SETS,
-} from '../../common/schema/kubeKinds.ts';
+import * as kube from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import {
-  FRAMEWORKS,
-  type FrameworkObject,
-  MAINTENANCE_WINDOWS,
-  type MaintenanceWindowObject,
-} from '../../common/schema/mezzoKinds.ts';
+import * as mezzo from '../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { valueAt } from '../fakeApi/json.ts';
 import { isActive, isHelper } from './newPods.ts';
@@ -37,101 +25,56 @@ interface Facts extends Origin, Pick<PreviewRequest, 'change' | 'operator'> {
   readonly errors: readonly string[];
 }
 
-/** Lists what the copy leaves out. A row applies if it names something, and says whether that could evict a Pod. */
-export function gapsOf({
-  snapshot,
-  nowMs,
-  change,
-  operator,
-  starts,
-  errors,
-}: Facts): readonly Gap[] {
-  const all = <T extends KubeObject>(ref: ResourceRef) => (snapshot.get(ref) ?? []) as readonly T[];
-  const names = (objects: readonly KubeObject[]) =>
-    objects.map(({ kind, metadata }) =>
-      [kind, metadata.namespace ?? [], metadata.name].flat().join('/'),
-    );
-  const pods = all<Pod>(PODS).filter((pod) => isActive(pod) && !isHelper(pod));
-  const [present, started] = [
-    new Set(pods.map(workloadOf)),
-    new Set(starts.map(({ workload }) => workload)),
-  ];
-  const anyStarts = (workloads: readonly string[]) =>
-    workloads.some((workload) => started.has(workload));
-  const frameworks = all<FrameworkObject>(FRAMEWORKS).filter(({ status }) => !status?.completed);
-  const parts = [...all(BATCH_JOBS), ...all(STATEFUL_SETS)].filter(
-    (owner) => (controllerOf(owner)?.kind ?? 'CronJob') !== 'CronJob',
+type Row = readonly [what: string, of: readonly string[], mayEvict: boolean];
+
+const names = (objects: readonly KubeObject[]) =>
+  objects.map(({ kind, metadata }) =>
+    [kind, metadata.namespace ?? [], metadata.name].flat().join('/'),
   );
-  const foreign = [
-    ...[...present].filter((workload) => !SIMULATED_OWNER.test(workload)),
-    ...names(parts),
-  ];
-  const unfinished = names(
-    [...all(DEPLOYMENTS), ...all(STATEFUL_SETS)].filter(
-      (owner) =>
-        Number(valueAt(owner, ['status', 'updatedReplicas'])) <
-        Number(valueAt(owner, ['spec', 'replicas'])),
-    ),
+const isPart = (owner: KubeObject) => (controllerOf(owner)?.kind ?? 'CronJob') !== 'CronJob';
+const isUnfinished = (owner: KubeObject) =>
+  Number(valueAt(owner, ['status', 'updatedReplicas'])) <
+  Number(valueAt(owner, ['spec', 'replicas']));
+const isRevocable = ({ metadata: { labels, annotations } }: Pod) =>
+  (labels?.[LABEL.tier] ?? annotations?.[LABEL.tier]) === 'revocable';
+
+function rowsOf({ snapshot, nowMs, change, operator, starts, errors }: Facts): readonly Row[] {
+  const all = <T extends KubeObject>(...refs: ResourceRef[]) =>
+    refs.flatMap((ref) => (snapshot.get(ref) ?? []) as T[]);
+  const pods = all<Pod>(kube.PODS).filter((pod) => isActive(pod) && !isHelper(pod));
+  const present = new Set(pods.map(workloadOf));
+  const started = [...new Set(starts.map(({ workload }) => workload))];
+  const frameworks = all<mezzo.FrameworkObject>(mezzo.FRAMEWORKS).filter(
+    (it) => !it.status?.completed,
   );
-  const revocable = pods.filter(
-    ({ metadata }) =>
-      (metadata.labels?.[LABEL.tier] ?? metadata.annotations?.[LABEL.tier]) === 'revocable',
-  );
+  const foreign = [...present].filter((workload) => !SIMULATED_OWNER.test(workload));
+  foreign.push(...names(all(kube.BATCH_JOBS, kube.STATEFUL_SETS).filter(isPart)));
+  const unfinished = names(all(kube.DEPLOYMENTS, kube.STATEFUL_SETS).filter(isUnfinished));
+  const revocable = pods.filter(isRevocable);
   const claiming = pods.filter(({ spec }) => spec.resourceClaims?.length);
-  const later = (windows: readonly KubeObject[]) =>
-    names(
-      windows.filter(
-        (window) => Date.parse((window as MaintenanceWindowObject).spec?.start) > nowMs,
-      ),
-    );
-  const rows: readonly (readonly [what: string, of: readonly string[], mayEvict: boolean])[] = [
+  const isLater = (it: KubeObject) => Date.parse(String(valueAt(it, ['spec', 'start']))) > nowMs;
+  const { version = programVersion() } = operator;
+  // biome-ignore format: a table
+  return [
     ['other objects of the manifest', change.others ?? [], true],
     ['errors of the operator on the copy', errors, true],
-    [
-      `the installed operator, since this command has version ${programVersion()}`,
-      [operator.version ?? []].flat().filter((version) => version !== programVersion()),
-      true,
-    ],
-    [
-      'what webhooks and LimitRanges add to jobs that have no Pod yet',
-      [...started].filter((workload) => !present.has(workload)),
-      true,
-    ],
-    [
-      'the new tasks of frameworks',
-      names(frameworks),
-      frameworks.some(({ spec }) => spec.tier !== undefined),
-    ],
-    [
-      'other controllers, which are assumed to replace each stopped Pod and to create no others',
-      foreign,
-      anyStarts(foreign),
-    ],
-    ['the further steps of rollouts', unfinished, anyStarts(unfinished)],
-    [
-      'the idle CPU on which revocable Pods run',
-      revocable.map(workloadOf),
-      starts.some(({ node }) => revocable.some(({ spec }) => spec.nodeName === node)),
-    ],
-    [
-      'the allocation of claimed devices',
-      claiming.map(workloadOf),
-      claiming.some(({ spec }) => !spec.nodeName),
-    ],
-    ['ResourceQuotas, which may refuse new Pods', names(all(RESOURCE_QUOTAS)), false],
-    ['HorizontalPodAutoscalers', names(all(POD_AUTOSCALERS)), false],
-    [
-      'the time until a window opens; a new or changed window opens now',
-      later([...change.objects, ...all(MAINTENANCE_WINDOWS)]),
-      false,
-    ],
-    [
-      "the API server's checks, because you may not make a dry run of",
-      change.isAsWritten ? names(change.objects) : [],
-      false,
-    ],
+    ["the installed operator's version, which is not this command's", version === programVersion() ? [] : [version], true],
+    ['what webhooks and LimitRanges add to jobs that have no Pod yet', started.filter((it) => !present.has(it)), true],
+    ['the new tasks of frameworks', names(frameworks), frameworks.some(({ spec }) => spec.tier !== undefined)],
+    ['other controllers, which are assumed to replace each stopped Pod and to create no others', foreign, started.some((it) => foreign.includes(it))],
+    ['the further steps of rollouts', unfinished, started.some((it) => unfinished.includes(it))],
+    ['the idle CPU on which revocable Pods run', revocable.map(workloadOf), starts.some(({ node }) => revocable.some(({ spec }) => spec.nodeName === node))],
+    ['the allocation of claimed devices', claiming.map(workloadOf), claiming.some(({ spec }) => !spec.nodeName)],
+    ['ResourceQuotas, which may refuse new Pods', names(all(kube.RESOURCE_QUOTAS)), false],
+    ['HorizontalPodAutoscalers', names(all(kube.POD_AUTOSCALERS)), false],
+    ['the time until a window opens; a new or changed window opens now', names([...change.objects, ...all(mezzo.MAINTENANCE_WINDOWS)].filter(isLater)), false],
+    ["the API server's checks, because you may not make a dry run of", change.isAsWritten ? names(change.objects) : [], false],
   ];
-  const gaps = rows.flatMap(([what, of, mayEvict]) => {
+}
+
+/** Lists what the copy leaves out: the rows that name something, and what is always left out. */
+export function gapsOf(facts: Facts): readonly Gap[] {
+  const gaps = rowsOf(facts).flatMap(([what, of, mayEvict]) => {
     const distinct = [...new Set(of)];
     const more = distinct.length > MAX_NAMES ? ` and ${distinct.length - MAX_NAMES} more` : '';
     return of.length === 0

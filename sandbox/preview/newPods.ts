@@ -25,7 +25,7 @@ const OF_FORMER_POD = new Set<string>([
   UNTRACKED_AT,
 ]);
 
-export const isActive = (pod: Pod | undefined): pod is Pod =>
+export const isActive = (pod: Pod | undefined): boolean =>
   pod !== undefined &&
   !pod.metadata.deletionTimestamp &&
   !/Succeeded|Failed/.test(pod.status?.phase ?? '');

@@ -33,8 +33,8 @@ export interface Origin {
 const POD_MS = 1_000;
 /** The copy skips time only between steps. A step has room for a search for victims and its evictions. */
 const STEP_MS = 2_500;
-/** A skip is at most this part of the time since the last eviction. */
-const SKIP_PART = 1 / 4;
+/** Until then the jumps are short, so that the order of evictions stays true. */
+const EXACT_MS = 120_000;
 /** These stops follow from a Pod's own limits, and are no reason to wait for further ones. */
 const BY_OWNER = new Set(['TaskKilled', 'RanTooLong']);
 
@@ -117,7 +117,7 @@ function loadCopy(
 /**
  * A delay of reclaim can be a month, and the operator has timers of one second. So after a step in
  * which no Pod changed, the clock jumps as for a process that has slept. Every timer still fires,
- * but a repeating one only once for each jump. The jumps grow, so a month takes about fifty.
+ * but a repeating one only once for each jump. The jumps grow, so a month takes about thirty.
  */
 async function passTime(
   { api, clock, pods }: { api: MemoryApiServer; clock: SimulatedClock; pods: PodLog },
@@ -136,11 +136,9 @@ async function passTime(
     if (leftMs <= 0) return;
     // Some Pods never come to rest, such as those that keep reserved capacity free.
     if (isBusy && (busySteps += 1) % 8 !== 0) continue;
-    clock.skip(
-      Math.floor(
-        Math.max(0, Math.min(leftMs - STEP_MS, SKIP_PART * (clock.monotonicMs() - lastMs))),
-      ),
-    );
+    const quietMs = clock.monotonicMs() - lastMs;
+    const jumpMs = clock.monotonicMs() < EXACT_MS ? quietMs / 4 : Math.max(quietMs, 8 * STEP_MS);
+    clock.skip(Math.floor(Math.max(0, Math.min(leftMs - STEP_MS, jumpMs))));
   }
 }
 

@@ -3,7 +3,12 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { type ClusterChange, policyKindOf } from '../../../common/schema/changePreview.ts';
 import { NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { API_VERSION, MAINTENANCE_WINDOWS } from '../../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  API_VERSION,
+  MAINTENANCE_WINDOWS,
+  SERVICE_JOBS,
+} from '../../../common/schema/mezzoKinds.ts';
 import { configOf } from '../../../operator/src/configOf.ts';
 import { parseFlags } from '../../../operator/src/flags.ts';
 import { GarbageCollector } from '../../support/fakeApi/garbageCollector.ts';
@@ -15,7 +20,7 @@ import { BatchJob, Deployment, hostGuests, StatefulSet } from '../guests/control
 import { isActive } from '../guests/guestFacts.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { SeededKubelets } from '../kubelet.ts';
-import { applyChange, type JobPlan } from '../untidy/changes.ts';
+import { applyChange, buildJobSpec, type JobPlan } from '../untidy/changes.ts';
 import { startDisruptionController } from '../untidy/disruptionController.ts';
 import { previewOf } from './previewOf.ts';
 
@@ -88,7 +93,8 @@ export async function startOriginal({ nodes, args, seed = '', sidecar }: Plan) {
         priority,
         cpus,
       } = job;
-      if (!isGuest) return applyChange(api, kubelets, { kind: 'job', ...job });
+      const own = { metadata: { name, namespace: role }, spec: buildJobSpec(job) };
+      if (!isGuest) return void api.create(isAdhoc ? ADHOC_JOBS : SERVICE_JOBS, own);
       const { runSeconds, pools } = job;
       const template = guestTemplate(name, {
         cpus,

@@ -19,14 +19,17 @@ const risksOf = ({ notSimulated }: ChangePreview) =>
   notSimulated.filter(({ mayEvict }) => mayEvict).map(({ what }) => what);
 
 /** The Deployment `first` of a fills two nodes of 2 CPUs, and the Deployment `late` of b waits. */
-async function full(args = reclaim('Guarantee'), late: Partial<JobPlan> = {}) {
+async function full(args = reclaim('Guarantee'), late: Partial<JobPlan> = {}, isGuest = true) {
   const world = await startOriginal({ nodes: [2, 2], args });
-  world.submit({ name: 'first', role: 'a', instances: 4, cpus: 1, isGuest: true });
+  world.submit({ name: 'first', role: 'a', instances: 4, cpus: 1, isGuest });
   await world.clock.advance(15_000);
   world.submit({ name: 'late', role: 'b', instances: 2, cpus: 1, isGuest: true, ...late });
   await world.clock.advance(5_000);
   return world;
 }
+
+/** A window drains only the Pods of Mezzo's own jobs. */
+const fullOfTasks = () => full(undefined, {}, false);
 
 const drain = (startMs: number) =>
   mezzo('MaintenanceWindow', 'repair', {
@@ -112,20 +115,20 @@ describe('nodes', () => {
   });
 
   test('a drain of next week is previewed as if it began now', async () => {
-    const world = await full();
+    const world = await fullOfTasks();
     const preview = await world.preview({ objects: [drain(world.clock.nowMs() + 7 * 86_400_000)] });
     expect(rulesOf(preview)).toEqual(['Drain', 'Drain']);
   });
 
   test('a drain that is stored already makes no difference', async () => {
-    const world = await full();
+    const world = await fullOfTasks();
     const window = drain(world.clock.nowMs() + 7 * 86_400_000);
     world.put(window);
     expect(rulesOf(await world.preview({ objects: [window], isAsWritten: true }))).toEqual([]);
   });
 
   test('a budget in per cent with an expression stops a drain', async () => {
-    const world = await full();
+    const world = await fullOfTasks();
     const selector = { matchExpressions: [{ key: 'app', operator: 'In', values: ['first'] }] };
     const metadata = { name: 'first', namespace: 'a' };
     world.api.create(DISRUPTION_BUDGETS, {
