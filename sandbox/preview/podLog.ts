@@ -29,8 +29,8 @@ export type PodLog = ReturnType<typeof logPods>;
 export function logPods(
   api: MemoryApiServer,
   operator: Pick<CopiedOperator, 'roleOf' | 'whyStopped'>,
+  fromMs: number,
 ) {
-  const fromMs = api.clock.monotonicMs();
   const pods = [...api.all(PODS)] as Pod[];
   const placed = new Set(
     pods.filter((pod) => isActive(pod) && pod.spec.nodeName).map(({ metadata }) => metadata.uid),
@@ -63,7 +63,7 @@ export function logPods(
     const why = operator.whyStopped(pod);
     const rule = ruleOf(pod, why);
     if (!placed.delete(uid) || (rule === 'NodeRemoved' && isOfNode(pod))) return;
-    const afterSeconds = Math.round((api.clock.monotonicMs() - fromMs) / 1000);
+    const afterSeconds = Math.max(0, Math.round((api.clock.nowMs() - fromMs) / 1000));
     stops.set(uid, { ...rowOf(pod), rule, why: why ?? '', afterSeconds });
   });
   return {

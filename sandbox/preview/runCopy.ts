@@ -38,6 +38,8 @@ const EXACT_MS = 120_000;
 /** These stops follow from a Pod's own limits, and are no reason to wait for further ones. */
 const BY_OWNER = new Set(['TaskKilled', 'RanTooLong']);
 
+const elapsedMs = (clock: SimulatedClock): number => clock.monotonicMs() - STEP_MS;
+
 /** Runs the operator on a copy for `seconds`, or else until all delays have passed since the last eviction. */
 export async function runCopy(
   { snapshot, nowMs, config }: Origin,
@@ -45,7 +47,8 @@ export async function runCopy(
   seconds?: number,
 ) {
   const errors = new Set<string>();
-  const clock = new SimulatedClock(nowMs);
+  // The operator gets one step to read every object. No delay may run out in it, before the change.
+  const clock = new SimulatedClock(nowMs - STEP_MS);
   const api = loadCopy(snapshot, clock, (error) => errors.add(errorMessage(error)));
   replacePods(api, config.namespace);
   for (const [ref, objects] of snapshot) for (const object of objects) api.restore(ref, object);
@@ -62,19 +65,18 @@ export async function runCopy(
     log,
     config,
   });
-  const pods = logPods(api, operator);
+  const pods = logPods(api, operator, nowMs);
   await operator.start();
   if (!(await clock.runUntil(operator.isLeading, 60_000)))
     throw new Error(
       `the operator does not start on the copy of the cluster: ${[...errors].join('; ')}`,
     );
-  // The operator reads every object once before it sees the change.
-  await clock.advance(STEP_MS);
+  await clock.advance(Math.max(0, nowMs - clock.nowMs()));
   const changed = applyChange(api, change, config.namespace);
   const delayMs = longestDelayMs(api, config);
   await passTime({ api, clock, pods }, (lastMs) => (seconds ? 1000 * seconds : lastMs + delayMs));
   return {
-    seconds: Math.ceil(clock.monotonicMs() / 1000),
+    seconds: Math.ceil(elapsedMs(clock) / 1000),
     victims: pods.victims(),
     starts: pods.starts(),
     roles: operator.roles(),
@@ -132,12 +134,12 @@ async function passTime(
     api.compact();
     const lastMs =
       1000 * (pods.victims().findLast(({ rule }) => !BY_OWNER.has(rule))?.afterSeconds ?? 0);
-    const leftMs = endMs(lastMs) - clock.monotonicMs();
+    const leftMs = endMs(lastMs) - elapsedMs(clock);
     if (leftMs <= 0) return;
     // Some Pods never come to rest, such as those that keep reserved capacity free.
     if (isBusy && (busySteps += 1) % 8 !== 0) continue;
-    const quietMs = clock.monotonicMs() - lastMs;
-    const jumpMs = clock.monotonicMs() < EXACT_MS ? quietMs / 4 : Math.max(quietMs, 8 * STEP_MS);
+    const quietMs = elapsedMs(clock) - lastMs;
+    const jumpMs = elapsedMs(clock) < EXACT_MS ? quietMs / 4 : Math.max(quietMs, 8 * STEP_MS);
     clock.skip(Math.floor(Math.max(0, Math.min(leftMs - STEP_MS, jumpMs))));
   }
 }

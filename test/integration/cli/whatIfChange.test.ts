@@ -87,7 +87,9 @@ beforeAll(async () => {
   await all.cluster.apply(JSON.stringify(workload('crunch', 'batch', 4)));
   await untilRunning(6);
   await all.cluster.apply(JSON.stringify(workload('web', 'shop', 2)));
-  await eventually('web to wait', async () => (await all.kube.list(POD_SETS, {})).items[1]);
+  await eventually('web to wait', async () =>
+    (await all.kube.list(POD_SETS, {})).items.find(({ metadata }) => metadata.name.includes('web')),
+  );
 }, 400_000);
 afterAll(async () => {
   await all?.stop();

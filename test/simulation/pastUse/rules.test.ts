@@ -121,7 +121,7 @@ test('what-if previews reclaim by the same weights', async () => {
   await begin({ ...FAIR, reclaim: 'Never' }, job('a'));
   await play(10, job('b'));
   expect(await play(1)).toBe('8:0');
-  const flags = [`--half-life-seconds=${FAIR.halfLifeSeconds}`];
+  const flags = [`--half-life-seconds=${FAIR.halfLifeSeconds}`, '--reclaim-after-seconds=4'];
   const { victims = [] } = await previewOf(stage.api, { reclaim: { policy: 'FairShare' } }, flags);
   expect(victims.filter(({ afterSeconds }) => afterSeconds < 120)).toHaveLength(6);
 });
