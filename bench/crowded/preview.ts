@@ -37,8 +37,7 @@ function padded(object: KubeObject): KubeObject {
 
 /** Writes the cluster's lists to files, and lets a new process preview a change of it. */
 export async function measurePreview(api: MemoryApiServer): Promise<PreviewCost> {
-  const folder =
-    process.env['BENCH_PREVIEW_FOLDER'] ?? mkdtempSync(join(tmpdir(), 'mezzo-preview-'));
+  const folder = mkdtempSync(join(tmpdir(), 'mezzo-preview-'));
   try {
     for (const [ref, objects] of await takeSnapshot(listIn(api), configFor({})))
       for (let at = 0; at < objects.length; at += PAGE) {
@@ -53,9 +52,8 @@ export async function measurePreview(api: MemoryApiServer): Promise<PreviewCost>
       folder,
       `${api.clock.nowMs()}`,
     ];
-    process.stderr.write(`${args.join(' ')}\n`);
     return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as PreviewCost;
   } finally {
-    if (!process.env['BENCH_PREVIEW_FOLDER']) rmSync(folder, { recursive: true });
+    rmSync(folder, { recursive: true });
   }
 }

@@ -36,7 +36,7 @@ const NEVER_MS = 3_650 * 86_400_000;
 export function configFor({ args = [], variables, shown = {} }: OperatorSettings): OperatorConfig {
   // The copy has no journal, and the journal's address may be in a Secret.
   const own = args.filter(
-    (arg, at) => !/^--journal/.test(arg) && !/^--journal[^=]*$/.test(args[at - 1] ?? ''),
+    (arg, at) => !arg.startsWith('--journal') && !/^--journal[^=]*$/.test(args[at - 1] ?? ''),
   );
   const parsed = parseFlags(own, { ...variables, MEZZO_JOURNAL: undefined });
   if (!parsed.ok)

@@ -18,14 +18,14 @@ export type Snapshot = ReadonlyMap<ResourceRef, readonly KubeObject[]>;
 
 /** The kinds that decide where Pods run. No Secret and no ConfigMap of a user is among them. */
 const WHOLE_KINDS: readonly ResourceRef[] = [
-  ...[kube.NAMESPACES, kube.NODES, kube.PRIORITY_CLASSES, kube.RESOURCE_QUOTAS],
-  ...[kube.PERSISTENT_VOLUMES, kube.PERSISTENT_VOLUME_CLAIMS, kube.STORAGE_CLASSES],
-  ...[kube.CSI_NODES, kube.VOLUME_ATTACHMENTS, kube.DEVICE_CLASSES, kube.DEVICE_TAINT_RULES],
-  ...[kube.RESOURCE_SLICES, kube.RESOURCE_CLAIMS, kube.RESOURCE_CLAIM_TEMPLATES],
-  ...[kube.DEPLOYMENTS, kube.REPLICA_SETS, kube.STATEFUL_SETS, kube.BATCH_JOBS],
-  ...MEZZO_KINDS.map(({ ref }) => ref).filter((ref) => ref !== STAGES),
-  ...[kube.POD_AUTOSCALERS, kube.DISRUPTION_BUDGETS, kube.PODS],
-];
+  [kube.NAMESPACES, kube.NODES, kube.PRIORITY_CLASSES, kube.RESOURCE_QUOTAS],
+  [kube.PERSISTENT_VOLUMES, kube.PERSISTENT_VOLUME_CLAIMS, kube.STORAGE_CLASSES],
+  [kube.CSI_NODES, kube.VOLUME_ATTACHMENTS, kube.DEVICE_CLASSES, kube.DEVICE_TAINT_RULES],
+  [kube.RESOURCE_SLICES, kube.RESOURCE_CLAIMS, kube.RESOURCE_CLAIM_TEMPLATES],
+  [kube.DEPLOYMENTS, kube.REPLICA_SETS, kube.STATEFUL_SETS, kube.BATCH_JOBS],
+  MEZZO_KINDS.map(({ ref }) => ref).filter((ref) => ref !== STAGES),
+  [kube.POD_AUTOSCALERS, kube.DISRUPTION_BUDGETS, kube.PODS],
+].flat();
 
 /** Reads the cluster. Errors: names every list that cannot be read. */
 export async function takeSnapshot(list: PreviewRequest['list'], config: OperatorConfig) {

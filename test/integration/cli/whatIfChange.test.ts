@@ -99,12 +99,7 @@ afterAll(async () => {
 const whatIf = (objects: readonly object[], ...args: readonly string[]) =>
   tryExec(
     process.execPath,
-    [
-      process.env['MEZZO_TEST_COMMAND'] ?? join(REPOSITORY, 'cli/mezzo.mjs'),
-      'what-if',
-      ...(objects[0] ? ['-f', '-'] : []),
-      ...args,
-    ],
+    [join(REPOSITORY, 'cli/mezzo.mjs'), 'what-if', ...(objects[0] ? ['-f', '-'] : []), ...args],
     {
       env: { ...process.env, KUBECONFIG: all.cluster.kubeconfigPath, PATH },
       input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }),

@@ -52,7 +52,10 @@ function drawHistory(original: Original, pick: Pick): void {
     const form = pick('service', 'adhoc', 'gang', 'deployment', 'deployment', 'job', 'stateful');
     const [instances, isAdhoc] = [pick(1, 2, 3, 4), /adhoc|gang|job/.test(form)];
     const job = {
-      ...{ name: `${form}${at}`, instances, isAdhoc, isStateful: form === 'stateful' },
+      name: `${form}${at}`,
+      instances,
+      isAdhoc,
+      isStateful: form === 'stateful',
       role: at < 8 ? pick('a', 'a', 'b') : pick('b', 'c', 'c', 'c'),
       cpus: pick(1, 1, 2, 3),
       priority: pick(0, 0, 0, 1),

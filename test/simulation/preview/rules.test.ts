@@ -84,7 +84,9 @@ test('waits for all evictions that the limit on their rate spreads out', async (
 describe('nodes', () => {
   test('a removed node loses its Pods', async () => {
     const preview = await (await full()).preview({ removeNodes: ['node-2'] });
-    expect(preview.victims).toMatchObject(Array(2).fill({ node: 'node-2', rule: 'NodeRemoved' }));
+    expect(preview.victims).toMatchObject(
+      [1, 2].map(() => ({ node: 'node-2', rule: 'NodeRemoved' })),
+    );
   });
 
   test('an added node has the DaemonSets of its model', async () => {
