@@ -20,21 +20,22 @@ const entry: JournalEntry = {
 const gap: JournalEntry = { ...entry, id: 'gap/a', kind: 'gap', namespace: '', job: '' };
 
 /**
- * The console's account may `get` the feed path; `viewer` may list objects in the namespace `apps`.
+ * The console's account may `get` the feed path; `viewer` may list objects in the namespace `apps`,
+ * and `clerk` in `payroll`.
  */
 const access: AccessReviewer = {
   may: ({ name }, question) => {
     const isAllowed =
       'path' in question
         ? name === 'console' && question.path === FEED_PATH
-        : name === 'viewer' && question.namespace === 'apps';
+        : (name === 'viewer' && question.namespace === 'apps') ||
+          (name === 'clerk' && question.namespace === 'payroll');
     return Promise.resolve(isAllowed ? { kind: 'allowed' } : { kind: 'denied', missing: 'it' });
   },
 };
 
 const victim = { pod: 'apps/shop-1-0', role: 'eng', agent: 'node-1', rule: 'ReclaimFairShare' };
 const forJob = 'AdhocJob/payroll/salaries';
-const hidden = { ...victim, pod: 'payroll/salaries-0' };
 const forFramework = { ...victim, forJob: 'Framework/apps/spark' };
 
 let api: ApiHarness;
@@ -58,7 +59,7 @@ beforeEach(async () => {
     whatIfAdmit: () =>
       Promise.resolve({
         pods: [],
-        victims: [{ ...victim, forJob }, forFramework, hidden],
+        victims: [{ ...victim, forJob }, forFramework],
         truncated: false,
       }),
     operatorApi: { ...operatorApi, access },
@@ -144,13 +145,18 @@ test('a framework may query /api/why-no-offers for itself without any permission
 });
 
 test.each([
-  ['console', { victims: [{ ...victim, forJob }, forFramework, hidden] }],
-  ['viewer', { victims: [victim, forFramework], hiddenVictims: 1, partial: true }],
+  ['console', { victims: [{ ...victim, forJob }, forFramework] }],
+  ['viewer', { victims: [victim, forFramework], hiddenVictims: 0, partial: true }],
+  ['clerk', { victims: [], hiddenVictims: 2, partial: true }],
 ])(
   'a preview of an admission names only the tasks and jobs that the %s may list',
   async (user, seen) => {
     const headers = { authorization: `Bearer ${user}` };
-    const response = await api.post({ namespace: 'apps' }, headers, '/api/what-if/admit');
+    const response = await api.post(
+      { namespace: user === 'clerk' ? 'payroll' : 'apps' },
+      headers,
+      '/api/what-if/admit',
+    );
     expect(await response.json()).toEqual({ ...seen, pods: [], truncated: false });
   },
 );
