@@ -103,13 +103,6 @@ export const READ_FIELDS: ReadonlyMap<string, z.ZodType> = new Map<string, z.Zod
   ],
 ]);
 
-/** A reclaim policy between the children of `role`, or without it between the top-level roles. */
-export const ImaginedPolicy = z.strictObject({
-  reclaim: z.enum(['Guarantee', 'FairShare']),
-  role: z.string().min(1).max(1024).optional(),
-});
-export type ImaginedPolicy = z.infer<typeof ImaginedPolicy>;
-
 export interface ReclaimVictim {
   /** The Pod, as `namespace/name`. */
   readonly pod: string;

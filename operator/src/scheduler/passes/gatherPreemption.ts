@@ -57,12 +57,11 @@ export function gatherPreemption(
     readonly ignoresQuota?: true;
   },
   imagined?: Parameters<Shares['read']>[1],
-  imaginedRoles: readonly RoleSpec[] | undefined = imagined?.roles,
 ): GatheredState {
   const { world, allocation, clock, holds, workloads, index, possibleAgents } = sources;
   const [nowMs, refusals] = [clock.nowMs(), sources.refusedEvictions.current()];
   const current = sources.shares.refresh();
-  const roles = imaginedRoles ?? current.roles;
+  const roles = imagined?.roles ?? current.roles;
   // A question about a job's next tasks must not find them in the forecast already.
   const requests = allocation
     .unspent(holds.requests())

@@ -1,16 +1,8 @@
 import { isEssential } from '../../../../common/model/grade.ts';
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { commonAncestor, isWithin } from '../../../../common/model/rolePaths.ts';
-import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
-import type {
-  ImaginedPolicy,
-  ReclaimPreview,
-  ReclaimVictim,
-} from '../../../../common/schema/http/whatIf.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import type { ReclaimPreview, ReclaimVictim } from '../../../../common/schema/http/whatIf.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { gatherRoles } from '../../capacity/namespaceRoles.ts';
-import { withTopLevelSharing } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import {
   decidePreemption,
@@ -19,7 +11,6 @@ import {
 import { domainsOf } from '../../placement/preemption/draftGang.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
 import { hasVictims } from '../../placement/preemption/hasVictims.ts';
-import { atOnce } from '../../runtime/inSlices.ts';
 import { shownKeyOf } from '../../tasks/shownFramework.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
@@ -31,39 +22,15 @@ import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 import type { PlanTools } from './planTools.ts';
 import { type SupposedTasks, supposeTasks } from './supposeTasks.ts';
 
-/**
- * Returns the tasks that would be reclaimed if a role, or the top level of the role tree, had the
- * given reclaim policy. Assumes that all delays and minimum run times are over. Changes nothing.
- *
- * The search ends once it has examined `MAX_GROUP_VISITS` agents and tasks. The generator yields
- * before each group of waiting tasks. If the running tasks change during a yield, the search starts
- * again and runs to its end without yielding.
- * Does not: predict what a framework without a REQUEST would reclaim; its demand is unknown.
- */
-export function* previewReclaim(
-  tools: PlanTools,
-  policy: ImaginedPolicy,
-): Generator<void, ReclaimPreview> {
-  const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
-  const state = gatherPreemption(tools, undefined, roles);
-  // A revocable task of the same role is reclaimed under the policy of any level above it.
-  const decidesFor = (role: string): boolean => isWithin(role, policy.role ?? role);
-  const isByPolicy: PlanFilter = ({ rule, victims }, group) =>
-    (rule === 'ReclaimGuarantee' || rule === 'ReclaimFairShare') &&
-    victims.some(({ role, tier }) =>
-      role === group.role
-        ? tier === 'revocable' && decidesFor(role)
-        : commonAncestor(role, group.role) === policy.role,
-    );
-  return (yield* searchVictims(tools, state, isByPolicy)) ?? atOnce(previewReclaim(tools, policy));
-}
-
 export interface SupposedPreview extends ReclaimPreview {
   /** The keys of the supposed running tasks that are left once all spare ones have gone. */
   readonly essential: ReadonlySet<string>;
 }
 
-/** Like `previewReclaim`, but for other tasks under the present policies, and for every rule. */
+/**
+ * Returns the tasks that would be evicted if the supposed tasks existed. Assumes that all delays and
+ * minimum run times are over. The search ends once it has examined `MAX_GROUP_VISITS` agents and tasks.
+ */
 export function* previewSupposed(
   real: PlanTools,
   supposed: SupposedTasks,
@@ -74,8 +41,7 @@ export function* previewSupposed(
   const answers = new Map([...refused.answers, ...supposed.refusals]);
   const refusedEvictions = { current: () => ({ ...refused, answers }) };
   const state = gatherPreemption({ ...tools, refusedEvictions });
-  // Nothing else writes to the index of these tools, so the search runs to its end.
-  const preview = (yield* searchVictims(tools, state, () => true)) as ReclaimPreview;
+  const preview = yield* searchVictims(tools, state);
   const stays = (task: TaskView): number => Number(!state.forecast.isGone(task));
   const essentials = new Essentials(tools.index.quorums);
   const essential = new Set<string>();
@@ -87,25 +53,17 @@ export function* previewSupposed(
   return { ...preview, essential };
 }
 
-type PlanFilter = (plan: PreemptionPlan, group: TaskGroup) => boolean;
-
-/** Returns undefined if the running tasks have changed during a yield. */
-function* searchVictims(
-  tools: PlanTools,
-  state: GatheredState,
-  isListed: PlanFilter,
-): Generator<void, ReclaimPreview | undefined> {
-  const { changes } = tools.index;
+/** Assumes: nothing else writes to the index of these tools. */
+function* searchVictims(tools: PlanTools, state: GatheredState): Generator<void, ReclaimPreview> {
   const isSpent = (): boolean => state.forecast.visits >= MAX_GROUP_VISITS;
   const found = new Map<string, ReclaimVictim>();
   for (const tasks of waitingGroups(tools, state)) {
     if (isSpent()) break;
     yield;
-    if (tools.index.changes !== changes) return undefined;
     const { group } = tasks[0] as PendingTask;
     for (const plan of plansFor(tools, state, tasks)) {
       const { rule, victims } = plan;
-      if (rule === undefined || !isListed(plan, group)) continue;
+      if (rule === undefined) continue;
       for (const { key, role, agent } of victims)
         found.set(key, {
           pod: key,
@@ -117,13 +75,6 @@ function* searchVictims(
     }
   }
   return { victims: [...found.values()], truncated: isSpent() };
-}
-
-function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolicy) {
-  const sharing = { ...DEFAULT_SHARING, reclaim };
-  return role === undefined
-    ? withTopLevelSharing(roles, sharing)
-    : roles.map((spec) => (spec.path === role ? { ...spec, sharing } : spec));
 }
 
 /**
