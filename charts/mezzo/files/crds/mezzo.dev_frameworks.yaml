@@ -1531,6 +1531,11 @@ spec:
                               maxLength: 32
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
+                    finishesTasks:
+                      description: >-
+                        True if a task of the framework has finished by itself. Mezzo then expects its other
+                        tasks to end too, when it gathers capacity for a large Pod.
+                      type: boolean
                     backOffs:
                       description: Roles in which the framework did not use the capacity that was freed for it.
                       type: array
