@@ -48,7 +48,7 @@ function put(api: MemoryApiServer, given: KubeObject, isAsWritten: boolean): boo
   const [entry] = manifestOf([{ object: { ...given }, place: 'the manifest' }]).entries;
   const { metadata, spec } = (entry?.object ?? given) as Written;
   if (isAsWritten) refuseUnknownFields(ref, entry?.object ?? given);
-  const stored = api.peek(ref, metadata) as Written | undefined;
+  const stored: Written | undefined = api.peek(ref, metadata);
   const annotations = { ...(isAsWritten && stored?.metadata.annotations), ...metadata.annotations };
   const own = {
     ...stored?.metadata,
