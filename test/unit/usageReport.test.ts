@@ -208,6 +208,21 @@ test('lists the most waste first; a busy job hides none, and an unmeasured one h
   ]);
   expect(await cpuHours(ask, { by: 'role' })).toEqual(['web 19 6.5', 'data 8 6']);
   expect(await cpuHours(ask, { by: 'job', role: 'data' })).toEqual(['spark 8 6']);
+  expect(await cpuHours(ask, { by: 'role', namespace: 'shop' })).toEqual(['web 6 3.5']);
+});
+
+test.each([
+  { from: '2026-02-10T00:30:00Z', to: '2026-03-01', isEstimate: true },
+  { from: '2026-02-10', to: '2026-02-10T00:30:00Z', isEstimate: true },
+  { from: '2026-02-10', to: '2026-02-10T01:00:00Z', isEstimate: false },
+  { from: '2026-02-09T23:30:00Z', to: '2026-02-10T05:30:00Z', isEstimate: false },
+])('says whether a report from $from to $to has an estimate', async ({ isEstimate, ...period }) => {
+  const { text } = await usageReport(
+    await answering(MIXED),
+    february({ by: 'job', ...period }),
+    {},
+  );
+  expect(text.includes('in proportion')).toBe(isEstimate);
 });
 
 test.each([

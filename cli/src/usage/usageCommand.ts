@@ -91,21 +91,25 @@ const columnsOf = ({ keys, figures }: Layout): readonly Column<Row>[] => [
 interface UsageQuestion extends UsagePeriod {
   readonly layout: Layout;
   readonly role: Options[string];
+  readonly namespace: Options[string];
 }
 
 export const questionOf = (call: Parameters<typeof periodOf>[0]): UsageQuestion => ({
   ...periodOf(call),
   layout: layoutOf(call.options),
   role: call.options['role'],
+  // The report for charging is never divided, so its `-n` only chooses the account.
+  namespace: call.options['by'] && call.options['namespace'],
 });
 
 /** `from` and `to` are the times that the journal covers within the period. */
-async function readUsage(ask: Ask, { layout, role, ...period }: UsageQuestion) {
+async function readUsage(ask: Ask, { layout, role, namespace, ...period }: UsageQuestion) {
   const query = new URLSearchParams({
     from: new Date(period.fromMs).toISOString(),
     to: new Date(period.toMs).toISOString(),
     by: layout.by,
     ...(typeof role === 'string' && { role }),
+    ...(typeof namespace === 'string' && { namespace }),
   });
   const report = await ask<UsageReport<Row>>(`${USAGE_REPORT_PATH}?${query.toString()}`);
   if (report.partial === true && layout.order === 'name')
@@ -122,6 +126,9 @@ async function readUsage(ask: Ask, { layout, role, ...period }: UsageQuestion) {
   return {
     from: iso(fromMs),
     to: iso(toMs),
+    cutsAnHour: [fromMs, toMs].some(
+      (atMs) => atMs % 3_600_000 !== 0 && (atMs === period.fromMs || atMs === period.toMs),
+    ),
     rows: rows.map((row): Row => Object.fromEntries(fields.map((name) => [name, row[name]]))),
     missing: report.missing.map((hole) => ({
       from: iso(hole.fromMs),
@@ -147,7 +154,7 @@ export async function usageReport(
   style: TableStyle | 'csv',
 ): Promise<Answer> {
   const { layout } = question;
-  const { from, to, rows, missing } = await readUsage(ask, question);
+  const { from, to, cutsAnHour, rows, missing } = await readUsage(ask, question);
   const data = { from, to, [`${layout.keys[0]}s`]: rows, ...(missing.length > 0 && { missing }) };
   if (style === 'csv') {
     const names = [...layout.keys, 'from', 'to', ...layout.figures, 'missingSeconds'] as const;
@@ -161,11 +168,12 @@ export async function usageReport(
       `the report is incomplete: no usage for ${hole.seconds} s, from ${hole.from} to ${hole.to}`,
   );
   if (rows.length === 0) {
-    const none = `the journal has no such usage from ${from} to ${to}; a new Pod counts within a minute`;
+    const none = `the journal has no matching usage that you may see from ${from} to ${to}`;
     return { data, text: [none, ...holes].join('\n') };
   }
   const notes = [
     `CPU, GiB and GPU hours, recorded from ${from} to ${to}`,
+    ...(cutsAnHour ? ['an hour that the period covers in part counts in proportion'] : []),
     ...notesOn(rows),
     ...holes,
   ].flatMap((note) => wrap(note, style.width ?? Infinity));

@@ -9,8 +9,10 @@ export const UsageParameters = z.strictObject({
   to: Moment,
   by: z.enum(['role', 'namespace', 'job', 'pool']),
   role: z.string().min(1).max(512).optional(),
+  namespace: z.string().min(1).max(63).optional(),
 });
-export type UsageGrouping = z.infer<typeof UsageParameters>['by'];
+export type UsageQuestion = z.infer<typeof UsageParameters>;
+export type UsageGrouping = UsageQuestion['by'];
 
 /** The answer. Each row has the fields of its grouping, and only `job` has all of `UsageRow`. */
 export interface UsageReport<Row> extends Pick<UsageSums, 'recorded' | 'missing'> {

@@ -9,8 +9,8 @@ import {
 } from '../../../../common/model/usageRows.ts';
 import {
   USAGE_REPORT_PATH,
-  type UsageGrouping,
   UsageParameters,
+  type UsageQuestion,
 } from '../../../../common/schema/http/usageReport.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
@@ -44,7 +44,12 @@ export function usageReportRoutes(context: RouteContext): Router {
       ref: PODS,
       namespace: namespace || undefined,
     }));
-    const all = [{ ref: ROLES }, { ref: PODS }, ...scopes];
+    const all = [
+      { ref: ROLES },
+      { ref: PODS },
+      { ref: PODS, namespace: asked.namespace },
+      ...scopes,
+    ];
     const visibility = await reviewVisibility(context, { principal, response }, all);
     if (visibility === undefined) return undefined;
     const { rows, isWhole } = seenPart(sums, asked, visibility);
@@ -59,7 +64,7 @@ export function usageReportRoutes(context: RouteContext): Router {
 /** `isWhole` follows from the permissions alone, so it does not reveal whether a role has usage. */
 function seenPart(
   sums: UsageSums,
-  { by, role }: { readonly by: UsageGrouping; readonly role?: string | undefined },
+  { by, role, namespace: only }: Omit<UsageQuestion, 'from' | 'to'>,
   { sees }: VisibleScopes,
 ): { readonly rows: readonly object[]; readonly isWhole: boolean } {
   const roles = sees({ ref: ROLES });
@@ -70,7 +75,12 @@ function seenPart(
     namespace: (namespace) => sees({ ref: PODS, namespace }),
   });
   return {
-    rows: groupUsage(seen, USAGE_GROUPINGS[by]),
-    isWhole: roles && (by === 'role' || sees({ ref: PODS })),
+    rows: groupUsage(
+      seen.filter(({ namespace }) => namespace === (only ?? namespace)),
+      USAGE_GROUPINGS[by],
+    ),
+    isWhole: only
+      ? sees({ ref: PODS, namespace: only })
+      : roles && (by === 'role' || sees({ ref: PODS })),
   };
 }
