@@ -16,6 +16,9 @@ import { type MemoryApiServer, tolerant } from '../fakeApi/memoryApiServer.ts';
 import { manifestOf, refuseUnknownFields } from '../manifests.ts';
 import { isActive, podLike } from './newPods.ts';
 
+/** Kubernetes deletes the Pods of a lost node only after the operator has reacted to the loss. */
+const COLLECT_MS = 3_000;
+
 type Written = KubeObject & { readonly spec?: { readonly start?: string } };
 
 /** Changes the copy, and returns the objects whose specs are new. Errors: the change is invalid. */
@@ -37,7 +40,7 @@ export function applyChange(api: MemoryApiServer, change: ClusterChange, ownName
   for (const name of new Set(removeNodes)) {
     api.delete(NODES, { name });
     tolerant(() => api.delete(AGENTS, { name }));
-    collectPods(api, name);
+    api.clock.setTimer(COLLECT_MS, () => collectPods(api, name));
   }
   return changed;
 }

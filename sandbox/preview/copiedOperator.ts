@@ -16,7 +16,7 @@ import { createOperator } from '../../operator/src/manager/operator.ts';
 import { leaseOf, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import { TRAIN_JOBS } from '../../operator/src/tasks/gangKinds/jobSet.ts';
 import { RAY_JOBS } from '../../operator/src/tasks/gangKinds/ray.ts';
-import { ownerKindOf } from '../../operator/src/tasks/ownerKinds.ts';
+import { type OwnerObject, ownerKindOf } from '../../operator/src/tasks/ownerKinds.ts';
 import { STOP_CAUSES } from '../../operator/src/tasks/rules/stopCauses.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { createMetrics } from '../../operator/src/views/metrics.ts';
@@ -26,7 +26,8 @@ export { PAST_USE_MAP } from '../../operator/src/platform/pastUse/levelRecords.t
 export { CHECKED_MAP } from '../../operator/src/runtime/leaderNote.ts';
 export { createPartSharing } from '../../operator/src/runtime/shareParts.ts';
 export { MAX_SAFE_MS } from '../../operator/src/sharing/contest.ts';
-export type { OperatorConfig };
+export { isOfTemplate } from '../../operator/src/tasks/containerFacts.ts';
+export type { OperatorConfig, OwnerObject };
 
 export const STOP_EVENTS = new Set<string>(Object.values(STOP_CAUSES).map(({ event }) => event));
 

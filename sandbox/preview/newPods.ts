@@ -13,10 +13,16 @@ import { LABEL, PLACEHOLDER_LABEL } from '../../common/model/labels.ts';
 import { RELEASE_RECORD } from '../../common/model/releaseRecord.ts';
 import { isStandIn } from '../../common/model/standIn.ts';
 import { controllerOf } from '../../common/schema/guestOwner.ts';
-import { NAMESPACES, PODS, PRIORITY_CLASSES } from '../../common/schema/kubeKinds.ts';
+import {
+  NAMESPACES,
+  PODS,
+  PRIORITY_CLASSES,
+  STATEFUL_SETS,
+} from '../../common/schema/kubeKinds.ts';
 import type { Container, Pod } from '../../common/schema/kubeObjects.ts';
 import { equalJson, valueAt } from '../fakeApi/json.ts';
 import { type Admission, type MemoryApiServer, tolerant } from '../fakeApi/memoryApiServer.ts';
+import { isOfTemplate, type OwnerObject } from './copiedOperator.ts';
 
 const CONTROLLER_MS = 50;
 const OF_FORMER_POD = new Set<string>([
@@ -37,22 +43,32 @@ export const isHelper = (pod: Pod): boolean =>
 export const isOfNode = (pod: Pod): boolean =>
   /^(DaemonSet|Node)$/.test(controllerOf(pod)?.kind ?? '');
 
-/** Replaces each stopped Pod of another controller, and removes that controller's finalizers. */
+/** Replaces the stopped Pods of other controllers, removes their finalizers, and fills StatefulSets. */
 export function replacePods(api: MemoryApiServer, ownNamespace: string): void {
   let count = 0;
   const later = (step: () => unknown) => api.clock.setTimer(CONTROLLER_MS, () => tolerant(step));
   api.onCommit(({ ref, change: { type, object, previous } }) => {
     const pod = object as Pod;
     if (ref !== PODS || pod.metadata.labels?.[LABEL.framework] || isHelper(pod)) return;
-    const { name, finalizers } = pod.metadata;
+    const { name, namespace = '', finalizers } = pod.metadata;
     if (finalizers && !isActive(pod) && type !== 'deleted')
       later(() => api.patch(PODS, pod.metadata, 'merge', { metadata: { finalizers: null } }));
     const owner = controllerOf(pod);
     if (owner === undefined || isOfNode(pod)) return;
     const create = (next: string) =>
-      later(() => api.create(PODS, podLike(api, pod, { name: next, ownNamespace })));
-    if (owner.kind === 'StatefulSet') return void (type === 'deleted' && create(name));
-    if (isActive(previous as Pod | undefined) && (type === 'deleted' || !isActive(pod)))
+      later(() => {
+        if (api.peek(PODS, { name: next, namespace }) === undefined)
+          api.create(PODS, podLike(api, pod, { name: next, ownNamespace }));
+      });
+    if (owner.kind === 'StatefulSet') {
+      const { spec } = (api.peek(STATEFUL_SETS, { ...owner, namespace }) ?? {}) as OwnerObject;
+      const next = Number(name.slice(owner.name.length + 1)) + 1;
+      const isWanted = next < (spec?.ordinals?.start ?? 0) + (spec?.replicas ?? 0);
+      const ready = pod.status?.conditions?.find((condition) => condition.type === 'Ready');
+      if (type === 'deleted') create(name);
+      else if (isWanted && isActive(pod) && ready?.status === 'True')
+        create(`${owner.name}-${next}`);
+    } else if (isActive(previous as Pod | undefined) && (type === 'deleted' || !isActive(pod)))
       create(`${owner.name}-new-${(count += 1)}`);
   });
 }
@@ -105,27 +121,35 @@ function withoutPin({ metadata, spec }: Pod): Pod['spec'] {
 const templateOf = ({ metadata: { labels = {} } }: Pod): string | undefined =>
   labels[LABEL.templateHash] && `${labels[LABEL.jobUid]} ${labels[LABEL.templateHash]}`;
 
-/** Gives a new Pod its priority, and a Pod of a Mezzo job the size of a sibling in `pods`. */
+const containersOf = ({ spec }: Pod) => [...spec.containers, ...(spec.initContainers ?? [])];
+
+/**
+ * Gives a new Pod its priority, and a Pod of a Mezzo job the size of a sibling in `pods`. Without one,
+ * it gets the sidecars that all Pods of its namespace have, and that some job's Pod got from a webhook.
+ */
 export function admitLike(api: MemoryApiServer, pods: readonly Pod[]): Admission {
-  const siblings = new Map(pods.filter(templateOf).map((pod) => [templateOf(pod), pod.spec]));
-  const sized = (seen: readonly Container[], own: readonly Container[] = []) =>
-    seen.map((each) => ({
-      ...each,
-      ...own.find(({ name }) => name === each.name),
-      resources: each.resources,
-    }));
+  const siblings = new Map(pods.filter(templateOf).map((pod) => [templateOf(pod), pod]));
+  const added = [...siblings.values()].flatMap(containersOf).filter((it) => !isOfTemplate(it));
+  const sidecars = new Set(added.map(({ name }) => name).filter((it) => !it.startsWith('mezzo-')));
+  const active = pods.filter((pod) => isActive(pod) && !isHelper(pod));
+  const namespaces = Map.groupBy(active, ({ metadata }) => metadata.namespace);
   return (object, { ref, old }) => {
     if (ref !== PODS || old !== undefined) return object;
-    const { spec } = object as Pod;
-    const seen = siblings.get(templateOf(object as Pod));
-    const size = seen && {
-      containers: sized(seen.containers, spec.containers),
-      initContainers: seen.initContainers && sized(seen.initContainers, spec.initContainers),
-      overhead: seen.overhead,
+    const { spec, metadata } = object as Pod;
+    const sibling = siblings.get(templateOf(object as Pod))?.spec;
+    const near = (templateOf(object as Pod) && namespaces.get(metadata.namespace)) || [];
+    const isUsual = ({ name }: Container) =>
+      sidecars.has(name) && near.every((pod) => containersOf(pod).some((it) => it.name === name));
+    const sized = (field: 'containers' | 'initContainers') => {
+      const own = spec[field] ?? [];
+      const guess = [...own, ...(near[0]?.spec[field]?.filter(isUsual) ?? [])];
+      const seen = new Map((sibling?.[field] ?? guess).map((each) => [each.name, each]));
+      const ownOf = (name: string) => own.find((each) => each.name === name);
+      return Array.from(seen, ([name, it]) => ({ ...it, ...ownOf(name), resources: it.resources }));
     };
-    const priority = valueAt(api.peek(PRIORITY_CLASSES, { name: spec.priorityClassName ?? '' }), [
-      'value',
-    ]);
-    return { ...object, spec: { priority, ...spec, ...size } };
+    const size = { containers: sized('containers'), initContainers: sized('initContainers') };
+    const named = api.peek(PRIORITY_CLASSES, { name: spec.priorityClassName ?? '' });
+    const more = { priority: valueAt(named, ['value']), overhead: sibling?.overhead };
+    return { ...object, spec: { ...more, ...spec, ...size } };
   };
 }
