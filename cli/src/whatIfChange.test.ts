@@ -49,6 +49,12 @@ test.each([
   expect(exitCodeOf({}, one ? [one] : [], preview)).toEqual({});
 });
 
+test('promises no Pod its place if something that was not simulated could evict it', () => {
+  expect(describePreview(calm)).toMatch(/^No Pod would be evicted\./);
+  expect(describePreview({ ...calm, notSimulated: gaps(true) })).toMatch(/^Pods could be evicted/);
+  expect(describePreview({ ...calm, evictedAnyway: 2 })).toMatch(/^No further Pod would be/);
+});
+
 test('describes a preview', () => {
   const figures = (pods: number) => ({
     share: pods / 4,

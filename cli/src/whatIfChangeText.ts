@@ -49,11 +49,15 @@ export function describePreview(preview: ChangePreview, style?: TableStyle): str
     const some = notSimulated.filter((gap) => gap.mayEvict === mayEvict);
     return some[0] && [title, ...some.map(({ what }) => escapeControls(what))].join('\n  - ');
   };
+  const verdict =
+    victims?.length === 0 && notSimulated.some(({ mayEvict }) => mayEvict)
+      ? 'Pods could be evicted by something that was not simulated'
+      : `${podsIn(victims ?? []).replace('Pod', evictedAnyway ? 'further Pod' : 'Pod')} would be evicted`;
   return [
     ...refused.map(({ object, reason, message }) =>
       escapeControls(`Mezzo would refuse ${object} (${reason}): ${message}`),
     ),
-    victims && table(`${podsIn(victims)} would be evicted`, VICTIM_COLUMNS, victims),
+    victims && table(verdict, VICTIM_COLUMNS, victims),
     evictedAnyway && `Evictions that would also happen without the change: ${evictedAnyway}.`,
     victims && table(`${podsIn(starts)} would start`, POD_COLUMNS, starts),
     roles[0] && table('Roles, without -> with the change', ROLE_COLUMNS, roles),

@@ -81,7 +81,7 @@ export interface Gap {
 export interface ChangePreview {
   readonly seconds?: number;
   readonly victims?: readonly Victim[];
-  /** The number of Pods that are evicted without the change. */
+  /** The number of Pods that are evicted both with and without the change. */
   readonly evictedAnyway?: number;
   readonly starts?: readonly PreviewedPod[];
   readonly roles?: readonly {

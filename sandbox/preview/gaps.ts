@@ -35,6 +35,7 @@ const isPart = (owner: KubeObject) => (controllerOf(owner)?.kind ?? 'CronJob') !
 const isUnfinished = (owner: KubeObject) =>
   Number(valueAt(owner, ['status', 'updatedReplicas'])) <
   Number(valueAt(owner, ['spec', 'replicas']));
+const halfLifeOf = (role: KubeObject) => valueAt(role, ['spec', 'sharing', 'halfLifeSeconds']);
 const isRevocable = ({ metadata: { labels, annotations } }: Pod) =>
   (labels?.[LABEL.tier] ?? annotations?.[LABEL.tier]) === 'revocable';
 
@@ -53,6 +54,11 @@ function rowsOf({ snapshot, nowMs, change, operator, starts, errors }: Facts): r
   const revocable = pods.filter(isRevocable);
   const claiming = pods.filter(({ spec }) => spec.resourceClaims?.length);
   const isLater = (it: KubeObject) => Date.parse(String(valueAt(it, ['spec', 'start']))) > nowMs;
+  const hasNewHalfLife = (it: KubeObject) =>
+    halfLifeOf(it) &&
+    !all(mezzo.ROLES).some(
+      (old) => old.metadata.name === it.metadata.name && halfLifeOf(old) === halfLifeOf(it),
+    );
   const { version = programVersion() } = operator;
   // biome-ignore format: a table
   return [
@@ -60,7 +66,8 @@ function rowsOf({ snapshot, nowMs, change, operator, starts, errors }: Facts): r
     ['errors of the operator on the copy', errors, true],
     ["the installed operator's version, which is not this command's", version === programVersion() ? [] : [version], true],
     ['what webhooks and LimitRanges add to jobs that have no Pod yet', started.filter((it) => !present.has(it)), true],
-    ['the new tasks of frameworks', names(frameworks), frameworks.some(({ spec }) => spec.tier !== undefined)],
+    ['the new tasks of frameworks', names(frameworks), true],
+    ['the weights that follow from usage history under a new half-life', names(change.objects.filter(hasNewHalfLife)), true],
     ['other controllers, which are assumed to replace each stopped Pod and to create no others', foreign, started.some((it) => foreign.includes(it))],
     ['the further steps of rollouts', unfinished, started.some((it) => unfinished.includes(it))],
     ['the idle CPU on which revocable Pods run', revocable.map(workloadOf), starts.some(({ node }) => revocable.some(({ spec }) => spec.nodeName === node))],

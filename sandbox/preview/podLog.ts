@@ -23,6 +23,8 @@ function ruleOf({ metadata, status }: Pod, why = ''): string | undefined {
   return /\((\w+), record /.exec(why)?.[1] ?? (isPreempted ? 'GangStopped' : undefined);
 }
 
+const isRunning = (pod?: Pod) => pod?.status?.phase === 'Running';
+
 export type PodLog = ReturnType<typeof logPods>;
 
 /** Notes from now on which of the present Pods lose their nodes, and which Pods start. */
@@ -36,10 +38,7 @@ export function logPods(
     pods.filter((pod) => isActive(pod) && pod.spec.nodeName).map(({ metadata }) => metadata.uid),
   );
   const stops = new Map<string | undefined, Omit<Victim, 'rule'> & { rule: string | undefined }>();
-  const [starts, events] = [
-    new Map<string | undefined, PreviewedPod>(),
-    new Map<unknown, string>(),
-  ];
+  const [starts, events] = [new Map<unknown, PreviewedPod>(), new Map<unknown, string>()];
   const rowOf = (pod: Pod): PreviewedPod => ({
     pod: `${pod.metadata.namespace}/${pod.metadata.name}`,
     workload: workloadOf(pod),
@@ -52,11 +51,7 @@ export function logPods(
     const [pod, { uid }] = [object as Pod, object.metadata];
     if (ref !== PODS || isHelper(pod)) return;
     if (type !== 'deleted' && isActive(pod)) {
-      if (
-        pod.status?.phase === 'Running' &&
-        (previous as Pod | undefined)?.status?.phase !== 'Running'
-      )
-        starts.set(uid, rowOf(pod));
+      if (isRunning(pod) && !isRunning(previous as Pod)) starts.set(uid, rowOf(pod));
       return;
     }
     starts.delete(uid);
@@ -78,16 +73,19 @@ export function logPods(
 
 /**
  * Returns the rows that `others` does not account for. A row of the same Pod accounts for one, and
- * so does any other row of its workload, because which replica is chosen makes no difference.
+ * so does any other row of its workload, because which replica is chosen makes no difference. A much
+ * later stop accounts for none. The copy's jumps can double a time, so that much is allowed.
  */
-export function beyond<Row extends PreviewedPod>(rows: readonly Row[], others: readonly Row[]) {
-  const [own, common] = [
-    new Set(rows.map(({ pod }) => pod)),
-    new Set(others.map(({ pod }) => pod)),
-  ];
-  const spare = Map.groupBy(
-    others.filter(({ pod }) => !own.has(pod)),
-    ({ workload }) => workload,
-  );
-  return rows.filter(({ pod, workload }) => !common.has(pod) && !spare.get(workload)?.pop());
+export function beyond<Row extends PreviewedPod & Partial<Victim>>(
+  rows: readonly Row[],
+  others: readonly Row[],
+) {
+  const spare = Map.groupBy(others, ({ workload }) => workload);
+  const take = ({ workload, afterSeconds = 0 }: Row, pod?: string) => {
+    const own = spare.get(workload) ?? [];
+    const isSoon = (other: Row) => (other.afterSeconds ?? 0) <= 2 * afterSeconds + 60;
+    const at = own.findIndex((other) => other.pod === (pod ?? other.pod) && isSoon(other));
+    return at >= 0 && own.splice(at, 1);
+  };
+  return rows.filter((row) => !take(row, row.pod)).filter((row) => !take(row));
 }

@@ -19,11 +19,12 @@ export async function previewChange(request: PreviewRequest): Promise<ChangePrev
   const after = await runCopy({ ...origin, config: { ...config, sharing } }, change);
   const before = await runCopy(origin, { objects: [] }, after.seconds);
   const starts = beyond(after.starts, before.starts);
+  const victims = beyond(after.victims, before.victims);
   const errors = [...after.errors, ...before.errors];
   return {
     seconds: after.seconds,
-    victims: beyond(after.victims, before.victims),
-    evictedAnyway: before.victims.length,
+    victims,
+    evictedAnyway: after.victims.length - victims.length,
     starts,
     roles: [...new Set([...before.roles.keys(), ...after.roles.keys()])]
       .toSorted()

@@ -72,6 +72,35 @@ test('does not blame the change for evictions that come anyway', async () => {
   expect(preview).toMatchObject({ victims: [], starts: [], evictedAnyway: 2 });
 });
 
+test('blames the change for evictions that would otherwise come much later', async () => {
+  const world = await full(reclaim('FairShare', 86_400));
+  const preview = await world.preview({ removeNodes: ['node-2'] });
+  expect(rulesOf(preview).filter((rule) => rule === 'NodeRemoved')).toHaveLength(2);
+});
+
+test('does not count evictions that the change prevents', async () => {
+  const world = await full(reclaim('FairShare', 60));
+  const preview = await world.preview({ reclaim: { policy: 'Never' } });
+  expect(preview).toMatchObject({ victims: [], evictedAnyway: 0 });
+});
+
+test('waits until a Pod may fall back to the next pool', async () => {
+  const world = await startOriginal({ nodes: [1, 2], args: reclaim('Never') });
+  const pool = (at: number, spec = {}) =>
+    mezzo('Pool', `pool-${at}`, { selector: { 'kubernetes.io/hostname': `node-${at}` }, ...spec });
+  world.put(pool(1, { fallbackSeconds: 3_600 }), pool(2));
+  await world.clock.advance(5_000);
+  const job = { instances: 1, isGuest: true, tier: 'production' } as const;
+  world.submit({ ...job, name: 'fixed', role: 'c', cpus: 1, pools: ['pool-1'] });
+  world.submit({ ...job, name: 'low', role: 'a', cpus: 2, tier: 'preemptible' });
+  world.put(mezzo('Quota', 'b', { role: 'b', limits: { cpus: '0' } }));
+  await world.clock.advance(10_000);
+  world.submit({ ...job, name: 'high', role: 'b', cpus: 1, pools: ['pool-1', 'pool-2'] });
+  await world.clock.advance(5_000);
+  const preview = await world.preview({ objects: [GUARANTEE] });
+  expect(preview.victims).toMatchObject([{ workload: 'Deployment/a/low' }]);
+});
+
 test('waits for all evictions that the limit on their rate spreads out', async () => {
   const world = await startOriginal({ nodes: [100], args: reclaim('Never') });
   for (const role of ['a', 'b']) {
@@ -230,19 +259,26 @@ describe('what is not simulated', () => {
     ]);
   });
 
-  test.each([
-    [{}, false],
-    [{ tier: 'preemptible' }, true],
-  ])('a framework with %j could evict: %s', async (spec, mayEvict) => {
+  test('a new half-life changes weights only in the course of time', async () => {
+    const role = mezzo('Role', 'a', { path: 'a', sharing: { halfLifeSeconds: 86_400 } });
+    const world = await full();
+    expect(risksOf(await world.preview({ objects: [role] }))).toEqual([
+      expect.stringMatching(/usage history.*: Role\/a$/),
+    ]);
+    world.put(role);
+    expect(risksOf(await world.preview({ objects: [role] }))).toEqual([]);
+  });
+
+  test('a framework without a tier could still reclaim', async () => {
     const world = await full();
     const metadata = { name: 'spark', namespace: 'c' };
     world.api.create(FRAMEWORKS, {
       metadata,
-      spec: { name: 'spark', roles: ['c'], ...spec },
+      spec: { name: 'spark', roles: ['c'] },
     } as never);
     expect((await world.preview({})).notSimulated).toContainEqual({
       what: expect.stringContaining('Framework/c/spark'),
-      mayEvict,
+      mayEvict: true,
     });
   });
 
