@@ -64,12 +64,8 @@ export async function previewOnCopy(call: Call, written: ClusterChange): Promise
 async function tryOut({ cluster, options }: Call, { objects }: ClusterChange) {
   if (objects.length === 0) return {};
   // An exported object has the uid and version that it had when it was read.
-  const items = objects.map(
-    ({ metadata: { uid: _uid, resourceVersion: _rv, ...metadata }, ...rest }) => ({
-      ...rest,
-      metadata,
-    }),
-  );
+  const unset = { uid: undefined, resourceVersion: undefined };
+  const items = objects.map((each) => ({ ...each, metadata: { ...each.metadata, ...unset } }));
   const text = JSON.stringify(listOf(items));
   try {
     return { objects: await cluster.tryOut({ file: '-', text, source: sourceOf(options) }) };

@@ -14,7 +14,7 @@ import { collectPods } from '../controllers/collectPods.ts';
 import { equalJson } from '../fakeApi/json.ts';
 import { type MemoryApiServer, tolerant } from '../fakeApi/memoryApiServer.ts';
 import { manifestOf, refuseUnknownFields } from '../manifests.ts';
-import { isActive, podLike } from './newPods.ts';
+import { isActive, type Naming, podLike } from './newPods.ts';
 
 /** Kubernetes deletes the Pods of a lost node only after the operator has reacted to the loss. */
 const COLLECT_MS = 3_000;
@@ -53,12 +53,8 @@ function put(api: MemoryApiServer, given: KubeObject, isAsWritten: boolean): boo
   if (isAsWritten) refuseUnknownFields(ref, entry?.object ?? given);
   const stored: Written | undefined = api.peek(ref, metadata);
   const annotations = { ...(isAsWritten && stored?.metadata.annotations), ...metadata.annotations };
-  const own = {
-    ...stored?.metadata,
-    name: metadata.name,
-    labels: metadata.labels ?? {},
-    annotations,
-  };
+  const { name, labels = {} } = metadata;
+  const own = { ...stored?.metadata, name, labels, annotations };
   const write = (next: Written['spec'], dryRun: boolean): Written =>
     api[stored ? 'update' : 'create'](
       ref,
@@ -75,11 +71,7 @@ function put(api: MemoryApiServer, given: KubeObject, isAsWritten: boolean): boo
 }
 
 /** Adds a healthy node with the size, labels, taints and DaemonSets of another. */
-function addNode(
-  api: MemoryApiServer,
-  like: string,
-  { name, ownNamespace }: { name: string; ownNamespace: string },
-): void {
+function addNode(api: MemoryApiServer, like: string, { name, ownNamespace }: Naming): void {
   const { metadata, spec, status } = api.get(NODES, { name: like }) as Node;
   const taints = spec?.taints?.filter(({ key }) => !key.startsWith('node.kubernetes.io/')) ?? [];
   api.create(NODES, {

@@ -80,11 +80,10 @@ export function createCopiedOperator(ports: {
   log: Logger;
   config: OperatorConfig;
 }) {
-  const [rng, ids] = [createSeededRng('preview'), seededIds(createSeededRng('ids'))];
   const operator = createOperator({
     ...ports,
-    rng,
-    ids,
+    rng: createSeededRng('preview'),
+    ids: seededIds(createSeededRng('ids')),
     metrics: createMetrics(),
     authorizer: ALLOW_ALL,
   });

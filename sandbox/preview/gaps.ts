@@ -45,9 +45,7 @@ function rowsOf({ snapshot, nowMs, change, operator, starts, errors }: Facts): r
   const pods = all<Pod>(kube.PODS).filter((pod) => isActive(pod) && !isHelper(pod));
   const present = new Set(pods.map(workloadOf));
   const started = [...new Set(starts.map(({ workload }) => workload))];
-  const frameworks = all<mezzo.FrameworkObject>(mezzo.FRAMEWORKS).filter(
-    (it) => !it.status?.completed,
-  );
+  const frameworks = all(mezzo.FRAMEWORKS).filter((it) => !valueAt(it, ['status', 'completed']));
   const foreign = [...present].filter((workload) => !SIMULATED_OWNER.test(workload));
   foreign.push(...names(all(kube.BATCH_JOBS, kube.STATEFUL_SETS).filter(isPart)));
   const unfinished = names(all(kube.DEPLOYMENTS, kube.STATEFUL_SETS).filter(isUnfinished));

@@ -24,6 +24,8 @@ import { equalJson, valueAt } from '../fakeApi/json.ts';
 import { type Admission, type MemoryApiServer, tolerant } from '../fakeApi/memoryApiServer.ts';
 import { isOfTemplate, type OwnerObject } from './copiedOperator.ts';
 
+export type Naming = Readonly<Record<'name' | 'ownNamespace', string>>;
+
 const CONTROLLER_MS = 50;
 const OF_FORMER_POD = new Set<string>([
   ...RELEASE_RECORD.labels,
@@ -74,11 +76,7 @@ export function replacePods(api: MemoryApiServer, ownNamespace: string): void {
 }
 
 /** Returns a Pod as its controller would create it again, with the gate if its namespace has one. */
-export function podLike(
-  api: MemoryApiServer,
-  pod: Pod,
-  { name, ownNamespace }: { name: string; ownNamespace: string },
-): Pod {
+export function podLike(api: MemoryApiServer, pod: Pod, { name, ownNamespace }: Naming): Pod {
   const { namespace = '', labels, annotations, ownerReferences = [] } = pod.metadata;
   const own = (marks = {}) =>
     Object.fromEntries(Object.entries<string>(marks).filter(([key]) => !OF_FORMER_POD.has(key)));
@@ -86,14 +84,9 @@ export function podLike(
     api.peek(NAMESPACES, { name: namespace })?.metadata.labels?.[NAMESPACE_ADMIT] === 'true';
   const isGated = isManaged && namespace !== ownNamespace && !isNeverGated(pod);
   const { nodeName: _node, ...spec } = withoutPin(pod);
+  const kept = { labels: own(labels), annotations: own(annotations) };
   return {
-    metadata: {
-      name,
-      namespace,
-      ownerReferences,
-      labels: own(labels),
-      annotations: own(annotations),
-    },
+    metadata: { name, namespace, ownerReferences, ...kept },
     spec: { ...spec, schedulingGates: isGated ? [{ name: ADMISSION_GATE }] : [] },
   };
 }

@@ -49,22 +49,13 @@ export async function runCopy(
   const errors = new Set<string>();
   // The operator gets one step to read every object. No delay may run out in it, before the change.
   const clock = new SimulatedClock(nowMs - STEP_MS);
-  const api = loadCopy(snapshot, clock, (error) => errors.add(errorMessage(error)));
+  const api = loadCopy(snapshot, clock, errors);
   replacePods(api, config.namespace);
   for (const [ref, objects] of snapshot) for (const object of objects) api.restore(ref, object);
-  const log: Logger = {
-    debug() {},
-    info() {},
-    warn() {},
-    error: (text) => errors.add(text),
-    child: () => log,
-  };
-  const operator = createCopiedOperator({
-    kube: directClient(api, 'operator'),
-    clock,
-    log,
-    config,
-  });
+  const silent = { debug() {}, info() {}, warn() {} };
+  const log: Logger = { ...silent, error: (text) => errors.add(text), child: () => log };
+  const kube = directClient(api, 'operator');
+  const operator = createCopiedOperator({ kube, clock, log, config });
   const pods = logPods(api, operator, nowMs);
   await operator.start();
   if (!(await clock.runUntil(operator.isLeading, 60_000)))
@@ -85,21 +76,12 @@ export async function runCopy(
   };
 }
 
-function loadCopy(
-  snapshot: Snapshot,
-  clock: SimulatedClock,
-  onListenerError: (error: unknown) => void,
-) {
+function loadCopy(snapshot: Snapshot, clock: SimulatedClock, errors: Set<string>) {
+  const onListenerError = (error: unknown) => errors.add(errorMessage(error));
   const known = new Set([...BUILT_IN_KINDS, ...MEZZO_KINDS].map(({ ref }) => ref));
-  const owners = [...snapshot.keys()]
-    .filter((ref) => !known.has(ref))
-    .map((ref) => customKind(ref));
-  const api = new MemoryApiServer({
-    clock,
-    kinds: [...MEZZO_KINDS, ...owners],
-    firstUid: 2 ** 32,
-    onListenerError,
-  });
+  const owners = [...snapshot.keys()].filter((ref) => !known.has(ref));
+  const kinds = [...MEZZO_KINDS, ...owners.map((ref) => customKind(ref))];
+  const api = new MemoryApiServer({ clock, kinds, firstUid: 2 ** 32, onListenerError });
   api.clearsNominations = true;
   api.admissions.add(admitLike(api, (snapshot.get(PODS) ?? []) as Pod[]));
   const kubelets = new Kubelets(api, {

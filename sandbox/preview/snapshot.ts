@@ -60,9 +60,7 @@ export async function takeSnapshot(list: PreviewRequest['list'], config: Operato
 
 /** Drops the large fields that the operator does not read, and lets no CronJob start a run. */
 function reduced(ref: ResourceRef, listed: KubeObject): KubeObject {
-  const { managedFields: _fields, ...metadata } = listed.metadata as KubeObject['metadata'] & {
-    managedFields?: unknown;
-  };
+  const { managedFields: _fields, ...metadata } = { managedFields: [], ...listed.metadata };
   const { spec, status } = listed as { spec?: object; status?: object };
   return {
     ...listed,
