@@ -28,6 +28,12 @@ test("a change has Mezzo's Roles but not those of RBAC, and names what it leaves
   expect(changeIn({}, [ofRbac])).toBeUndefined();
 });
 
+test("refuses an unknown kind of Mezzo's API group, but none that the preview only leaves out", () => {
+  const role = object('mezzo.dev/v1alpha1', 'Role');
+  expect(() => changeIn({}, [role, object('mezzo.dev/v1alpha1', 'Qouta')])).toThrow('Qouta x');
+  expect(changeIn({}, [role, object('mezzo.dev/v1alpha1', 'Stage')])?.objects).toEqual([role]);
+});
+
 test.each([{ reclaim: 'Always' }, { role: 'eng' }])('refuses the options %j', (options) => {
   expect(() => changeIn(options, [])).toThrow('--reclaim must be');
 });

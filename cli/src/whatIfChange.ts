@@ -8,6 +8,7 @@ import {
   policyKindOf,
 } from '../../common/schema/changePreview.ts';
 import { effectOf, nameOf } from '../../common/schema/http/whatIfKinds.ts';
+import * as mezzo from '../../common/schema/mezzoKinds.ts';
 import { type Call, listOf, type OptionEntry, type Options, UsageError } from './command.ts';
 import { programFile, tooOldFor } from './continueAs.ts';
 import { templatesIn } from './guest/tryWorkload.ts';
@@ -27,6 +28,10 @@ export const CHANGE_OPTIONS: readonly OptionEntry[] = [
   ],
 ];
 
+const isOfUnknownKind = ({ apiVersion = '', kind }: KubeObject): boolean =>
+  apiVersion.startsWith(`${mezzo.GROUP}/`) &&
+  !Object.values(mezzo).some((ref) => typeof ref === 'object' && ref.kind === kind);
+
 /** Returns what the flags and the manifest change, apart from workloads; undefined if nothing. */
 export function changeIn(options: Options, written: readonly KubeObject[]) {
   const { reclaim, role, removeNode = [], addNode = [] } = options;
@@ -34,6 +39,9 @@ export function changeIn(options: Options, written: readonly KubeObject[]) {
   if (policy === undefined && (reclaim ?? role) !== undefined)
     throw new UsageError('--reclaim must be Never, Guarantee or FairShare');
   const [removeNodes, addNodes] = [removeNode as string[], addNode as string[]];
+  const unknown = written.find(isOfUnknownKind);
+  if (unknown !== undefined)
+    throw new Error(`Mezzo has no such kind: ${nameOf(unknown)}; correct its kind or apiVersion`);
   const objects = written.filter(policyKindOf);
   if (!policy && objects.length + removeNodes.length + addNodes.length === 0) return undefined;
   const others = written

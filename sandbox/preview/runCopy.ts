@@ -1,9 +1,12 @@
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { STALLED } from '../../common/model/progress.ts';
-import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
-import { type ClusterChange, policyKindOf } from '../../common/schema/changePreview.ts';
+import {
+  type ChangePreview,
+  type ClusterChange,
+  policyKindOf,
+} from '../../common/schema/changePreview.ts';
 import { nameOf } from '../../common/schema/http/whatIfKinds.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
@@ -63,6 +66,7 @@ export async function runCopy(
       `the operator does not start on the copy of the cluster: ${[...errors].join('; ')}`,
     );
   await clock.advance(Math.max(0, nowMs - clock.nowMs()));
+  const refusals = logRefusals(api);
   const changed = applyChange(api, change, config.namespace);
   const delayMs = longestDelayMs(api, config);
   await passTime({ api, clock, pods }, (lastMs) => (seconds ? 1000 * seconds : lastMs + delayMs));
@@ -71,7 +75,7 @@ export async function runCopy(
     victims: pods.victims(),
     starts: pods.starts(),
     roles: operator.roles(),
-    refused: changed.flatMap((object) => refusalOf(api, object)),
+    refused: changed.flatMap((object) => refusals.get(nameOf(object)) ?? []),
     errors,
   };
 }
@@ -126,10 +130,18 @@ async function passTime(
   }
 }
 
-/** Mezzo refuses an object as it tells Helm and Flux: by the condition Stalled. */
-function refusalOf(api: MemoryApiServer, object: KubeObject) {
-  const { status } = api.get(policyKindOf(object) as ResourceRef, object.metadata) as RoleObject;
-  return (status?.conditions ?? [])
-    .filter(({ type }) => type === STALLED)
-    .map(({ reason, message }) => ({ object: nameOf(object), reason, message }));
+/**
+ * Mezzo refuses an object as it tells Helm and Flux: by the condition Stalled. A refusal stands until
+ * the object is ready, and so outlasts a window that ends on the copy.
+ */
+function logRefusals(api: MemoryApiServer) {
+  const refusals = new Map<string, ChangePreview['refused'][number]>();
+  api.onCommit(({ change: { object } }) => {
+    if (!policyKindOf(object)) return;
+    for (const { type, status, reason, message } of (object as RoleObject).status?.conditions ?? [])
+      if (type === STALLED)
+        refusals.set(nameOf(object), { object: nameOf(object), reason, message });
+      else if (type === 'Ready' && status === 'True') refusals.delete(nameOf(object));
+  });
+  return refusals;
 }

@@ -241,6 +241,15 @@ test('reports a Quota that the operator would refuse', async () => {
   });
 });
 
+test.each([60, 3_600])('reports a window of %i s for an unknown node', async (durationSeconds) => {
+  const world = await fullOfTasks();
+  const spec = { start: isoTime(world.clock.nowMs()), durationSeconds, agents: ['typo'] };
+  const { refused } = await world.preview({
+    objects: [mezzo('MaintenanceWindow', 'repair', spec)],
+  });
+  expect(refused).toMatchObject([{ reason: 'AgentNotFound' }]);
+});
+
 test.each([
   [{ removeNodes: ['typo'] }, 'has no node typo'],
   [{ reclaim: { policy: 'FairShare', role: 'typo' } }, 'no Role has the path typo'],
