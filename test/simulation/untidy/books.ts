@@ -127,6 +127,10 @@ export function consumed(cluster: Cluster, role: string, name: Resource): number
   );
 }
 
+/** A lost Pod holds no quota. Source: docs/concepts/quota-usage.md. */
+export const heldByJob = (pods: readonly LivePod[], job: string, name: Resource): number =>
+  sum(pods, (pod) => (pod.task?.job === job && pod.state !== 'lost' ? pod.amounts[name] : 0));
+
 /** The amount that a tier limit is compared with. It includes the reserved parts of tasks. */
 export const heldByTier = (cluster: Cluster, role: string, tier: string, name: Resource): number =>
   sum(tasksOf(cluster, role), (pod) => (pod.task?.tier === tier ? pod.amounts[name] : 0));

@@ -15,6 +15,7 @@ import { isActive, isEvicted, isOfService, isReleased } from '../guests/guestFac
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { heldRoomIn } from '../guests/rolloutFacts.ts';
 import { readRequests } from '../safety/facts/amounts.ts';
+import { heldByJob } from './books.ts';
 import {
   type Amounts,
   type Cluster,
@@ -22,7 +23,6 @@ import {
   type LivePod,
   perResource,
   readCluster,
-  sum,
 } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { Pauses } from './pauses.ts';
@@ -175,10 +175,7 @@ export class Observer {
     const pods = this.cluster.pods.filter(({ task }) => task?.job === name);
     if (pods.length === 0 && this.#awaitsParent(job)) return;
     const held = perResource((resource) =>
-      Math.max(
-        update?.held[resource] ?? 0,
-        sum(pods, ({ amounts }) => amounts[resource]),
-      ),
+      Math.max(update?.held[resource] ?? 0, heldByJob(pods, name, resource)),
     );
     if (isEdited) this.#updates.set(name, { held, old: new Set(pods.map(({ uid }) => uid)) });
     else if (update) update.held = held;

@@ -1,6 +1,6 @@
 import { onlyReclaims } from '../frameworkJobs.ts';
 import { childrenOf, poolsNamedBy } from '../safety/facts/quotaRules.ts';
-import { consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
+import { consumed, freeOn, heldByJob, heldByTier, spareBeside, unmet } from './books.ts';
 import {
   type Agent,
   type Cluster,
@@ -120,7 +120,7 @@ const unreservedPart = (cluster: Cluster, job: Job, agent: Agent, name: Resource
 const keptFrom = ({ jobs, pods }: Cluster, job: Job, role: string, name: Resource): number =>
   sum(jobs, (other) => {
     if (other.name === job.name || !isWithin(other.role, role) || outranks(job, other)) return 0;
-    const has = sum(pods, (pod) => (pod.task?.job === other.name ? pod.amounts[name] : 0));
+    const has = heldByJob(pods, other.name, name);
     return Math.max(0, (other.update?.held[name] ?? 0) - has);
   });
 
