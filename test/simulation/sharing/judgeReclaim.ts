@@ -130,11 +130,16 @@ type Plans = Pick<Decision, 'scene' | 'job' | 'records'>;
 const isUrgent = (plans: Plans, victim: LivePod): boolean =>
   plans.job.drainedMs !== undefined && gradeOfTaker(plans, victim) > SPARE;
 
-/** Whether the share would cover an essential Pod without any one extra Pod of its role. */
+/**
+ * Whether the share would cover an essential Pod without any one extra Pod of its role. A ready extra Pod
+ * that the share covers first is not the borrowed one. Source: docs/concepts/sharing.md, "Which Pods count as borrowed".
+ */
 function isBorrowedOnlyForExtraPod({ scene, entitled }: Decision, victim: LivePod): boolean {
   const extras = extraPodsPaidBy(scene, victim);
   const alike = scene.pods.filter((pod) => pod.task?.job === victim.task?.job && isActive(pod));
+  const isBeyond = (pod: LivePod) => exceeds({ scene, entitled }, pod, 'entitled', 'may');
   const isCoveredWithout = (extra: LivePod): boolean => {
+    if (extra.state === 'running' && !isBeyond(extra) && isBeyond(victim)) return false;
     const view = { scene: dropping(scene, (pod) => pod === extra), entitled };
     return alike.every((pod) => pod === extra || !exceeds(view, pod, 'entitled', 'may'));
   };
