@@ -220,12 +220,19 @@ const rollout = (count: number) =>
   Array.from({ length: count }, (_, at) =>
     task(`r${at}`, 2, 'A', { job: 'r', isService: true, createdAtMs: at, rolloutSize: 4 }),
   );
+/** The share of 6 covers the extra Pod of 5 first, and then no old Pod. */
+const withLargerExtra = (readySinceMs: number | undefined) =>
+  rollout(4).map((each, at) =>
+    at < 3 ? each : { ...each, resources: { ...each.resources, cpus: 5000 }, readySinceMs },
+  );
 // biome-ignore format: a table
 test.each<Case & { of?: number; extra: string | undefined }>([
   { when: 'it is an old Pod', extra: 'r3' },
   { when: 'it is the extra Pod itself', of: 3, extra: undefined },
   { when: 'it is a spare task of the role', tasks: [task('spare', 2), ...rollout(4)], extra: undefined },
   { when: 'reclaim is off', input: { hasReclaim: false }, extra: undefined },
+  { when: 'the share covers a larger extra Pod that is ready', tasks: withLargerExtra(3), extra: undefined },
+  { when: 'that Pod is not ready', tasks: withLargerExtra(undefined), extra: 'r3' },
 ])('the extra Pod that shields a task if $when: $extra', ({ of = 0, extra, ...row }) => {
   const { rights, tasks } = situation({ tasks: rollout(4), ...row });
   expect(rights.extraPodBeside(tasks[of] as TaskView)?.key).toBe(extra);
