@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { lazy } from '../../../../common/model/memo.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { isEmpty, min, resourcesOf, subtract } from '../../../../common/model/resources.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { countsPreemptible, hasQuota } from '../../allocator/quotaCheck.ts';
@@ -10,7 +10,7 @@ import { holdKey, isAssumed, isWhole } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
-import { ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
+import { agentsById, holdsIn, ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { Budgets } from '../../placement/preemption/budgets.ts';
 import { Forecast, type RescindableOffer } from '../../placement/preemption/forecast.ts';
 import { isReachable } from '../../placement/preemption/isReachable.ts';
@@ -66,8 +66,17 @@ export function gatherPreemption(
   const requests = allocation
     .unspent(holds.requests())
     .filter((request) => !isAssumed(request) || request.jobKey !== imagined?.group.jobKey);
-  const servedFirst = lazy(sources.scheduler.servedFirst);
-  const gathered = allocation.snapshot();
+  const [servedFirst, gathered] = [lazy(sources.scheduler.servedFirst), allocation.snapshot()];
+  // A successor that must preempt needs the quota of its old task, even if that task's agent is
+  // closed and so has no hold for it.
+  const ending = leavingTasks(world, nowMs)
+    .filter((task) => !(isReplaced(task.pod) && successorOf(task).needsVictims))
+    .concat(requests.flatMap((request) => request.victims))
+    .filter((task) => isReachable(agentsById(gathered.snapshot.agents).get(task.agent)))
+    .filter((task) => !isStuckTerminating(task.pod, nowMs))
+    .filter((task) => index.stockOn(task.agent).tasks.includes(task));
+  const quotaAt = memoize((at: GatheredSnapshot) => quotaOfTasks(index, at, roles, requests));
+  const readsQuota = !sources.ignoresQuota && roles.some(hasQuota);
   const tasksOf = (jobUid: string) => world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
   const forecast = new Forecast({
     agents: gathered.snapshot.agents,
@@ -82,7 +91,8 @@ export function gatherPreemption(
       const workload = workloads.get(work.jobKey ?? frameworkKeyOf((work as TaskView).pod));
       return workload && contestIn(workload.records);
     },
-    quota: sources.ignoresQuota ? undefined : quotaOfTasks(index, gathered, roles, requests),
+    quota: readsQuota ? quotaAt(afterEndOf(ending, gathered)) : undefined,
+    quotaNow: readsQuota ? quotaAt(gathered) : undefined,
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
@@ -91,17 +101,9 @@ export function gatherPreemption(
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
   const budgets = new Budgets(world.budgets.list(), refusals.answers, gated);
-  const state = { forecast, order, budgets };
-  const victims = requests.flatMap((request) => request.victims);
-  // A successor that must preempt needs the quota of its old task, even if that task's agent is
-  // closed and so has no hold for it.
-  const leaving = leavingTasks(world, nowMs).filter(
-    (task) => !(isReplaced(task.pod) && successorOf(task).needsVictims),
-  );
-  for (const task of [...leaving, ...victims])
-    if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
+  for (const task of ending) expectEnd({ forecast, order, budgets }, task);
   const entered = enterHolds(forecast, requests, { world, workloads, gathered: holds.gathered });
-  return { ...state, ...entered };
+  return { forecast, order, budgets, ...entered };
 }
 
 /** Returns the terminating tasks that are not stuck, and either end soon or were preempted. */
@@ -115,17 +117,24 @@ export function leavingTasks({ pods }: World, nowMs: number): readonly TaskView[
   });
 }
 
-const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
-  !isStuckTerminating(task.pod, nowMs) &&
-  isReachable(forecast.agents.get(task.agent)) &&
-  forecast.tasksOn(task.agent).includes(task);
+/** A successor without a hold takes over the quota of its old task, so that task's end frees none. */
+function afterEndOf(tasks: readonly TaskView[], gathered: GatheredSnapshot): GatheredSnapshot {
+  const { snapshot, promises } = gathered;
+  if (!promises?.starts.some(({ replaces }) => replaces.length > 0)) return gathered;
+  const ends = new Set(tasks.map(({ jobKey, agent }) => `${jobKey} ${agent}`));
+  const held = new Set(holdsIn(snapshot).map((of) => `${of.heldFor} ${of.holder?.instance}`));
+  const starts = promises.starts.map((start) => {
+    const isVacated = start.replaces.some(({ agent }) => ends.has(`${start.jobKey} ${agent}`));
+    const hasHold = held.has(`${start.jobKey} ${start.instance}`);
+    return isVacated && !hasHold ? { ...start, replaces: [] } : start;
+  });
+  return { ...gathered, promises: { ...promises, starts } };
+}
 
 /** The forecast has a task for each hold, so an offer of held room must not count it again. */
 function besideHolds(offer: Offer, requests: readonly HoldRequest[]): RescindableOffer {
   if (isEmpty(offer.fromHold)) return { ...offer, kind: 'offer' };
-  const own = requests.filter(
-    ({ framework, agent }) => framework === offer.framework && agent === offer.agent,
-  );
+  const own = requests.filter((of) => of.framework === offer.framework && of.agent === offer.agent);
   const held = min(offer.fromHold, resourcesOf(own));
   return {
     ...offer,
@@ -144,8 +153,7 @@ function quotaOfTasks(
   gathered: GatheredSnapshot,
   roles: readonly RoleSpec[],
   requests: readonly HoldRequest[],
-): QuotaUse | undefined {
-  if (!roles.some(hasQuota)) return undefined;
+): QuotaUse {
   const { agents, sums, roles: actual } = gathered.snapshot;
   // The running sums track preemptible tasks and tiers only while the real roles need them.
   const needs = [hasReclaim, countsPreemptible, hasTierLimits];
