@@ -74,11 +74,14 @@ function goesFirst(scene: Scene, role: string, other: string): boolean {
   return shareOf(scene, other, role) > shareOf(scene, role, other) + 0.01;
 }
 
+/** Once the minimum has finished, the rest need not run together. Source: docs/concepts/gangs.md. */
+const isGang = ({ gang, finished }: SharedJob): boolean => finished < (gang?.minCount ?? 0);
+
 /** Whether smaller tasks overtake a job that lacks only the room of other jobs' ad-hoc tasks. */
 function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   // A small cluster has room for one gatherer, and for one gang beside it.
   const isTaken = scene.jobs.some(
-    (other) => other.places.length > 0 && (other === job || !other.gang === !job.gang),
+    (other) => other.places.length > 0 && (other === job || isGang(other) === isGang(job)),
   );
   if (isTaken || isBackingOff(scene, job) || !hasKnownSize(scene, job)) return false;
   // Each start of the job has used up its turn.

@@ -266,6 +266,20 @@ test.each<[string, Placed, Placed, Setting, boolean]>([
   expect(kinds.includes('no room is gathered for an overtaken job')).toBe(must);
 });
 
+test.each([
+  [1, true],
+  [2, false],
+])(
+  'a gang with %i of 2 members finished must gather beside a single task: %s',
+  (finished, must) => {
+    const big = job('a', 4, '', { ...gang(2), finished, instances: 3 - finished });
+    const single = job('b', 4, '', { places: ['1'], waitsSinceMs: NOW_MS });
+    const now = moment([job('a', 1, '2', ADHOC), single, big]);
+    const kinds = [...(due.onState?.(now) ?? [])].map(({ kind }) => kind);
+    expect(kinds.includes('no room is gathered for an overtaken job')).toBe(must);
+  },
+);
+
 test('a task that finishes does not hide a loop', () => {
   const countLoops = (evictions: number): number => {
     const past = {
