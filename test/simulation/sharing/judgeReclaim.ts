@@ -174,14 +174,26 @@ export function* judgePolicy({ scene, job, records }: Decision, rule: string, vi
 
 /**
  * Counts the instances for which a decision makes room. One that fits in what is left of an earlier
- * victim's room has no record, but its number lies between the numbers that have one.
+ * victim's room has no record. Its number lies between the numbers that have one, or follows them.
+ * One that follows counts only if it has the right to entitled victims itself.
  */
-function servedCount({ scene, job, records }: Decision): number {
+function servedCount(decision: Decision): number {
+  const { scene, job, records } = decision;
   const numbers = records.map(({ instance }) => instance);
   const span = Math.max(...numbers) - Math.min(...numbers) + 1;
-  const after = dropping(scene, (pod) => records.some(({ tasks }) => tasks.includes(pod)));
-  const isServed = span <= waitingCount(scene, job) && hasRoom(after, job, after.agents, span);
-  return isServed ? span : records.length;
+  const victims = records.flatMap(({ tasks }) => tasks);
+  const after = dropping(scene, (pod) => victims.includes(pod));
+  const fits = (count: number): boolean =>
+    count <= waitingCount(scene, job) && hasRoom(after, job, after.agents, count);
+  const hasRight = (count: number): boolean =>
+    victims.every(({ task }) =>
+      (['guaranteed', 'base'] as const).some((cover) =>
+        staysWithin(decision, cover, { job, count }, task?.role ?? job.role),
+      ),
+    );
+  let served = fits(span) ? span : records.length;
+  while (fits(served + 1) && hasRight(served + 1)) served++;
+  return served;
 }
 
 /** Whether borrowed tasks alone could have made room for all instances of the decision. */
