@@ -1,5 +1,6 @@
 import { fitAll, readAmounts } from '../safety/facts/amounts.ts';
 import { accepted, capacityOf, guarantee, usableIn, used } from '../sharing/entitlements.ts';
+import { silentRoles } from '../sharing/room.ts';
 import {
   activeTasks,
   dropping,
@@ -131,12 +132,24 @@ export function doubtAbout(whole: Scene, pool: string, role: string): string | u
   return mainResource(whole, pool, role) ? undefined : 'two main resources';
 }
 
+/** Returns the unused guarantees that silent frameworks keep. Source: docs/concepts/sharing.md, "Lent guarantees". */
+function keptBySilent(whole: Scene, name: keyof Size): number {
+  const isFair = [...whole.roles.values()].some(({ policy }) => policy.reclaim === 'FairShare');
+  return sum(isFair ? [...new Set(silentRoles(whole))] : [], (role) =>
+    Math.max(0, (guarantee(whole, role)[name] ?? 0) - used(whole, role)[name]),
+  );
+}
+
 /** Says so if the cluster's unlent guarantees leave less than all jobs want. They then act as a limit. */
 export function doubtByUnlent(whole: Scene): string | undefined {
   const [usable, all] = [usableIn(whole), capacityOf(whole)];
   const wanted = sized((name) =>
     sum(whole.jobs, (job) => job.instances * (job.amounts[name] ?? 0)),
   );
-  const isCapped = SHARED.some((name) => usable[name] < Math.min(all[name], wanted[name]));
+  const isCapped = SHARED.some(
+    (name) =>
+      Math.min(usable[name], all[name] - keptBySilent(whole, name)) <
+      Math.min(all[name], wanted[name]),
+  );
   return isCapped ? 'an unlent guarantee caps the cluster' : undefined;
 }

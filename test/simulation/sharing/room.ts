@@ -66,7 +66,7 @@ export const withLentTo = (scene: Scene, job: SharedJob, kept: readonly string[]
 export const seenBy = (scene: Scene, job: SharedJob): Scene =>
   withLentTo(scene, job, silentRoles(scene));
 
-const silentRoles = (scene: Scene): readonly string[] =>
+export const silentRoles = (scene: Scene): readonly string[] =>
   scene.jobs.flatMap((job) =>
     isSilent(job.framework) && waitingCount(scene, job) > 0 ? job.role : [],
   );
