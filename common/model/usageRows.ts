@@ -1,5 +1,7 @@
 import { entryOf } from './memo.ts';
 
+export const USAGE_REPORT_PATH = '/api/usage-report';
+
 /** The end is exclusive. */
 export interface UsagePeriod {
   readonly fromMs: number;

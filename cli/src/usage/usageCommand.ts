@@ -2,16 +2,13 @@ import {
   type PoolUsage,
   USAGE_FIGURES,
   USAGE_GROUPINGS,
+  USAGE_REPORT_PATH,
   type UsageFigure,
   type UsagePeriod,
   type UsageRow,
   unnamedUsage,
 } from '../../../common/model/usageRows.ts';
-import {
-  USAGE_REPORT_PATH,
-  type UsageGrouping,
-  type UsageReport,
-} from '../../../common/schema/http/usageReport.ts';
+import type { UsageGrouping, UsageReport } from '../../../common/schema/http/usageReport.ts';
 import { type Answer, type CommandEntry, type Options, UsageError } from '../command.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import { type Column, formatTable, type TableStyle } from '../table.ts';

@@ -2,8 +2,6 @@ import { z } from 'zod';
 import type { UsageSums } from '../../model/usageRows.ts';
 import { Moment } from './journalQuery.ts';
 
-export const USAGE_REPORT_PATH = '/api/usage-report';
-
 export const UsageParameters = z.strictObject({
   from: Moment,
   to: Moment,

@@ -2,10 +2,11 @@ import { OperatorAway, OperatorRefusal } from '../../../common/http/operatorClie
 import {
   groupUsage,
   seenUsage,
+  USAGE_REPORT_PATH,
   type UsageFigures,
   type UsageRow,
 } from '../../../common/model/usageRows.ts';
-import { USAGE_REPORT_PATH, type UsageReport } from '../../../common/schema/http/usageReport.ts';
+import type { UsageReport } from '../../../common/schema/http/usageReport.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { decideWaste } from '../../decideWaste.ts';

@@ -5,13 +5,10 @@ import {
   groupUsage,
   seenUsage,
   USAGE_GROUPINGS,
+  USAGE_REPORT_PATH,
   type UsageSums,
 } from '../../../../common/model/usageRows.ts';
-import {
-  USAGE_REPORT_PATH,
-  UsageParameters,
-  type UsageQuestion,
-} from '../../../../common/schema/http/usageReport.ts';
+import { UsageParameters, type UsageQuestion } from '../../../../common/schema/http/usageReport.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
