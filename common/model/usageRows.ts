@@ -1,6 +1,8 @@
 import { entryOf } from './memo.ts';
 
 export const USAGE_REPORT_PATH = '/api/usage-report';
+/** How long a caller waits for a report. One on a year adds up to a million rows of jobs. */
+export const USAGE_REPORT_MS = 300_000;
 
 /** The end is exclusive. */
 export interface UsagePeriod {

@@ -74,6 +74,8 @@ export interface JournalPage {
 export interface UsageQuery extends UsagePeriod {
   /** Entries that count as if they were stored, such as those of the running hour. */
   readonly unwritten: readonly JournalEntry[];
+  /** Gives each role one row, which is much faster. Its unused hours are not those of its jobs. */
+  readonly withoutJobs?: boolean | undefined;
 }
 
 export interface RefusedEntry {

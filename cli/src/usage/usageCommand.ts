@@ -2,6 +2,7 @@ import {
   type PoolUsage,
   USAGE_FIGURES,
   USAGE_GROUPINGS,
+  USAGE_REPORT_MS,
   USAGE_REPORT_PATH,
   type UsageFigure,
   type UsagePeriod,
@@ -15,6 +16,8 @@ import { type Column, formatTable, type TableStyle } from '../table.ts';
 import { wrap } from '../terminal.ts';
 import { formatCsv } from './formatCsv.ts';
 import { iso, periodOf } from './usagePeriod.ts';
+
+const HOUR_MS = 3_600_000;
 
 type Row = Partial<UsageRow & PoolUsage>;
 
@@ -40,7 +43,7 @@ const TITLES: Readonly<Record<UsageFigure, string>> = {
 
 /** The report without `--by`. Spreadsheets rely on its columns. */
 const FOR_CHARGING: Layout = {
-  by: 'role',
+  by: 'charge',
   keys: ['role'],
   figures: USAGE_FIGURES.filter((name) => !name.startsWith('unused')),
   order: 'name',
@@ -124,7 +127,7 @@ async function readUsage(ask: Ask, { layout, role, namespace, ...period }: Usage
     from: iso(fromMs),
     to: iso(toMs),
     cutsAnHour: [fromMs, toMs].some(
-      (atMs) => atMs % 3_600_000 !== 0 && (atMs === period.fromMs || atMs === period.toMs),
+      (atMs) => atMs % HOUR_MS !== 0 && (atMs === period.fromMs || atMs === period.toMs),
     ),
     rows: rows.map((row): Row => Object.fromEntries(fields.map((name) => [name, row[name]]))),
     missing: report.missing.map((hole) => ({
@@ -198,6 +201,7 @@ export const USAGE_COMMAND: CommandEntry = {
     return await withOperator(call, {
       work: (ask) => usageReport(ask, question, style),
       absent: OLD_OPERATOR,
+      signal: AbortSignal.timeout(USAGE_REPORT_MS),
     });
   },
 };

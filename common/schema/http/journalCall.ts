@@ -45,7 +45,12 @@ export const SentCall = z.discriminatedUnion('method', [
   z.strictObject({ method: z.literal('prune'), beforeMs: z.number(), limit: z.int().min(1) }),
   z.object({
     method: z.literal('sumUsage'),
-    query: z.object({ fromMs: z.int(), toMs: z.int(), unwritten: z.array(SentEntry).readonly() }),
+    query: z.object({
+      fromMs: z.int(),
+      toMs: z.int(),
+      unwritten: z.array(SentEntry).readonly(),
+      withoutJobs: z.boolean().optional(),
+    }),
   }),
   z.strictObject({ method: z.literal('sumOldDay'), beforeMs: z.number() }),
 ]);

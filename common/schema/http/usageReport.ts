@@ -5,7 +5,8 @@ import { Moment } from './journalQuery.ts';
 export const UsageParameters = z.strictObject({
   from: Moment,
   to: Moment,
-  by: z.enum(['role', 'namespace', 'job', 'pool']),
+  /** `charge` is `role` for a caller that needs no unused hours. */
+  by: z.enum(['role', 'namespace', 'job', 'pool', 'charge']),
   role: z.string().min(1).max(512).optional(),
   namespace: z.string().min(1).max(63).optional(),
 });

@@ -33,8 +33,9 @@ export function usageReportRoutes(context: RouteContext): Router {
     const query = UsageParameters.safeParse(request.query);
     if (!query.success) return sendError(response, 400, faultOf(query.error));
     const { from: fromMs, to: toMs, ...asked } = query.data;
+    const withoutJobs = asked.by === 'pool' || asked.by === 'charge';
     const sums = await journal
-      .sumUsage({ fromMs, toMs, unwritten: context.unwrittenUsage?.() ?? [] })
+      .sumUsage({ fromMs, toMs, unwritten: context.unwrittenUsage?.() ?? [], withoutJobs })
       .catch((error: unknown) => log.warn('the journal cannot be read', { error }));
     if (!sums) return sendError(response, 503, 'The journal cannot be read now; retry later');
     const scopes = sums.rows.map(({ namespace }) => ({
@@ -67,6 +68,7 @@ function seenPart(
   const roles = sees({ ref: ROLES });
   const isAsked = (row: { readonly role: string }) => role === undefined || row.role === role;
   if (by === 'pool') return { rows: roles ? sums.pools.filter(isAsked) : [], isWhole: roles };
+  const keys = USAGE_GROUPINGS[by === 'charge' ? 'role' : by];
   const seen = seenUsage(sums.rows.filter(isAsked), {
     roles,
     namespace: (namespace) => sees({ ref: PODS, namespace }),
@@ -74,10 +76,10 @@ function seenPart(
   return {
     rows: groupUsage(
       seen.filter(({ namespace }) => namespace === (only ?? namespace)),
-      USAGE_GROUPINGS[by],
+      keys,
     ),
     isWhole: only
       ? sees({ ref: PODS, namespace: only })
-      : roles && (by === 'role' || sees({ ref: PODS })),
+      : roles && (keys === USAGE_GROUPINGS.role || sees({ ref: PODS })),
   };
 }

@@ -1,5 +1,5 @@
-import { OperatorClient } from '../../../../common/http/operatorClient.ts';
-import type { UsageSums } from '../../../../common/model/usageRows.ts';
+import { OperatorClient, type OperatorRequest } from '../../../../common/http/operatorClient.ts';
+import { USAGE_REPORT_MS, type UsageSums } from '../../../../common/model/usageRows.ts';
 import type {
   Journal,
   JournalEntry,
@@ -49,7 +49,8 @@ class HttpJournal implements Journal {
   }
 
   async sumUsage(query: UsageQuery): Promise<UsageSums> {
-    return (await this.#call({ method: 'sumUsage', query }, TIMEOUT_MS)) as UsageSums;
+    const slow = { signal: AbortSignal.timeout(USAGE_REPORT_MS) };
+    return (await this.#call({ method: 'sumUsage', query }, slow)) as UsageSums;
   }
 
   async sumOldDay(beforeMs: number): Promise<boolean> {
@@ -61,9 +62,12 @@ class HttpJournal implements Journal {
     this.#client.close();
   }
 
-  async #call(call: SentCall, silenceMs = SILENCE_MS): Promise<unknown> {
+  async #call(
+    call: SentCall,
+    limits: OperatorRequest = { silenceMs: SILENCE_MS },
+  ): Promise<unknown> {
     const body = JSON.stringify(call);
-    const reply = this.#client.text(JOURNAL_CALL_PATH, { body, silenceMs });
+    const reply = this.#client.text(JOURNAL_CALL_PATH, { body, ...limits });
     this.#pending.add(reply);
     const text = await reply.finally(() => this.#pending.delete(reply));
     return (JSON.parse(text) as { readonly value: unknown }).value;

@@ -86,6 +86,11 @@ test.each(SEEDS)(
       for (const keys of Object.values(USAGE_GROUPINGS))
         for (const name of USAGE_FIGURES)
           expect(total(groupUsage(rows, keys), name)).toBeCloseTo(total(rows, name), 7);
+      const fast = await journal.sumUsage({ ...period, unwritten, withoutJobs: true });
+      expect(fast.pools).toEqual(pools);
+      expect(fast.rows.filter(({ namespace }) => namespace !== '')).toEqual([]);
+      for (const name of USAGE_FIGURES.filter((figure) => !figure.startsWith('unused')))
+        expect(total(fast.rows, name)).toBeCloseTo(total(rows, name), 3);
       const held = charged(entries, period, 'heldCpuHours');
       expect(total(rows, 'allocatedCpuHours')).toBeCloseTo(held, 3);
       expect(pools.reduce((sum, pool) => sum + pool.allocatedCpuHours, 0)).toBeCloseTo(held, 3);

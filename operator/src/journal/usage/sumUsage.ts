@@ -53,7 +53,7 @@ type Source = ReturnType<typeof sourceOf>;
 
 /** Adds up the usage of a period, one day at a time. It runs in the process that has the database. */
 export async function sumUsage(store: UsageStore, query: UsageQuery): Promise<UsageSums> {
-  const { unwritten, ...period } = query;
+  const { unwritten, withoutJobs = false, ...period } = query;
   const source = sourceOf(store, unwritten);
   const readUntilMs = period.toMs + LOOK_AHEAD_MS;
   const [pools, times]: [HourTable, UsagePeriod[]] = [new HourTable(), []];
@@ -61,7 +61,7 @@ export async function sumUsage(store: UsageStore, query: UsageQuery): Promise<Us
   let lastMs = await source.lastUseBefore(readUntilMs);
   while (lastMs >= period.fromMs) {
     const day = await readDay(source, dayOf(lastMs), period);
-    divide(day, jobs);
+    divide({ roles: day.roles, jobs: withoutJobs ? [] : day.jobs() }, jobs);
     if (jobs.size > MAX_ROWS) jobs = new HourTable(folded(jobs.rows(), MAX_REPORTED_JOBS));
     for (const row of day.roles) if (row[1] !== UNDIVIDED) pools.add(row);
     times.push(...day.covered);
@@ -80,6 +80,12 @@ export async function sumUsage(store: UsageStore, query: UsageQuery): Promise<Us
     recorded: recordedPart(period, covered),
     missing: findHoles(period, { covered, gaps, beginsEarlier, readUntilMs }),
   };
+}
+
+interface Day {
+  readonly roles: readonly HourRow[];
+  /** The rows of each entry, and the fraction of its time that lies in the period. */
+  readonly jobs: readonly { readonly rows: readonly HourRow[]; readonly part: number }[];
 }
 
 /**
@@ -102,9 +108,10 @@ async function readDay(source: Source, day: Dated, period: UsagePeriod) {
     ...(hasRoles
       ? { roles: listIn(sum, 'roles'), covered }
       : sumRoles(await source.entries('use', day), period)),
-    jobs: jobs
-      .filter(({ part }) => part > 0)
-      .map(({ entry, part }) => ({ rows: listIn(entry, 'jobs'), part })),
+    jobs: (): Day['jobs'] =>
+      jobs
+        .filter(({ part }) => part > 0)
+        .map(({ entry, part }) => ({ rows: listIn(entry, 'jobs'), part })),
   };
 }
 
@@ -113,7 +120,7 @@ async function readDay(source: Source, day: Dated, period: UsagePeriod) {
  * exceed the jobs by is undivided, as are all hours of release 0.6.0. If a role's entry was lost,
  * its jobs shrink by one factor for all figures, which turns no unmeasured hour into an unused one.
  */
-function divide({ roles, jobs }: Awaited<ReturnType<typeof readDay>>, into: HourTable): void {
+function divide({ roles, jobs }: Day, into: HourTable): void {
   const ofJobs = new HourTable();
   for (const { rows, part } of jobs)
     for (const row of roleTotals(rows).rows()) ofJobs.add(row, part);
