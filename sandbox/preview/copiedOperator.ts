@@ -1,6 +1,8 @@
 /** All that the preview knows of the operator. */
 import { keyOf } from '../../common/model/keys.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
+import { sumOf } from '../../common/model/resources.ts';
+import { pathAndAncestors } from '../../common/model/rolePaths.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, ResourceRef } from '../../common/ports/kubeApi.ts';
@@ -9,6 +11,7 @@ import type { OperatorSettings, RoleFigures } from '../../common/schema/changePr
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../common/schema/quantity.ts';
 import { ALLOW_ALL } from '../../operator/src/api/auth/allowAll.ts';
+import type { RoleView } from '../../operator/src/capacity/roleView.ts';
 import { configOf } from '../../operator/src/configOf.ts';
 import { parseFlags } from '../../operator/src/flags.ts';
 import { POD_GROUPS } from '../../operator/src/guests/gatherReadings.ts';
@@ -95,19 +98,26 @@ export function createCopiedOperator(ports: {
     /** Returns the operator's reason for a stop, if the operator has stopped the Pod. */
     whyStopped: ({ metadata }: Pod): string | undefined =>
       world.evictions.whyOf(metadata.uid ?? '') ?? metadata.annotations?.[ANNOTATION.killReason],
-    roles: () =>
-      new Map<string, RoleFigures>(
-        operator.views
-          .roles()
-          .map(({ role, dominantSharePpm, tasks, allocated, entitlement = {} }) => [
-            role,
-            {
-              share: dominantSharePpm / 1e6,
-              pods: tasks,
-              allocated: formatResources(allocated),
-              fairShare: formatResources(entitlement),
-            },
-          ]),
-      ),
+    roles: () => figuresOf(operator.views.roles()),
   };
+}
+
+/** A view's share includes the sub-roles, but its tasks and its allocation do not. */
+function figuresOf(views: readonly RoleView[]): ReadonlyMap<string, RoleFigures> {
+  const trees = Map.groupBy(
+    views.flatMap((view) => pathAndAncestors(view.role).map((root) => ({ root, view }))),
+    ({ root }) => root,
+  );
+  return new Map(
+    views.map(({ role, dominantSharePpm, entitlement = {} }) => {
+      const tree = (trees.get(role) ?? []).map(({ view }) => view);
+      const figures = {
+        share: dominantSharePpm / 1e6,
+        pods: tree.reduce((sum, { tasks }) => sum + tasks, 0),
+        allocated: formatResources(sumOf(tree.map(({ allocated }) => allocated))),
+        fairShare: formatResources(entitlement),
+      };
+      return [role, figures];
+    }),
+  );
 }

@@ -72,9 +72,10 @@ export function logPods(
 }
 
 /**
- * Returns the rows that `others` does not account for. A row of the same Pod accounts for one, and
- * so does any other row of its workload, because which replica is chosen makes no difference. A much
- * later stop accounts for none. The copy's jumps can double a time, so that much is allowed.
+ * Subtracts `others`, the run without the change, from `rows`. Each of `others` cancels one row of
+ * the same workload: that of the same Pod if there is one, or else any, because replicas are alike.
+ * A stop cancels nothing if it comes much later, since the change has then brought it forward. The
+ * copy's jumps can double a time, so "much later" is more than twice as late plus a minute.
  */
 export function beyond<Row extends PreviewedPod & Partial<Victim>>(
   rows: readonly Row[],

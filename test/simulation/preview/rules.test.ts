@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { ChangePreview } from '../../../common/schema/changePreview.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
-import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
+import { FRAMEWORKS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { previewChange } from '../../../sandbox/preview/previewChange.ts';
 import type { JobPlan } from '../untidy/changes.ts';
 import { managedBy, mezzo, namespaceOf, startOriginal } from './original.ts';
@@ -14,6 +14,7 @@ const reclaim = (policy: string, minRunSeconds = 0) => [
   `--reclaim-min-run-seconds=${minRunSeconds}`,
 ];
 const GUARANTEE = mezzo('Quota', 'b', { role: 'b', guarantees: { cpus: '2' } });
+const TEMPLATE = { image: 'busybox:1.36', resources: { cpus: '1', mem: '1Mi' } };
 const rulesOf = ({ victims = [] }: ChangePreview) => victims.map(({ rule }) => rule);
 const risksOf = ({ notSimulated }: ChangePreview) =>
   notSimulated.filter(({ mayEvict }) => mayEvict).map(({ what }) => what);
@@ -55,6 +56,22 @@ test('names the victims of a guarantee, the starts and the shares, twice alike, 
   expect(risksOf(preview)).toEqual([]);
   expect(await world.preview({ objects: [GUARANTEE] })).toEqual(preview);
   expect(world.api.resourceVersion).toBe(version);
+});
+
+test('counts the Pods of sub-roles for their parent, as its share does', async () => {
+  const world = await startOriginal({ nodes: [2, 2], args: [] });
+  world.submit({ name: 'own', role: 'a', instances: 1, cpus: 1, isGuest: false });
+  await world.clock.advance(15_000);
+  const below = { role: 'a/sub', instances: 2, template: TEMPLATE };
+  world.api.create(ROLES, mezzo('Role', 'a-sub', { path: 'a/sub' }));
+  const job = mezzo('ServiceJob', 'below', below);
+  world.api.create(SERVICE_JOBS, { ...job, metadata: { name: 'below', namespace: 'a' } });
+  await world.clock.advance(15_000);
+  const { roles = [] } = await world.preview({ objects: [GUARANTEE] });
+  expect(roles.filter(({ role }) => role.startsWith('a'))).toMatchObject([
+    { before: { share: 0.75, pods: 3, allocated: { cpus: '3' } } },
+    { before: { share: 0.5, pods: 2, allocated: { cpus: '2' } } },
+  ]);
 });
 
 test.each([
