@@ -46,3 +46,9 @@ test('a stray character in a kind is not blamed on the installation', () => {
   const stderr = 'no matches for kind "AdhocJob." in version "mezzo.dev/v1alpha1"';
   expect(explain({ stderr })).toContain('remove the other characters');
 });
+
+test('does not blame the manifest if the cluster is away', () => {
+  const stderr =
+    'error: error validating "q.yaml": error validating data: failed to download openapi: dial tcp 127.0.0.1:9: connect: connection refused; if you choose to ignore these errors, turn validation off with --validate=false';
+  expect(explain({ stderr })).toMatch(/connection refused\n`kubectl config get-contexts` shows/);
+});

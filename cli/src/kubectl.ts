@@ -30,7 +30,7 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
     'Mezzo is not installed on this cluster; use --context to select another one',
   ],
   [
-    /was refused|no such host|i\/o timeout|Unable to connect|no configuration has been provided/,
+    /was refused|connection refused|no such host|i\/o timeout|Unable to connect|no configuration has been provided/,
     '`kubectl config get-contexts` shows the cluster in use; use --context or KUBECONFIG to select another one',
   ],
   [/context was not found/, '`kubectl config get-contexts` lists all contexts'],
@@ -82,6 +82,9 @@ export function explain(error: unknown): string {
   return advice === undefined ? said : `${said}\n${advice}`;
 }
 
+/** kubectl's advice names a flag that this command does not have. */
+const UNKNOWN_FLAG = /; if you choose to ignore these errors.*/g;
+
 /**
  * Returns kubectl's message without the preceding client-go log lines, such as
  * `E1223 10:00:00.000000 …`.
@@ -91,5 +94,6 @@ function lastSentences(stderr: string): string {
   return lines
     .join('\n')
     .trim()
-    .replace(/^(error|Error from server \(\w+\)): /, '');
+    .replace(/^(error|Error from server \(\w+\)): /, '')
+    .replace(UNKNOWN_FLAG, '');
 }

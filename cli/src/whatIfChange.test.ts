@@ -59,6 +59,9 @@ test('promises no Pod its place if something that was not simulated could evict 
   expect(describePreview(calm)).toMatch(/^No Pod would be evicted\./);
   expect(describePreview({ ...calm, notSimulated: gaps(true) })).toMatch(/^Pods could be evicted/);
   expect(describePreview({ ...calm, evictedAnyway: 2 })).toMatch(/^No further Pod would be/);
+  expect(describePreview({ ...calm, spared: 2, keptWaiting: 3 })).toMatch(
+    /would prevent: 2\.[^]*only without the change: 3\./,
+  );
 });
 
 test('describes a preview', () => {

@@ -83,7 +83,11 @@ export interface ChangePreview {
   readonly victims?: readonly Victim[];
   /** The number of Pods that are evicted both with and without the change. */
   readonly evictedAnyway?: number;
+  /** The number of Pods that are evicted only without the change. */
+  readonly spared?: number;
   readonly starts?: readonly PreviewedPod[];
+  /** The number of Pods that start only without the change. */
+  readonly keptWaiting?: number;
   readonly roles?: readonly {
     role: string;
     before: RoleFigures | undefined;

@@ -14,9 +14,7 @@ export async function previewChange(request: PreviewRequest): Promise<ChangePrev
   const config = configFor(operator);
   const snapshot = await takeSnapshot(request.list, config);
   const origin = { snapshot, config, nowMs: request.nowMs() };
-  const topLevel = change.reclaim?.role === undefined ? change.reclaim?.policy : undefined;
-  const sharing = { ...config.sharing, ...(topLevel && { reclaim: topLevel }) };
-  const after = await runCopy({ ...origin, config: { ...config, sharing } }, change);
+  const after = await runCopy(origin, change);
   const before = await runCopy(origin, { objects: [] }, after.seconds);
   const starts = beyond(after.starts, before.starts);
   const victims = beyond(after.victims, before.victims);
@@ -25,7 +23,9 @@ export async function previewChange(request: PreviewRequest): Promise<ChangePrev
     seconds: after.seconds,
     victims,
     evictedAnyway: after.victims.length - victims.length,
+    spared: beyond(before.victims, after.victims).length,
     starts,
+    keptWaiting: beyond(before.starts, after.starts).length,
     roles: [...new Set([...before.roles.keys(), ...after.roles.keys()])]
       .toSorted()
       .map((role) => ({ role, before: before.roles.get(role), after: after.roles.get(role) })),

@@ -45,10 +45,13 @@ const elapsedMs = (clock: SimulatedClock): number => clock.monotonicMs() - STEP_
 
 /** Runs the operator on a copy for `seconds`, or else until all delays have passed since the last eviction. */
 export async function runCopy(
-  { snapshot, nowMs, config }: Origin,
+  { snapshot, nowMs, config: installed }: Origin,
   change: ClusterChange,
   seconds?: number,
 ) {
+  const topLevel = change.reclaim?.role === undefined ? change.reclaim?.policy : undefined;
+  const sharing = { ...installed.sharing, ...(topLevel && { reclaim: topLevel }) };
+  const config = { ...installed, sharing };
   const errors = new Set<string>();
   // The operator gets one step to read every object. No delay may run out in it, before the change.
   const clock = new SimulatedClock(nowMs - STEP_MS);
@@ -67,8 +70,10 @@ export async function runCopy(
     );
   await clock.advance(Math.max(0, nowMs - clock.nowMs()));
   const refusals = logRefusals(api);
+  // The run without the change lasts as long as this one, so its delays must pass too.
+  const formerDelayMs = longestDelayMs(api, installed);
   const changed = applyChange(api, change, config.namespace);
-  const delayMs = longestDelayMs(api, config);
+  const delayMs = Math.max(formerDelayMs, longestDelayMs(api, config));
   await passTime({ api, clock, pods }, (lastMs) => (seconds ? 1000 * seconds : lastMs + delayMs));
   return {
     seconds: Math.ceil(elapsedMs(clock) / 1000),

@@ -95,10 +95,10 @@ test('blames the change for evictions that would otherwise come much later', asy
   expect(rulesOf(preview).filter((rule) => rule === 'NodeRemoved')).toHaveLength(2);
 });
 
-test('does not count evictions that the change prevents', async () => {
-  const world = await full(reclaim('FairShare', 60));
+test.each([60, 600])('counts apart what the change prevents after %d seconds', async (seconds) => {
+  const world = await full(reclaim('FairShare', seconds));
   const preview = await world.preview({ reclaim: { policy: 'Never' } });
-  expect(preview).toMatchObject({ victims: [], evictedAnyway: 0 });
+  expect(preview).toMatchObject({ victims: [], evictedAnyway: 0, spared: 2, keptWaiting: 2 });
 });
 
 test('waits until a Pod may fall back to the next pool', async () => {

@@ -74,7 +74,7 @@ export function createLeaderGuard(context: GuardOptions & Pick<RouteContext, 'le
     const leadership = context.leadership();
     if (answeredElsewhere(leadership, request, response)) return undefined;
     if (leadership.hub !== undefined) return await guard(request, response);
-    sendError(response, 503, 'The leader has not finished recovery');
+    sendError(response, 503, 'The leader has not finished recovery; try again in a few seconds');
     return undefined;
   };
 }
