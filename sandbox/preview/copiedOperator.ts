@@ -62,6 +62,7 @@ export function configFor({ args = [], variables, shown = {} }: OperatorSettings
     watchSilentMs: NEVER_MS,
     watchStaleMs: NEVER_MS,
     expectsReports: false,
+    isPreview: true,
     // No framework connects to the copy, and none may lose its tasks for that.
     frameworks: { ...config.frameworks, recoveryGraceMs: NEVER_MS },
   };

@@ -27,7 +27,7 @@ import { whyUnreadable } from './rules/readings.ts';
 
 export interface ReportOptions
   extends GuestTools,
-    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption'> {
+    Pick<ExplainSources, 'snapshot' | 'coming' | 'preemption' | 'maxReports'> {
   readonly pace: StatusPace;
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
 }

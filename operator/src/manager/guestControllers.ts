@@ -35,7 +35,7 @@ type Options = Pick<
   'world' | 'kube' | 'clock' | 'log' | 'recorder' | 'isEvicting'
 > & {
   readonly metrics: Metrics;
-  readonly config: Pick<OperatorConfig, 'namespace'>;
+  readonly config: Pick<OperatorConfig, 'namespace' | 'isPreview'>;
 };
 
 interface Parts {
@@ -79,6 +79,7 @@ export function guestControllers(
     new PodSetController({
       ...options,
       served: new BoundedMap(MAX_ROLLOUTS),
+      maxReports: options.config.isPreview ? 0 : undefined,
       allocation,
       launcher,
       scheduler,

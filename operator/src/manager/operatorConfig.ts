@@ -29,6 +29,11 @@ export interface OperatorConfig {
    * then ignore the `SliceBudget` too.
    */
   readonly workSliceMs?: number;
+  /**
+   * True on the copy that previews a change, of which only the decisions are read. It does not audit
+   * its ledger, or work out why each gated Pod waits.
+   */
+  readonly isPreview?: boolean;
   /** Statuses wait longer above this many changing jobs. Only simulations set it. */
   readonly fewChangingJobs?: number;
   /** A cycle runs at least this often. */
