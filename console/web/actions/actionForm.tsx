@@ -49,6 +49,15 @@ export const FieldView = ({ field, value, change }: FieldProps) => (
   </label>
 );
 
+const Command = ({ title, text }: { readonly title: string; readonly text: string | undefined }) =>
+  text === undefined ? null : (
+    <details>
+      <summary>{title}</summary>
+      <pre>{text}</pre>
+      <CopyButton plain text={text} />
+    </details>
+  );
+
 const PlanView = ({ plan }: { readonly plan: Plan }) => (
   <>
     {plan.summary === undefined ? null : <p class="strong">{plan.summary}</p>}
@@ -70,11 +79,8 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
       </p>
     ))}
     {plan.undo.kind === 'none' ? <p class="muted">No undo: {plan.undo.why}.</p> : null}
-    <details>
-      <summary>Equivalent kubectl command</summary>
-      <pre>{plan.kubectl}</pre>
-      <CopyButton plain text={plan.kubectl} />
-    </details>
+    <Command title="Command that names the evicted Pods" text={plan.whatIf} />
+    <Command title="Equivalent kubectl command" text={plan.kubectl} />
   </>
 );
 

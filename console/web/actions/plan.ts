@@ -53,6 +53,8 @@ export interface Plan {
   /** Path of the object that is changed or created. */
   readonly object: string;
   readonly kubectl: string;
+  /** The command that names the Pods which the change would evict. */
+  readonly whatIf?: string;
   /** Message after success. */
   readonly done: string;
   /** Message after the undo. */
