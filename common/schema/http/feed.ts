@@ -59,6 +59,8 @@ interface RoleRow extends FeedSums, VersionedRow {
   /** The entitlement and what is held beyond it. Absent until the leader knows the demand. */
   readonly entitlement?: Resources | undefined;
   readonly borrowed?: Resources | undefined;
+  /** Whether reclaim is on at, or anywhere above, the role. Absent like `entitlement`. */
+  readonly reclaims?: boolean | undefined;
   /** Absent while no agent is in a Pool. */
   readonly pools?: readonly PoolCell[] | undefined;
 }
@@ -259,6 +261,7 @@ export const FEED_COLUMNS = {
     'receiverFault',
     'pools',
     'factor',
+    'reclaims',
   ],
   jobs: [
     'job',

@@ -5,6 +5,7 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { pastShareOf } from '../../allocator/effectiveWeight.ts';
+import { reclaimRootOf, sharingAt } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
 import { shownConsumed } from '../../capacity/shownConsumed.ts';
@@ -51,10 +52,14 @@ export function decideRoleRow(role: string, facts: RoleFacts, sums: FeedSums): F
     shares: sharesCell(sums.allocated, entitlement, total),
     entitlement,
     borrowed: book?.borrowedBy(role),
+    reclaims: book && reclaims(book.roles, role),
     version: object?.metadata.resourceVersion,
     ...sums,
   };
 }
+
+const reclaims = (roles: readonly RoleSpec[], role: string): boolean =>
+  sharingAt(roles, reclaimRootOf(roles, role) || undefined).reclaim !== 'Never';
 
 function sharesCell(allocated: Resources, entitlement: Resources | undefined, total: Resources) {
   const { resource } = dominantShare(isEmpty(allocated) ? (entitlement ?? {}) : allocated, total);

@@ -124,6 +124,14 @@ test('the fair share is the entitlement and not the weight, also without a Role 
   expect(rowOf(run, 'roles', 'ops')).toMatchObject({ shares: { held: 0.5, entitled: 0.5 } });
 });
 
+test('a role says whether reclaim is on at it or above it', async () => {
+  all.make(ROLES, 'org', { path: 'org', sharing: { reclaim: 'FairShare' } });
+  all.make(ROLES, 'train', { path: 'org/ml/train' });
+  const { run } = await follow();
+  for (const [role, reclaims] of Object.entries({ eng: false, org: true, 'org/ml/train': true }))
+    expect(rowOf(run, 'roles', role)).toMatchObject({ reclaims });
+});
+
 test("a role has no headroom once a sibling has used up their parent's limit", async () => {
   all.make(ROLES, 'web', { path: 'eng/web' });
   all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '2', gpus: '0' } });
