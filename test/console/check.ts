@@ -2,17 +2,15 @@ import type { Browser, Page } from 'playwright-core';
 import { faultsOf, launchBrowser } from './browser.ts';
 import { type Demo, startDemo } from './demo/demo.ts';
 import { SHORT_STORY } from './demo/story.ts';
-import { JOBS_WALKS } from './jobsWalks.ts';
+import { DESKTOP, LARGE_TEXT, misfitsOn, PHONE, setScreen, ZOOMED } from './fit.ts';
 import { judgeView, pageForViews, rawCodesOn } from './rules.ts';
-import { RUN_WALKS } from './runWalks.ts';
-import { STAGE_WALKS } from './stageWalks.ts';
-import { TABLE_WALKS } from './tableWalks.ts';
-import { TASK_WALKS } from './taskWalks.ts';
 import { logIn, seeViews, VIEWS, type View } from './views.ts';
-import { WALKS, type Walk } from './walks.ts';
+import { loadWalks } from './walkFiles.ts';
+import type { Walk } from './walks.ts';
 
 /**
- * Uses the pages as a user would, and checks each page with axe-core in both themes.
+ * Uses the pages as a user would, and checks each page with axe-core in both themes, and
+ * on small screens and with large text.
  * Usage: `node test/console/check.ts [NAME …]`. Part of a name is enough. Exits with code 1 if a
  * check fails.
  */
@@ -46,9 +44,12 @@ async function walk(browser: Browser, demo: Demo, scenario: Walk): Promise<void>
 
 async function judge(page: Page, url: string, view: View): Promise<void> {
   try {
+    await setScreen(page, DESKTOP);
     for (const [theme, broken] of await judgeView(page, url, view))
       report(`${view.name} in ${theme}`, broken);
     report(`${view.name} shows no raw code`, await rawCodesOn(page));
+    for (const screen of [DESKTOP, LARGE_TEXT, ZOOMED, PHONE])
+      report(`${view.name} fits the screen ${screen.name}`, await misfitsOn(page, screen));
   } catch (error) {
     report(view.name, [String(error)]);
   }
@@ -74,15 +75,7 @@ await Promise.all(
     await page.close();
   }),
 );
-for (const scenario of [
-  ...WALKS,
-  ...TASK_WALKS,
-  ...RUN_WALKS,
-  ...STAGE_WALKS,
-  ...JOBS_WALKS,
-  ...TABLE_WALKS,
-].filter(isChosen))
-  await walk(browser, demo, scenario);
+for (const scenario of (await loadWalks()).filter(isChosen)) await walk(browser, demo, scenario);
 await browser.close();
 await demo.stop();
 console.log(`${counts.passed} passed, ${counts.failed} failed`);

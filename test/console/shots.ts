@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { faultsOf, launchBrowser } from './browser.ts';
 import { startDemo } from './demo/demo.ts';
+import { DESKTOP, LARGE_TEXT, PHONE, setScreen } from './fit.ts';
 import { openView, seeViews, VIEWS, type View } from './views.ts';
 
 /**
@@ -10,29 +11,27 @@ import { openView, seeViews, VIEWS, type View } from './views.ts';
  * `node test/console/shots.ts OUT [--quick] [NAME …]`.
  */
 
-const WIDTHS = [
-  [1_440, 900],
-  [400, 860],
-] as const;
+const SCREENS = [DESKTOP, PHONE, LARGE_TEXT];
 const THEMES = ['dark', 'light'] as const;
 
 const [out = 'shots', ...given] = process.argv.slice(2);
-/** Two pictures of each page instead of four. */
+/** Only one theme. */
 const isQuick = given.includes('--quick');
 const names = given.filter((name) => !name.startsWith('--'));
 
 async function take(browser: Browser, url: string, view: View): Promise<void> {
-  for (const [width, height] of WIDTHS)
-    for (const colorScheme of THEMES) {
-      if (isQuick && width > 900 !== (colorScheme === 'dark')) continue;
-      const context = await browser.newContext({ viewport: { width, height }, colorScheme });
-      const page = await context.newPage();
-      const faults = faultsOf(page);
+  for (const screen of SCREENS) {
+    const page = await browser.newPage();
+    const faults = faultsOf(page);
+    await setScreen(page, screen);
+    for (const colorScheme of isQuick ? THEMES.slice(0, 1) : THEMES) {
+      await page.emulateMedia({ colorScheme });
       await openView(page, url, view);
-      await page.screenshot({ path: join(out, `${view.name}-${width}-${colorScheme}.png`) });
-      for (const fault of faults) console.log(`${view.name}: ${fault}`);
-      await context.close();
+      await page.screenshot({ path: join(out, `${view.name}-${screen.name}-${colorScheme}.png`) });
     }
+    for (const fault of faults) console.log(`${view.name}: ${fault}`);
+    await page.close();
+  }
 }
 
 await mkdir(out, { recursive: true });

@@ -111,7 +111,7 @@ function UserMenu() {
 export const Top = ({ toggleMenu }: { readonly toggleMenu: () => void }) => (
   <header class="top">
     <button type="button" class="button plain menu-button" aria-label="Pages" onClick={toggleMenu}>
-      <svg width="16" height="12" aria-hidden="true">
+      <svg viewBox="0 0 16 12" aria-hidden="true">
         <path d="M0 1h16M0 6h16M0 11h16" stroke="currentColor" stroke-width="1.5" />
       </svg>
     </button>

@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { shownTheme } from '../../app/theme.ts';
 import { colourReader } from '../../parts/chart/colours.ts';
+import { rem, textScale } from '../../parts/textSize.ts';
 import { openPage } from '../../route/navigation.ts';
 import { type AgentRow, agentShown, type Colour, heatOf } from './agentState.ts';
 import { areasOf, type Cell, cellAt, layoutMap, type MapLayout } from './layoutMap.ts';
@@ -33,7 +34,7 @@ function draw(canvas: HTMLCanvasElement, former: CanvasState | undefined, next: 
   const isSame =
     former?.layout === next.layout && former.theme === next.theme && former.width === next.width;
   if (!isSame) {
-    const ratio = devicePixelRatio;
+    const ratio = devicePixelRatio * textScale();
     canvas.width = next.width * ratio;
     canvas.height = next.layout.height * ratio;
     context.scale(ratio, ratio);
@@ -63,7 +64,7 @@ function useWidth(element: { readonly current: HTMLElement | null }): number {
   useEffect(() => {
     if (element.current === null) return undefined;
     const watcher = new ResizeObserver(([entry]) =>
-      setWidth(Math.floor(entry?.contentRect.width ?? 0)),
+      setWidth(Math.floor((entry?.contentRect.width ?? 0) / textScale())),
     );
     watcher.observe(element.current);
     return () => watcher.disconnect();
@@ -98,21 +99,21 @@ export function AgentMap(props: {
     drawn.current = next;
   });
   const find = (event: MouseEvent): Cell | undefined =>
-    cellAt(layout, event.offsetX, event.offsetY);
+    cellAt(layout, event.offsetX / textScale(), event.offsetY / textScale());
   const pointed = agents.find(({ agent }) => agent === over?.agent);
   const place = [pointed?.zone, pointed?.rack].filter((part) => part !== undefined).join(' ');
   const marked = layout.cells.find(({ agent }) => agent === props.chosen);
   const frame = (cell: Cell) => ({
-    left: `${cell.x - 2}px`,
-    top: `${cell.y - 2}px`,
-    width: `${layout.size + 4}px`,
-    height: `${layout.size + 4}px`,
+    left: rem(cell.x - 2),
+    top: rem(cell.y - 2),
+    width: rem(layout.size + 4),
+    height: rem(layout.size + 4),
   });
   return (
     <div ref={box} class="map">
       <canvas
         ref={canvas}
-        style={{ width: `${width}px`, height: `${layout.height}px` }}
+        style={{ width: rem(width), height: rem(layout.height) }}
         role="img"
         aria-label={`Map of ${agents.length} nodes; the table shows the same data`}
         onMouseMove={(event) => setOver(find(event))}
@@ -133,8 +134,8 @@ export function AgentMap(props: {
           <span
             class="tip"
             style={{
-              left: `${Math.min(over.x, width - 140)}px`,
-              top: `${over.y + layout.size + 6}px`,
+              left: rem(Math.min(over.x, width - 140)),
+              top: rem(over.y + layout.size + 6),
             }}
           >
             {over.agent}

@@ -5,6 +5,7 @@ import type { History } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { wallClock } from '../../../words/times.ts';
 import { isUtc } from '../../data/timeZone.ts';
+import { textScale } from '../textSize.ts';
 import { colourReader } from './colours.ts';
 import { splitAllocation } from './splitAllocation.ts';
 
@@ -108,31 +109,34 @@ interface Drawing extends Pick<PlotOptions, 'setPoint'> {
 
 function draw(place: HTMLElement, { data, series, amounts, setPoint }: Drawing): () => void {
   const colour = colourReader();
+  const scale = textScale();
   const axis: uPlot.Axis = {
     stroke: colour('muted'),
-    font: '12px system-ui, sans-serif',
+    font: `${12 * scale}px system-ui, sans-serif`,
     grid: { stroke: colour('line'), width: 1 },
     ticks: { show: false },
   };
   const chart = new uPlot(
     {
       width: place.clientWidth,
-      height: HEIGHT,
+      height: HEIGHT * scale,
       ...(isUtc.value ? { tzDate: (at) => uPlot.tzDate(new Date(at * 1_000), 'Etc/UTC') } : {}),
       legend: { show: false },
       cursor: { points: { show: false }, drag: { x: false, y: false } },
-      padding: [8, 18, 0, 0],
+      padding: [8 * scale, 18 * scale, 0, 0],
       scales: { y: { range: (_, __, most) => [0, Math.max(1, most * 1.1)] } },
       axes: [
         {
           ...axis,
-          size: 24,
+          size: 24 * scale,
+          space: 50 * scale,
           grid: { show: false },
           values: (_, splits, __, ___, step) => splits.map((at) => timeText(at, step)),
         },
         {
           ...axis,
-          size: 64,
+          size: 64 * scale,
+          space: 30 * scale,
           ...amounts,
         },
       ],
@@ -143,7 +147,7 @@ function draw(place: HTMLElement, { data, series, amounts, setPoint }: Drawing):
     place,
   );
   const watcher = new ResizeObserver(() =>
-    chart.setSize({ width: place.clientWidth, height: HEIGHT }),
+    chart.setSize({ width: place.clientWidth, height: HEIGHT * scale }),
   );
   watcher.observe(place);
   return () => {

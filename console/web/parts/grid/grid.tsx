@@ -2,6 +2,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { countText } from '../../../words/numbers.ts';
 import { inQuery, setQuery } from '../../route/navigation.ts';
+import { rem, textScale } from '../textSize.ts';
 import { HeldOrder } from './heldOrder.ts';
 import { readSort, type Sort, type SortValue, writeSort } from './sortRows.ts';
 import { type ScrolledView, useView } from './useView.ts';
@@ -37,8 +38,7 @@ interface GridProps<T> {
 }
 
 /** The row height in the style sheet. */
-const rowHeight = (): number => (matchMedia('(pointer: coarse)').matches ? 36 : 28);
-const isPhone = (): boolean => matchMedia('(max-width: 599px)').matches;
+const rowHeight = (): number => (matchMedia('(pointer: coarse)').matches ? 36 : 28) * textScale();
 const STEADY_FROM = 60;
 /** A table of up to this many rows draws them all, so a reason may take several lines. */
 const MAX_WHOLE = 100;
@@ -47,6 +47,9 @@ const classOf = ({ right, from, open }: Pick<Column<never>, 'right' | 'from' | '
   [right ? 'right' : '', from === undefined ? '' : `at-${from}`, open ? 'open' : '']
     .filter((name) => name !== '')
     .join(' ');
+
+const showWhole = ({ currentTarget }: { readonly currentTarget: Element }): void =>
+  currentTarget.classList.add('whole');
 
 function Titles<T>({ columns, sort }: { columns: readonly Column<T>[]; sort: Sort | undefined }) {
   const choose = ({ name, down = false }: Column<T>): void => {
@@ -123,7 +126,7 @@ function useDrawnRows<T>(byKey: ReadonlyMap<string, T>, columns: readonly Column
       return before.drawn;
     }
     const drawn = (
-      <tr key={key} class="target" aria-rowindex={place + 2}>
+      <tr key={key} class="target" aria-rowindex={place + 2} onClick={showWhole}>
         {columns.map((column) => (
           <td key={column.name} class={classOf(column)}>
             {column.cell(row)}
@@ -191,9 +194,7 @@ export function Grid<T>(props: GridProps<T>) {
             <col
               key={name}
               class={minWidth === undefined ? '' : `at-${minWidth}`}
-              {...(width === undefined
-                ? {}
-                : { style: { width: `${(isPhone() ? narrow : undefined) ?? width}px` } })}
+              style={{ '--width': width && rem(width), '--narrow': narrow && rem(narrow) }}
             />
           ))}
         </colgroup>

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { GraphNode } from '../../../../../common/model/dependencies/jobGraph.ts';
 import { State } from '../../../parts/mark.tsx';
+import { rem } from '../../../parts/textSize.ts';
 import { BOX, layoutGraph } from './layoutGraph.ts';
 import { parentsText, STEP_STATES } from './stepWords.ts';
 
@@ -16,8 +17,8 @@ function centre(frame: HTMLElement | null): void {
   const box = frame?.querySelector('[aria-pressed=true]')?.parentElement;
   if (frame && box)
     frame.scrollTo(
-      box.offsetLeft - (frame.clientWidth - BOX.width) / 2,
-      box.offsetTop - (frame.clientHeight - BOX.height) / 2,
+      box.offsetLeft - (frame.clientWidth - box.offsetWidth) / 2,
+      box.offsetTop - (frame.clientHeight - box.offsetHeight) / 2,
     );
 }
 
@@ -31,7 +32,7 @@ export function Drawing({ nodes, selected, select }: StepsProps) {
     from === selected || to === selected;
   return (
     <div class="graph" ref={frame}>
-      <svg width={width} height={height} aria-hidden="true">
+      <svg viewBox={`0 0 ${width} ${height}`} style={{ width: rem(width) }} aria-hidden="true">
         <marker
           id="graph-arrow"
           markerUnits="userSpaceOnUse"
@@ -61,10 +62,10 @@ export function Drawing({ nodes, selected, select }: StepsProps) {
               <li
                 key={id}
                 style={{
-                  left: `${x}px`,
-                  top: `${y}px`,
-                  width: `${BOX.width}px`,
-                  height: `${BOX.height}px`,
+                  left: rem(x),
+                  top: rem(y),
+                  width: rem(BOX.width),
+                  height: rem(BOX.height),
                 }}
               >
                 <button

@@ -8,13 +8,14 @@ import { refusalText } from '../../../data/refusalText.ts';
 import { zonedText } from '../../../data/timeZone.ts';
 import { visibleRows } from '../../../parts/grid/visibleRows.ts';
 import { drawnText } from '../../../parts/text/drawnText.tsx';
+import { rem, textScale } from '../../../parts/textSize.ts';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
 import { linesOf, linesWith } from './logBuffer.ts';
 import { edgeOf, LogNames } from './logNames.tsx';
 import { BEGINNINGS, beginningFor, sinceOf } from './logQuery.ts';
 import { type Logs, useLogs } from './useLogs.ts';
 
-const LINE = 18;
+const LINE_PX = 18;
 /**
  * Maximum number of lines shown when line wrapping is on. Wrapped lines vary in height, so
  * off-screen lines must be rendered too.
@@ -43,19 +44,20 @@ function Lines(props: {
   const { lines, pods, isWrapped } = props;
   const box = useRef<HTMLDivElement>(null);
   const follows = useRef(true);
+  const height = LINE_PX * textScale();
   const [top, setTop] = useState(0);
   useLayoutEffect(() => {
     if (follows.current && box.current) box.current.scrollTop = box.current.scrollHeight;
   });
   const scroll = (): void => {
     const { scrollTop = 0, scrollHeight = 0, clientHeight = 0 } = box.current ?? {};
-    follows.current = scrollHeight - scrollTop - clientHeight < LINE * 2;
-    setTop(Math.floor(scrollTop / (LINE * 6)) * LINE * 6);
+    follows.current = scrollHeight - scrollTop - clientHeight < height * 2;
+    setTop(Math.floor(scrollTop / (height * 6)) * height * 6);
   };
-  const view = { top, height: (box.current?.clientHeight ?? 600) + LINE * 6 };
+  const view = { top, height: (box.current?.clientHeight ?? 600) + height * 6 };
   const { from, to } = isWrapped
     ? { from: Math.max(0, lines.length - MAX_WRAPPED), to: lines.length }
-    : visibleRows(lines.length, LINE, view);
+    : visibleRows(lines.length, height, view);
   return (
     <div
       ref={box}
@@ -66,8 +68,8 @@ function Lines(props: {
       tabIndex={0}
       onScroll={scroll}
     >
-      <div {...(isWrapped ? {} : { style: { height: `${lines.length * LINE}px` } })}>
-        <div {...(isWrapped ? {} : { style: { transform: `translateY(${from * LINE}px)` } })}>
+      <div {...(isWrapped ? {} : { style: { height: rem(lines.length * LINE_PX) } })}>
+        <div {...(isWrapped ? {} : { style: { transform: `translateY(${rem(from * LINE_PX)})` } })}>
           {lines.slice(from, to).map((line, index) => (
             <Line key={from + index} line={line} pods={pods} />
           ))}
@@ -130,7 +132,8 @@ function Beginning() {
 
 function whyEmpty({ pods, buffer }: Logs): string {
   if (buffer.lines.length > 0) return 'This part of the log has no output of the process.';
-  return pods.size === 0 ? 'Opening the log …' : 'No output yet.';
+  if (pods.size === 0) return 'Opening the log …';
+  return [...pods.values()].some(({ state }) => state === 'open') ? 'No output yet.' : 'No output.';
 }
 
 /** Merged view of the logs of up to 20 tasks. */

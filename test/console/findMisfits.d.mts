@@ -1,0 +1,1 @@
+export function findMisfits(fontPx: number): readonly string[];
