@@ -5,6 +5,7 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { capital } from '../../../words/capital.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { inZone } from '../../../words/schedule.ts';
 import { jobShown } from '../../../words/states.ts';
@@ -19,6 +20,7 @@ import { programOfJob } from '../../parts/programOf.ts';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
 import { suggestReload } from '../../parts/suggestReload.ts';
+import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
@@ -138,6 +140,7 @@ export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
       </JobFacts>
       <ProgramFacts {...programOfJob(spec.jobTemplate.spec)} />
       <WarningList warnings={[...notReady, ...jobWarnings(status.conditions)]} />
+      {row?.counts?.['waiting'] ? <p class="note">{messageText(capital(row.why ?? ''))}</p> : null}
       <Dependencies job={job} />
       {row?.stalled === undefined ? <NextStarts spec={spec} /> : null}
       <JobTabs

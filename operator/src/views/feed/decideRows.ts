@@ -6,7 +6,7 @@ import {
 } from '../../../../common/model/dependencies/linkedJob.ts';
 import { cronOfRun, roundOf } from '../../../../common/model/dependencies/round.ts';
 import { frameworkNameOf } from '../../../../common/model/frameworkName.ts';
-import { problemsIn } from '../../../../common/model/problems/problemOf.ts';
+import { problemOf, problemsIn } from '../../../../common/model/problems/problemOf.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
 import {
   add,
@@ -214,26 +214,49 @@ function isAtParallelism(spec: AdhocJobObject['spec'], status: AdhocJobObject['s
   return assigned + starting + running + killing >= (spec.parallelism ?? Infinity);
 }
 
-/** Builds a CronJob's row. Its tasks are counted in the rows of its AdhocJobs, not here. */
-export const cronJobRow = (
+/** Returns why a run cannot start; undefined if it runs, is about to, or has ended. */
+function whyRunWaits({ metadata, status }: AdhocJobObject): string | undefined {
+  const { running = 0, pending = 0, throttled = 0 } = status?.counts ?? {};
+  if (status === undefined || status.result !== undefined || running > 0) return undefined;
+  const main = mainCondition({ status });
+  const hasProblem = main !== undefined && problemOf('AdhocJob', main) !== undefined;
+  const waits = hasProblem || pending + throttled > 0 || status.after?.state === 'Waiting';
+  const why = hasProblem ? main.message : (status.pending?.summary ?? main?.message);
+  return waits && why !== undefined ? `run ${metadata.name}: ${why}` : undefined;
+}
+
+/**
+ * Builds a CronJob's row, whose counts are of runs. Its tasks, and how long they wait, are in the
+ * rows of its AdhocJobs.
+ */
+export function cronJobRow(
   { metadata, spec, status }: CronJobObject,
   sums: FeedSums,
-): FeedRows['jobs'] => ({
-  ...jobBase('CronJob', metadata, { spec: spec.jobTemplate.spec, status }, sums),
-  counts: { running: status?.activeCount, missed: status?.missed },
-  paused: spec.suspend === true,
-  next: timeOf(status?.nextScheduleTime),
-  receiverFault: receiverFaultCell(status?.receivers),
-  lastRun: status?.lastRun && { name: status.lastRun.name, result: status.lastRun.result },
-  lastSuccess: timeOf(status?.lastSuccessfulTime),
-  trigger: triggerField(spec),
-  problems: problemsCell(problemsIn('CronJob', status?.conditions)),
-  ...graphCells(
-    { metadata, spec, status },
-    spec.suspend === true || mainCondition({ status })?.status === 'False',
-  ),
-  stalled: stalledCell(status),
-});
+  runs: readonly AdhocJobObject[] = [],
+): FeedRows['jobs'] {
+  const waits = runs.flatMap((run) => whyRunWaits(run) ?? []).toSorted();
+  return {
+    ...jobBase('CronJob', metadata, { spec: spec.jobTemplate.spec, status }, sums),
+    counts: {
+      running: status?.activeCount && Math.max(0, status.activeCount - waits.length),
+      waiting: waits.length || undefined,
+      missed: status?.missed,
+    },
+    why: waits[0],
+    paused: spec.suspend === true,
+    next: timeOf(status?.nextScheduleTime),
+    receiverFault: receiverFaultCell(status?.receivers),
+    lastRun: status?.lastRun && { name: status.lastRun.name, result: status.lastRun.result },
+    lastSuccess: timeOf(status?.lastSuccessfulTime),
+    trigger: triggerField(spec),
+    problems: problemsCell(problemsIn('CronJob', status?.conditions)),
+    ...graphCells(
+      { metadata, spec, status },
+      spec.suspend === true || mainCondition({ status })?.status === 'False',
+    ),
+    stalled: stalledCell(status),
+  };
+}
 
 const MAX_LABELS = 32;
 

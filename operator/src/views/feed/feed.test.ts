@@ -1,10 +1,12 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ADMISSION_GATE } from '../../../../common/model/guest.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
 import { NAMESPACES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import {
+  ADHOC_JOBS,
   CRON_JOBS,
   POD_SETS,
   QUOTAS,
@@ -206,6 +208,23 @@ test('a cron job shows when it runs next', async () => {
   const { run } = await follow();
   const expected = { role: 'eng', tier: 'preemptible', paused: true, next: null };
   expect(rowOf(run, 'jobs', 'CronJob/apps/tick')).toMatchObject(expected);
+});
+
+test('the row of a cron job changes when its run begins to wait', async () => {
+  const spec = { role: 'eng', template: { image: 'app:1', resources: { cpus: '9' } } };
+  all.make(CRON_JOBS, 'tick', { schedule: '0 * * * *', jobTemplate: { spec } });
+  const { run } = await follow();
+  const metadata = { name: 'tick-7', namespace: 'apps', labels: { [LABEL.cronJob]: 'tick' } };
+  const made = all.api.create(ADHOC_JOBS, { ...all.make(ADHOC_JOBS, 'other', spec), metadata });
+  const said = { type: 'Succeeded', status: 'Unknown', reason: 'Pending', message: 'full' };
+  const conditions = [{ ...said, lastTransitionTime: isoTime(clock.nowMs()) }];
+  const status = { counts: { pending: 1 }, conditions };
+  all.api.update(ADHOC_JOBS, { ...made, status } as typeof made, { subresource: 'status' });
+  await clock.advance(LOOP_MS);
+  expect(rowOf(run, 'jobs', 'CronJob/apps/tick')).toMatchObject({
+    counts: { waiting: 1 },
+    why: 'run tick-7: full',
+  });
 });
 
 test('the feed keeps running for two minutes without a reader, then stops', async () => {

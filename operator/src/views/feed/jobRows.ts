@@ -1,3 +1,4 @@
+import { cronOfRun } from '../../../../common/model/dependencies/round.ts';
 import { podSetKeyOf } from '../../../../common/model/guest.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
@@ -70,7 +71,13 @@ export class JobRows {
     const kinds = [
       kindOf(SERVICE_JOBS, serviceJobs, serviceJobRow),
       kindOf(ADHOC_JOBS, adhocJobs, adhocJobRow),
-      kindOf(CRON_JOBS, cronJobs, cronJobRow),
+      kindOf(CRON_JOBS, cronJobs, (cron, sums) =>
+        cronJobRow(
+          cron,
+          sums,
+          adhocJobs.byIndex('cron', `${cron.metadata.namespace}/${cron.metadata.name}`),
+        ),
+      ),
     ];
     this.#kinds = new Map(kinds.map((jobKind) => [jobKind.ref.kind, jobKind]));
   }
@@ -85,7 +92,14 @@ export class JobRows {
         this.#marked.add(`${kind}/${namespace}/${name}`),
       ),
     );
-    stops.push(...this.#followPods());
+    stops.push(
+      // The row of a CronJob says why its runs wait.
+      this.#options.world.adhocJobs.subscribeToChanges(({ object }) => {
+        const cron = cronOfRun(object);
+        if (cron !== undefined) this.#marked.add(`CronJob/${object.metadata.namespace}/${cron}`);
+      }),
+      ...this.#followPods(),
+    );
     return () => {
       for (const stop of stops) stop();
     };
