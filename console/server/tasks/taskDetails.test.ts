@@ -128,7 +128,16 @@ test('a framework task has no other attempts, and is matched by Pod name rather 
     entries: [others, own],
   });
   expect(details?.attempts).toHaveLength(1);
-  expect(details?.lastWords).toBe('gone');
+  expect(details?.steps).toEqual([{ state: 'FAILED', time: 9 * MINUTE }]);
+});
+
+test.each([
+  ['exists', row('web-0-1', { state: 'FAILED', message: 'exit code 3' })],
+  ['was deleted', undefined],
+])('a task without output has no last output, if its Pod %s', (_when, live) => {
+  const entries = [entry('web-0-1', 8, 'FAILED', { message: 'exit code 3' })];
+  const details = decideTaskDetails({ task: 'shop/web-0-1', row: live, siblings: [], entries });
+  expect(details).toMatchObject({ lastWords: null, attempts: [{ message: 'exit code 3' }] });
 });
 
 test('returns undefined for an unknown task', () => {

@@ -50,7 +50,7 @@ export function decideTaskDetails(facts: TaskFacts): TaskDetails | undefined {
     job: job || undefined,
     attempts: [...attempts.values()].toSorted((left, right) => right.time - left.time),
     steps: steps.toReversed(),
-    lastWords: typeof lastLines === 'string' ? lastLines : row?.message || own?.message || null,
+    lastWords: typeof lastLines === 'string' && lastLines.trim() !== '' ? lastLines : null,
   };
 }
 

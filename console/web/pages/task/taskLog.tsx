@@ -70,9 +70,9 @@ export function Log(props: {
 export const LastWords = ({ text }: { readonly text: string | null }) => (
   <Block title="Last output">
     {text === null ? (
-      <Empty title="Its Pod was deleted, with its log">
-        Mezzo keeps only a limited number of ended Pods. The chart value <code>logUrl</code> links
-        each task to your own log store.
+      <Empty title="No output">
+        None was recorded, and the log was deleted with the Pod. The chart value <code>logUrl</code>{' '}
+        links each task to your own log store.
       </Empty>
     ) : (
       <pre class="words">{drawnText(text)}</pre>
