@@ -40,9 +40,6 @@ test.each<[string, readonly number[]]>([
   ['younger:5m', [2]],
   ['namespace:ml', [2]],
   ['"exit code 1"', [1]],
-  ['reason:"', [0, 1, 2]],
-  ['state:', [0, 1, 2]],
-  ['state:fail', []],
   ['instance:3 job:shop/checkout', [0, 1, 2]],
 ])('the filter %j finds %j', (text, found) => {
   const filter = parseFilter(text, FILTER_TABLES.tasks);
@@ -55,10 +52,21 @@ test.each([
   ['rolle:eng', /^rolle: is not a field of this table; use role, state/],
   ['constructor:x', /^constructor: is not a field of this table/],
   ['older:soon', /older:soon is not a duration/],
-])('reports %s as invalid and still applies the other terms', (text, fault) => {
-  const { faults, terms } = parseFilter(`${text} checkout`, FILTER_TABLES.tasks);
-  expect(faults).toEqual([expect.stringMatching(fault)]);
-  expect(terms).toHaveLength(1);
+  ['state:', /^state: is incomplete/],
+  ['role:', /^role: is incomplete/],
+  ['-role:,', /^-role:, is incomplete/],
+  ['-', /^- is incomplete/],
+  ['""', /^"" is incomplete/],
+  ['reason:"', /^reason:" lacks its closing quote/],
+  ['-"exit code', /^-"exit code lacks its closing quote/],
+  ['state:faild', /^state:faild is not a state; use failed, lost, node-silent, /],
+  ['-state:lost,faild', /^-state:lost,faild is not a state/],
+])('%s cannot be read, so the filter selects nothing and says why', (text, fault) => {
+  for (const whole of [text, `checkout ${text}`]) {
+    const filter = parseFilter(whole, FILTER_TABLES.tasks);
+    expect(TASKS.filter(matcherOf(filter, FILTER_TABLES.tasks, NOW))).toEqual([]);
+    expect(filter.faults).toEqual([expect.stringMatching(fault)]);
+  }
 });
 
 test('parses durations and requires a unit', () => {

@@ -1,6 +1,7 @@
 import { isBytes } from '../common/model/resources.ts';
 import { isWithin } from '../common/model/rolePaths.ts';
 import { parseQuantity } from '../common/schema/quantity.ts';
+import type { StateNames } from './words/states.ts';
 
 /**
  * A table filter: terms that a row must all match, such as
@@ -9,7 +10,7 @@ import { parseQuantity } from '../common/schema/quantity.ts';
  */
 export interface Filter {
   readonly terms: readonly Term[];
-  /** Error messages; the valid terms still apply. */
+  /** Why terms cannot be read. Such a filter matches no row, because rows may be acted on. */
   readonly faults: readonly string[];
 }
 
@@ -24,8 +25,8 @@ interface Term {
 export type Field<Row> =
   /** Matches a path or any path below it: `eng` finds `eng/web`. */
   | { readonly kind: 'path'; readonly of: (row: Row) => Values }
-  /** Matches the whole value. */
-  | { readonly kind: 'whole'; readonly of: (row: Row) => Values }
+  /** Matches the whole value. If `states` is set, any other value is a fault. */
+  | { readonly kind: 'whole'; readonly of: (row: Row) => Values; readonly states?: StateNames }
   /** Matches a substring of the value. */
   | { readonly kind: 'part'; readonly of: (row: Row) => Values }
   /** Compares a timestamp with an age, such as `5m`. */
@@ -41,55 +42,61 @@ export interface FilterTable<Row> {
   readonly text: (row: Row) => Values;
 }
 
-const TERM = /(-?)(?:([A-Za-z]+):)?((?:"[^"]*"?|[^\s"])*)/y;
+const TERM = /(-?)(?:([A-Za-z]+):)?((?:"[^"]*"?|[^\s"])*)/g;
 const UNITS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const;
 
-/** Parses a filter while it is typed, so incomplete terms are accepted. */
 export function parseFilter(text: string, { fields }: Pick<FilterTable<never>, 'fields'>): Filter {
   const terms: Term[] = [];
   const faults: string[] = [];
-  for (const [excluded, name, rest] of wordsOf(text)) {
+  for (const [word, excluded, name, rest = ''] of text.matchAll(TERM)) {
+    if (word === '') continue;
     const field = name?.toLowerCase();
-    const values = alternativesOf(rest);
-    if (values.length === 0) continue;
     const known = field !== undefined && Object.hasOwn(fields, field) ? fields[field] : undefined;
-    if (field !== undefined && known === undefined) {
+    const values = known === undefined && field !== undefined ? undefined : valuesIn(rest, known);
+    if (values === undefined)
       faults.push(`${field}: is not a field of this table; use ${Object.keys(fields).join(', ')}`);
-      continue;
-    }
-    const wrong = whatIsWrong(known, values);
-    if (wrong !== undefined) {
-      faults.push(`${field}:${rest} is ${wrong}`);
-      continue;
-    }
-    terms.push({ ...(field && { field }), values, isExcluded: excluded === '-' });
+    else if (typeof values === 'string') faults.push(`${word} ${values}`);
+    else terms.push({ ...(field && { field }), values, isExcluded: excluded === '-' });
   }
   return { terms, faults };
 }
 
-function whatIsWrong(
-  field: Field<never> | undefined,
-  values: readonly string[],
-): string | undefined {
-  const isAny = (isWrong: (value: string) => boolean): boolean => values.some(isWrong);
+/** Returns the alternatives of a term, or what is wrong with them. */
+function valuesIn(text: string, field: Field<never> | undefined): readonly string[] | string {
+  const values = alternativesOf(text);
+  if (text.split('"').length % 2 === 0) return 'lacks its closing quote';
+  if (values.length === 0) return 'is incomplete; add a value';
   switch (field?.kind) {
     case 'before':
     case 'after':
-      return isAny((value) => durationOf(value) === undefined)
-        ? 'not a duration; write 90s, 5m, 2h30m or 3d'
-        : undefined;
+      return values.some((value) => durationOf(value) === undefined)
+        ? 'is not a duration; write 90s, 5m, 2h30m or 3d'
+        : values;
     case 'least':
-      return isAny((value) => amountIn(field.resource, value) === undefined)
-        ? 'not an amount; write 4, 0.5 or 64Gi'
-        : undefined;
+      return values.some((value) => amountIn(field.resource, value) === undefined)
+        ? 'is not an amount; write 4, 0.5 or 64Gi'
+        : values;
+    case 'whole':
+      return field.states === undefined ? values : statesIn(values, field.states);
     default:
-      return undefined;
+      return values;
   }
+}
+
+const dashed = (name: string): string => name.toLowerCase().replace(/[ _]/g, '-');
+
+/** Spells states as rows do, so that `node-silent` finds `Node silent` without quotes. */
+function statesIn(values: readonly string[], { labels, codes }: StateNames): string[] | string {
+  const names = [...labels, ...codes].map((name) => name.toLowerCase());
+  const found = values.map((value) => names.filter((name) => dashed(name) === dashed(value)));
+  return found.some((some) => some.length === 0)
+    ? `is not a state; use ${[...new Set(labels.map(dashed))].join(', ')}`
+    : [...new Set(found.flat())];
 }
 
 /** Returns a predicate: whether a row matches all terms. */
 export function matcherOf<Row>(
-  { terms }: Pick<Filter, 'terms'>,
+  { terms, faults }: Filter,
   table: FilterTable<Row>,
   nowMs: number,
 ): (row: Row) => boolean {
@@ -97,7 +104,7 @@ export function matcherOf<Row>(
     const test = testOf(field === undefined ? undefined : table.fields[field], table, nowMs);
     return (row: Row): boolean => values.some((value) => test(row, value)) !== isExcluded;
   });
-  return (row) => tests.every((test) => test(row));
+  return (row) => faults.length === 0 && tests.every((test) => test(row));
 }
 
 function testOf<Row>(
@@ -142,16 +149,6 @@ export function durationOf(text: string): number | undefined {
   for (const [, count, unit] of text.matchAll(/(\d+)([smhdw])/g))
     all += Number(count) * UNITS[unit as keyof typeof UNITS];
   return all;
-}
-
-function* wordsOf(text: string): Generator<readonly [string, string | undefined, string]> {
-  let at = 0;
-  while (at < text.length) {
-    TERM.lastIndex = at;
-    const [all = '', excluded = '', name, rest = ''] = TERM.exec(text) ?? [];
-    if (all !== '') yield [excluded, name, rest];
-    at += Math.max(1, all.length);
-  }
 }
 
 /** Splits at commas outside of quotes. */

@@ -5,6 +5,18 @@ import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { Field, FilterTable } from './filter.ts';
 import { excessOn } from './resources.ts';
 import { byRole } from './roleShares.ts';
+import {
+  AGENT_STATE_NAMES,
+  agentShown,
+  COUNTED_STATES,
+  FRAMEWORK_STATE_NAMES,
+  frameworkShown,
+  frameworkState,
+  JOB_STATE_NAMES,
+  jobState,
+  TASK_STATE_NAMES,
+  taskShown,
+} from './words/states.ts';
 
 /** The fields of the filters, named as on the pages. */
 export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRows[Table]> } = {
@@ -20,7 +32,7 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
       namespace: { kind: 'whole', of: (row) => parseJobKey(row.job).namespace },
       kind: { kind: 'whole', of: (row) => parseJobKey(row.job).kind },
       tier: { kind: 'whole', of: (row) => row.tier },
-      state: { kind: 'whole', of: jobStates },
+      state: { kind: 'whole', of: jobStates, states: JOB_STATE_NAMES },
       label: {
         kind: 'whole',
         of: (row) => row.labels?.flatMap((label) => [label, label.split('=')[0]]),
@@ -37,7 +49,9 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
       pool: { kind: 'whole', of: (row) => row.pool ?? DEFAULT_POOL.name },
       state: {
         kind: 'whole',
+        states: AGENT_STATE_NAMES,
         of: (row) => [
+          agentShown(row).label,
           row.closed === undefined ? 'open' : 'closed',
           row.closed,
           isEmpty(excessOn(row)) ? undefined : 'over-allocated',
@@ -54,7 +68,11 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
     fields: {
       role: { kind: 'path', of: (row) => row.roles },
       namespace: { kind: 'whole', of: (row) => row.namespace },
-      state: { kind: 'whole', of: frameworkState },
+      state: {
+        kind: 'whole',
+        states: FRAMEWORK_STATE_NAMES,
+        of: (row) => [frameworkShown(row).label, frameworkState(row)],
+      },
     },
     text: (row) => [row.name, row.framework, row.object],
   },
@@ -71,7 +89,11 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
   tasks: {
     fields: {
       role: { kind: 'path', of: (row) => row.role },
-      state: { kind: 'whole', of: (row) => row.state },
+      state: {
+        kind: 'whole',
+        states: TASK_STATE_NAMES,
+        of: ({ state }) => [taskShown(state).label, state],
+      },
       namespace: { kind: 'whole', of: (row) => parseKey(row.task).namespace },
       job: { kind: 'part', of: (row) => row.job },
       framework: { kind: 'part', of: (row) => row.framework },
@@ -96,19 +118,11 @@ function free(resource: string): Field<FeedRows['agents']> {
 }
 
 /**
- * Returns the states of a job, its update and its instances, for filters such as `state:failed`,
- * `state:paused` and `state:rolling_forward`.
+ * Returns the state that the list shows for a job, and those of its update and its instances, for
+ * filters such as `state:failed`, `state:paused` and `state:rolling_forward`.
  */
-function jobStates({ counts, update, paused, result }: FeedRows['jobs']): readonly string[] {
-  const { desired: _, updated: __, ...states } = counts ?? {};
-  const present = Object.entries(states).flatMap(([state, count = 0]) =>
-    count > 0 ? [state] : [],
-  );
-  const ofUpdate = update === undefined ? [] : [update];
-  return [...present, ...ofUpdate, ...(paused ? ['paused'] : []), ...(result ? [result] : [])];
-}
-
-function frameworkState({ connected, completed }: FeedRows['frameworks']): string {
-  if (completed) return 'completed';
-  return connected ? 'connected' : 'disconnected';
+function jobStates(row: FeedRows['jobs']): readonly (string | undefined)[] {
+  const { counts, update, paused, result } = row;
+  const counted = COUNTED_STATES.filter((state) => (counts?.[state] ?? 0) > 0);
+  return [jobState(row).label, ...counted, update, result, paused ? 'paused' : undefined];
 }

@@ -44,6 +44,20 @@ const MESOS: { readonly [state: string]: Shown } = {
 export const taskShown = (state: string): Shown =>
   TASKS[state as TaskState] ?? MESOS[state] ?? { mark: 'lost', label: reasonText(state) };
 
+/** The names by which a filter finds the states of a list. */
+export interface StateNames {
+  readonly labels: readonly string[];
+  /** The names that objects and links use. */
+  readonly codes: readonly string[];
+}
+
+const namesIn = (table: { readonly [code: string]: Shown }, ...codes: string[]): StateNames => ({
+  labels: Object.values(table).map(({ label }) => label),
+  codes: [...Object.keys(table), ...codes],
+});
+
+export const TASK_STATE_NAMES = namesIn({ ...TASKS, ...MESOS });
+
 /** Sort rank of a state: problems first. */
 export function taskRank(state: string): number {
   const rank = RANKS.indexOf(state);
@@ -52,13 +66,19 @@ export function taskRank(state: string): number {
 
 type JobRow = FeedRows['jobs'];
 
-interface JobCase {
+interface JobCase extends Shown {
   readonly holds: (job: JobRow) => boolean;
-  readonly show: (job: JobRow) => Shown;
+  /** Returns a text with figures that is shown in place of the label. */
+  readonly counted?: ((job: JobRow) => string) | undefined;
 }
 
 const count = (job: JobRow, state: string): number => job.counts?.[state] ?? 0;
-const shown = (mark: Mark, label: string) => (): Shown => ({ mark, label });
+const when = (
+  mark: Mark,
+  label: string,
+  holds: JobCase['holds'],
+  counted?: JobCase['counted'],
+): JobCase => ({ mark, label, holds, counted });
 
 /** True if a fault keeps Pods of this owner gated. */
 export const isRefused = ({ guests }: JobRow): boolean => (guests?.fault?.gated ?? 0) > 0;
@@ -81,69 +101,55 @@ export const jobReason = (job: JobRow): string | undefined =>
 
 /** Job states, ordered by urgency. A row shows the first case that matches. */
 const JOB_CASES: readonly JobCase[] = [
-  {
-    holds: ({ update }) => update === 'FAILED' || update === 'ERROR',
-    show: shown('failed', 'Update failed'),
-  },
-  {
-    holds: ({ result, after }) => result === 'Failed' && after !== 'Skipped',
-    show: shown('failed', 'Failed'),
-  },
-  { holds: ({ update }) => update === 'ROLLING_BACK', show: shown('failed', 'Rolling back') },
-  { holds: ({ after }) => after === 'Skipped', show: shown('stopping', 'Skipped') },
-  {
-    holds: ({ stalled }) => stalled !== undefined && stalled.reason !== 'RolledBack',
-    show: shown('failed', 'Stalled'),
-  },
-  { holds: isRefused, show: shown('failed', 'Pods refused') },
-  { holds: ({ approval }) => approval !== undefined, show: shown('pending', 'Waits for approval') },
-  {
-    holds: (job) => count(job, 'throttled') > 0,
-    show: (job) => ({
-      mark: 'throttled',
-      label: `${countText(count(job, 'throttled'), 'instance')} throttled`,
-    }),
-  },
-  {
-    holds: (job) => hiddenProblemOf(job) !== undefined,
-    show: (job) => ({
-      mark: 'failed',
-      label: problemTitle(hiddenProblemOf(job)?.name ?? 'Warning'),
-    }),
-  },
-  {
-    holds: (job) => job.waitingSince !== undefined && count(job, 'pending') > 0,
-    show: (job) => ({
-      mark: 'pending',
-      label: countText(count(job, 'pending'), 'waits', 'wait'),
-    }),
-  },
-  { holds: ({ after }) => after === 'Waiting', show: shown('pending', 'Waits for jobs') },
-  { holds: (job) => count(job, 'unscheduled') > 0, show: shown('pending', 'Not scheduled') },
-  { holds: ({ update }) => update === 'ROLLED_BACK', show: shown('failed', 'Rolled back') },
-  { holds: ({ updateHeld }) => updateHeld === true, show: shown('pending', 'Update waits') },
-  { holds: ({ update }) => update === 'ROLLING_FORWARD', show: shown('starting', 'Updating') },
-  {
-    holds: ({ update }) => update?.endsWith('_PAUSED') === true,
-    show: shown('stopping', 'Update paused'),
-  },
-  { holds: ({ job, paused }) => paused && isCronJob(job), show: shown('stopping', 'Suspended') },
-  { holds: ({ result }) => result === 'Succeeded', show: shown('finished', 'Succeeded') },
-  { holds: (job) => count(job, 'starting') > 0, show: shown('starting', 'Starting') },
-  { holds: (job) => count(job, 'running') > 0, show: shown('running', 'Running') },
-  { holds: ({ trigger }) => trigger === 'onDemand', show: shown('finished', 'On demand') },
-  { holds: ({ trigger }) => trigger === 'after', show: shown('finished', 'Follows jobs') },
-  { holds: ({ job }) => isCronJob(job), show: shown('finished', 'Scheduled') },
-  {
-    holds: (job) => job.guests !== undefined && count(job, 'killing') > 0,
-    show: shown('stopping', 'Stopping'),
-  },
-  { holds: ({ guests }) => guests !== undefined, show: shown('finished', 'Ended') },
-  { holds: (job) => count(job, 'desired') === 0, show: shown('finished', 'Scaled to 0') },
+  when('failed', 'Update failed', ({ update }) => update === 'FAILED' || update === 'ERROR'),
+  when('failed', 'Failed', ({ result, after }) => result === 'Failed' && after !== 'Skipped'),
+  when('failed', 'Rolling back', ({ update }) => update === 'ROLLING_BACK'),
+  when('stopping', 'Skipped', ({ after }) => after === 'Skipped'),
+  when('failed', 'Stalled', ({ stalled }) => !!stalled && stalled.reason !== 'RolledBack'),
+  when('failed', 'Pods refused', isRefused),
+  when('pending', 'Waits for approval', ({ approval }) => approval !== undefined),
+  when(
+    'throttled',
+    'Throttled',
+    (job) => count(job, 'throttled') > 0,
+    (job) => `${countText(count(job, 'throttled'), 'instance')} throttled`,
+  ),
+  ...HIDDEN.map((name) =>
+    when('failed', problemTitle(name), (job) => hiddenProblemOf(job)?.name === name),
+  ),
+  when(
+    'pending',
+    'Waits',
+    (job) => job.waitingSince !== undefined && count(job, 'pending') > 0,
+    (job) => countText(count(job, 'pending'), 'waits', 'wait'),
+  ),
+  when('pending', 'Waits for jobs', ({ after }) => after === 'Waiting'),
+  when('pending', 'Not scheduled', (job) => count(job, 'unscheduled') > 0),
+  when('failed', 'Rolled back', ({ update }) => update === 'ROLLED_BACK'),
+  when('pending', 'Update waits', ({ updateHeld }) => updateHeld === true),
+  when('starting', 'Updating', ({ update }) => update === 'ROLLING_FORWARD'),
+  when('stopping', 'Update paused', ({ update }) => update?.endsWith('_PAUSED') === true),
+  when('stopping', 'Suspended', ({ job, paused }) => paused && isCronJob(job)),
+  when('pending', 'Run waits', (job) => count(job, 'waiting') > 0),
+  when('finished', 'Succeeded', ({ result }) => result === 'Succeeded'),
+  when('starting', 'Starting', (job) => count(job, 'starting') > 0),
+  when('running', 'Running', (job) => count(job, 'running') > 0),
+  when('finished', 'On demand', ({ trigger }) => trigger === 'onDemand'),
+  when('finished', 'Follows jobs', ({ trigger }) => trigger === 'after'),
+  when('finished', 'Scheduled', ({ job }) => isCronJob(job)),
+  when('stopping', 'Stopping', (job) => job.guests !== undefined && count(job, 'killing') > 0),
+  when('finished', 'Ended', ({ guests }) => guests !== undefined),
+  when('finished', 'Scaled to 0', (job) => count(job, 'desired') === 0),
 ];
 
-export const jobShown = (job: JobRow): Shown =>
-  JOB_CASES.find(({ holds }) => holds(job))?.show(job) ?? { mark: 'starting', label: 'Starting' };
+/** The state of a job, without figures. */
+export const jobState = (job: JobRow): Omit<JobCase, 'holds'> =>
+  JOB_CASES.find(({ holds }) => holds(job)) ?? TASKS.STARTING;
+
+export function jobShown(job: JobRow): Shown {
+  const { mark, label, counted } = jobState(job);
+  return { mark, label: counted?.(job) ?? label };
+}
 
 export function jobRank(job: JobRow): number {
   const rank = JOB_CASES.findIndex(({ holds }) => holds(job));
@@ -163,3 +169,43 @@ const UPDATES: { readonly [state: string]: Shown } = {
 };
 export const updateShown = (state: string): Shown =>
   UPDATES[state] ?? { mark: 'starting', label: reasonText(state).toLowerCase() };
+
+/** The keys of a job's `counts` that are states. */
+export const COUNTED_STATES =
+  'pending assigned starting running killing throttled failed finished missed waiting unscheduled ended'.split(
+    ' ',
+  );
+
+export const JOB_STATE_NAMES: StateNames = {
+  labels: JOB_CASES.map(({ label }) => label),
+  codes: [...COUNTED_STATES, ...Object.keys(UPDATES), 'paused'],
+};
+
+const AGENTS: { readonly [reason: string]: Shown } = {
+  open: { mark: 'running', label: 'Takes tasks' },
+  NodeNotReady: { mark: 'lost', label: 'Does not answer' },
+  AgentSuspect: { mark: 'pending', label: 'May be down' },
+  AwaitingDaemonSets: { mark: 'pending', label: 'Starting' },
+  NodeDeleting: { mark: 'stopping', label: 'Being deleted' },
+  InMaintenance: { mark: 'stopping', label: 'In maintenance' },
+  AgentFrozen: { mark: 'stopping', label: 'Frozen' },
+  NodeCordoned: { mark: 'stopping', label: 'Cordoned' },
+  NodeTainted: { mark: 'stopping', label: 'Tainted' },
+  PodLimitReached: { mark: 'pending', label: 'Pod limit reached' },
+};
+
+export const agentShown = ({ closed = 'open' }: Pick<FeedRows['agents'], 'closed'>): Shown =>
+  AGENTS[closed] ?? { mark: 'pending', label: reasonText(closed) };
+export const AGENT_STATE_NAMES = namesIn(AGENTS, 'closed', 'over-allocated');
+
+const FRAMEWORKS = {
+  connected: { mark: 'running', label: 'Connected' },
+  disconnected: { mark: 'lost', label: 'Disconnected' },
+  completed: { mark: 'finished', label: 'Torn down' },
+} as const;
+type FrameworkRow = Pick<FeedRows['frameworks'], 'connected' | 'completed'>;
+
+export const frameworkState = ({ connected, completed }: FrameworkRow): keyof typeof FRAMEWORKS =>
+  completed ? 'completed' : connected ? 'connected' : 'disconnected';
+export const frameworkShown = (row: FrameworkRow): Shown => FRAMEWORKS[frameworkState(row)];
+export const FRAMEWORK_STATE_NAMES = namesIn(FRAMEWORKS);

@@ -1,27 +1,10 @@
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { measuredOf, usedOf } from '../../../resources.ts';
-import { reasonText } from '../../../words/reasons.ts';
-import type { Shown } from '../../../words/states.ts';
+import { agentShown } from '../../../words/states.ts';
+
+export { agentShown };
 
 export type AgentRow = FeedRows['agents'];
-
-const CLOSED: { readonly [reason: string]: Shown } = {
-  NodeNotReady: { mark: 'lost', label: 'Does not answer' },
-  AgentSuspect: { mark: 'pending', label: 'May be down' },
-  AwaitingDaemonSets: { mark: 'pending', label: 'Starting' },
-  NodeDeleting: { mark: 'stopping', label: 'Being deleted' },
-  InMaintenance: { mark: 'stopping', label: 'In maintenance' },
-  AgentFrozen: { mark: 'stopping', label: 'Frozen' },
-  NodeCordoned: { mark: 'stopping', label: 'Cordoned' },
-  NodeTainted: { mark: 'stopping', label: 'Tainted' },
-  PodLimitReached: { mark: 'pending', label: 'Pod limit reached' },
-};
-
-/** Label for the state of an agent. */
-export const agentShown = ({ closed }: Pick<AgentRow, 'closed'>): Shown =>
-  closed === undefined
-    ? { mark: 'running', label: 'Takes tasks' }
-    : (CLOSED[closed] ?? { mark: 'pending', label: reasonText(closed) });
 
 const RANKS = ['lost', 'pending', 'stopping', 'running'];
 export const agentRank = (agent: Pick<AgentRow, 'closed'>): number =>

@@ -4,7 +4,7 @@ import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { usageText, withLent } from '../../../resources.ts';
 import { resourcesText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
-import { taskShown } from '../../../words/states.ts';
+import { frameworkShown, taskShown } from '../../../words/states.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { useObject } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
@@ -18,7 +18,7 @@ import { WarningList } from '../../parts/warningList.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
-import { type FrameworkRow, frameworkShown } from './frameworksPage.tsx';
+import type { FrameworkRow } from './frameworksPage.tsx';
 import { FrameworkWhy } from './frameworkWhy.tsx';
 import { OutcomeTable } from './outcomes.tsx';
 

@@ -1,7 +1,7 @@
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
-import type { Shown } from '../../../words/states.ts';
+import { frameworkShown } from '../../../words/states.ts';
 import { useFiltered } from '../../data/filtered.ts';
 import { FilterBar } from '../../parts/filterBar.tsx';
 import { Head } from '../../parts/layout.tsx';
@@ -15,13 +15,6 @@ import { hrefOf } from '../../route/route.ts';
 import { OutcomeLegend, Outcomes } from './outcomes.tsx';
 
 export type FrameworkRow = FeedRows['frameworks'];
-
-export const frameworkShown = ({ connected, completed }: FrameworkRow): Shown =>
-  completed
-    ? { mark: 'finished', label: 'Torn down' }
-    : connected
-      ? { mark: 'running', label: 'Connected' }
-      : { mark: 'lost', label: 'Disconnected' };
 
 const Row = ({ row }: { readonly row: FrameworkRow }) => (
   <tr>

@@ -80,7 +80,10 @@ const ACTION = {
 };
 const textField = (label: string) => ({ name: label, label, value: '' });
 
-/** Applies one action to several jobs. The list is fixed when the form opens. */
+/**
+ * Applies one action to several jobs. No job joins the list after the form has opened, and a job
+ * that leaves `keys` is skipped.
+ */
 export function BulkForm(props: { readonly keys: readonly string[]; readonly close: () => void }) {
   const [jobs, setJobs] = useState<Jobs>();
   const [title, setTitle] = useState('Restart');
@@ -91,10 +94,11 @@ export function BulkForm(props: { readonly keys: readonly string[]; readonly clo
   useEffect(() => void Promise.all(props.keys.map(readJob)).then(setJobs), []);
   if (jobs === undefined) return <Loading what="Reading the jobs" />;
   const asked = { title, message, nowMs: Date.now() };
-  const rows = jobs.map(([job, object]) => ({
-    job,
-    plan: typeof object === 'string' ? object : bulkPlan(object, asked),
-  }));
+  const rows = jobs.map(([job, object]): Row => {
+    // The action itself may take a job out of the filter.
+    if (!results && !props.keys.includes(job)) return { job, plan: 'it is no longer in the list' };
+    return { job, plan: typeof object === 'string' ? object : bulkPlan(object, asked) };
+  });
   const chosen = rows.filter(({ job, plan }) => typeof plan !== 'string' && !excluded[job]);
   const phrase = `${title.toLowerCase()} ${chosen.length}`;
   const isReady = chosen.length > 0 && typed.trim() === phrase;

@@ -10,6 +10,9 @@ export interface CalendarHour {
   readonly jobs: readonly JobRow[];
 }
 
+export const isInCalendar = ({ job, trigger = 'schedule', next, paused }: JobRow): boolean =>
+  isCronJob(job) && trigger === 'schedule' && (paused || next !== undefined);
+
 /**
  * Groups scheduled jobs by the hour of their next start, earliest first, and lists suspended ones
  * separately.
@@ -18,11 +21,9 @@ export function decideCalendar(jobs: Iterable<JobRow>): {
   readonly hours: readonly CalendarHour[];
   readonly suspended: readonly JobRow[];
 } {
-  const crons = [...jobs].filter(
-    ({ job, trigger = 'schedule' }) => isCronJob(job) && trigger === 'schedule',
-  );
+  const crons = [...jobs].filter(isInCalendar);
   const due = crons
-    .filter(({ next, paused }) => next !== undefined && !paused)
+    .filter(({ paused }) => !paused)
     .toSorted(
       (left, right) => (left.next ?? 0) - (right.next ?? 0) || (left.job < right.job ? -1 : 1),
     );

@@ -22,6 +22,7 @@ import { messageText } from '../../parts/text/messageText.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { hrefOf } from '../../route/route.ts';
 import { Calendar } from './calendar.tsx';
+import { isInCalendar } from './decideCalendar.ts';
 import { JobsButtons } from './jobsButtons.tsx';
 
 type JobRow = FeedRows['jobs'];
@@ -39,7 +40,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
       <>
         <RowLink href={hrefOf(`jobs/${job.job}`)}>{jobName(job.job)}</RowLink>
         <GangTag gang={job.gang} />
-        <span class="muted reason at-900" title={jobReason(job)}>
+        <span class="muted reason" title={jobReason(job)}>
           {' '}
           {messageText(jobReason(job))}
         </span>
@@ -170,7 +171,7 @@ export function JobsPage() {
               : countText(all, 'job')
         }
       >
-        <JobsButtons rows={rows ?? []} />
+        <JobsButtons rows={rows?.filter((job) => view !== 'calendar' || isInCalendar(job)) ?? []} />
       </Head>
       <FilterBar example="role:eng state:pending label:team=shop" faults={faults}>
         <nav class="chips" aria-label="View">

@@ -1,4 +1,6 @@
 import { useState } from 'preact/hooks';
+import { parseFilter } from '../../../../filter.ts';
+import { FILTER_TABLES } from '../../../../filterTables.ts';
 import { taskShown } from '../../../../words/states.ts';
 import { useTasks } from '../../../data/live.ts';
 import type { TaskRow } from '../../../data/taskList.ts';
@@ -49,7 +51,9 @@ function Choice({ row }: { readonly row: TaskRow }) {
       {list === undefined ? (
         <Loading what="Loading tasks" />
       ) : found.length === 0 ? (
-        <p class="muted">No other task matches.</p>
+        <p class="muted">
+          {parseFilter(text, FILTER_TABLES.tasks).faults[0] ?? 'No other task matches.'}
+        </p>
       ) : (
         found.map(({ task, state }) => (
           <label key={task} class="check mono">
