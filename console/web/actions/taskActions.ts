@@ -1,14 +1,15 @@
 import { parseKey } from '../../../common/model/keys.ts';
 import { isOwnerKey } from '../../../common/model/ownerKey.ts';
+import { taskShown } from '../../words/states.ts';
 import { podPath } from '../data/kinds.ts';
 import type { TaskRow } from '../data/taskList.ts';
 import type { Action } from './plan.ts';
 
 const OF_TASK = {
   title: 'Replace',
-  after: 'stops; its job starts a replacement',
+  after: 'stops; a new task starts from the beginning, once it has capacity',
   done: 'is being replaced',
-  final: 'a stopped task cannot be restored; a new task replaces it',
+  final: 'the task and its log cannot be restored',
 };
 
 const OF_GUEST: typeof OF_TASK = {
@@ -18,14 +19,24 @@ const OF_GUEST: typeof OF_TASK = {
   final: 'a deleted Pod cannot be restored',
 };
 
-/** Deletes the Pod by its uid, so that a successor of the same name is never deleted. */
+const OF_FRAMEWORK = {
+  ...OF_GUEST,
+  after: 'is deleted; its framework decides whether a task replaces it',
+};
+
+/**
+ * Deletes the Pod by its uid, so that a successor of the same name is never deleted. A task that
+ * has ended or is stopping has no such action: its deletion would start nothing, and lose its log.
+ */
 export function replaceAction(
   task: TaskRow,
   uid: string | undefined,
   warnings: readonly string[] = [],
-): Action {
+): Action | undefined {
+  const { mark, label } = taskShown(task.state);
+  if (task.ended !== undefined || mark === 'stopping') return undefined;
   const { namespace, name } = parseKey(task.task);
-  const words = isOwnerKey(task.job) ? OF_GUEST : OF_TASK;
+  const words = task.job === undefined ? OF_FRAMEWORK : isOwnerKey(task.job) ? OF_GUEST : OF_TASK;
   const path = podPath(task.task);
   return {
     name: 'replace',
@@ -34,7 +45,7 @@ export function replaceAction(
     decide: () => {
       if (uid === undefined) return 'its Pod was deleted, or you may not read it';
       return {
-        changes: [{ what: name, before: 'runs', after: words.after }],
+        changes: [{ what: name, before: label, after: words.after }],
         warnings,
         write: { method: 'DELETE', path, body: { preconditions: { uid } } },
         object: path,

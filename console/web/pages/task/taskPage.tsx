@@ -225,5 +225,6 @@ function ReplaceButton(props: {
     everyMs: 15_000,
   });
   const warnings = data === undefined ? [] : missingWithout(data);
-  return <ActionButton action={replaceAction(row, uid, warnings)} />;
+  const action = replaceAction(row, uid, warnings);
+  return action === undefined ? null : <ActionButton action={action} />;
 }
