@@ -9,9 +9,9 @@ import { byRole } from '../../roleShares.ts';
 import type { OperatorState, Problem } from '../../wire.ts';
 import { amountText, orderedResources, resourceName } from '../../words/amounts.ts';
 import { jobName } from '../../words/jobKey.ts';
+import { namesOf } from '../../words/namesOf.ts';
 import { countText } from '../../words/numbers.ts';
 import { isRefused } from '../../words/states.ts';
-import { namesOf } from './namesOf.ts';
 import { silentText } from './silentText.ts';
 import {
   agentProblems,

@@ -3,8 +3,8 @@ import type { ProblemName } from '../../../common/model/problems/problemTable.ts
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { Link, Problem } from '../../wire.ts';
 import { jobName } from '../../words/jobKey.ts';
+import { namesOf } from '../../words/namesOf.ts';
 import { problemTitle } from '../../words/problems.ts';
-import { namesOf } from './namesOf.ts';
 import { linkTo } from './unattendedProblems.ts';
 
 // The problems that conditions report, as `common/model/problems/` classifies them.

@@ -24,7 +24,7 @@ import { keptOnEach } from '../../data/keptOnEach.ts';
 import { useObject, useObjects } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
 import { now } from '../../data/now.ts';
-import { jobsOf, type OwnTasks, useOwnTasks } from '../../data/ownTasks.ts';
+import { type OwnTasks, useOwnTasks } from '../../data/ownTasks.ts';
 import { Bar, BarLegend } from '../../parts/bar.tsx';
 import { HistoryChart } from '../../parts/chart/historyChart.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
@@ -208,7 +208,7 @@ export function AgentPage({ params }: PageProps) {
         </a>
       </Empty>
     );
-  const actions = agentActions({ ...row, jobs: jobsOf(own.tasks), nowMs: Date.now() });
+  const actions = agentActions({ ...row, pods: own.tasks, nowMs: Date.now() });
   return (
     <>
       <Head

@@ -103,7 +103,7 @@ function Chosen({ row }: { readonly row: AgentRow }) {
       <span>{amountText('cpus', row.capacity['cpus'] ?? 0)} CPU</span>
       <span>{countText(row.tasks, 'task')}</span>
       <span class="muted cut at-900">{jobs.slice(0, 6).join(', ')}</span>
-      <ActionButtons of={agentActions({ ...row, jobs, nowMs: Date.now() })} />
+      <ActionButtons of={agentActions({ ...row, pods: tasks, nowMs: Date.now() })} />
       <a class="button" href={hrefOf(`agents/${row.agent}`)}>
         Open
       </a>

@@ -39,7 +39,7 @@ const endOf = (window: MaintenanceWindowObject): Action => {
     title: 'End window',
     right: rightTo('delete', target),
     decide: () => ({
-      changes: [{ what: target.name, before: 'open', after: 'ended; its nodes take tasks again' }],
+      changes: [{ what: 'window', before: target.name, after: 'deleted' }],
       warnings: [],
       ...deleted(target),
       done: `${target.name} has ended`,
