@@ -22,7 +22,6 @@ import { numberText, percentText } from '../../../words/numbers.ts';
 import { clusterShareText } from '../../../words/shares.ts';
 import { jobShown } from '../../../words/states.ts';
 import { ActionButton } from '../../actions/actionButton.tsx';
-import { firstLimitAction } from '../../actions/firstLimitAction.ts';
 import { limitAction, weightAction } from '../../actions/roleActions.ts';
 import { withManagerWarning } from '../../actions/withManagerWarning.ts';
 import { useClusterTotal } from '../../data/clusterTotal.ts';
@@ -307,18 +306,19 @@ export function RolePage({ params }: PageProps) {
     );
   const object = objects.data?.items[0];
   const quota = quotas.data?.items[0];
+  const roles = [...rows.values()];
+  const limit = limitAction({ row, quota, roles, total });
   const waits = waitsByRole(jobs?.values() ?? []).get(role) ?? 0;
   return (
     <>
       <Head title={role} place={<Parents role={role} />}>
         {object === undefined ? null : (
-          <ActionButton action={withManagerWarning(object, weightAction(object))} />
+          <ActionButton action={withManagerWarning(object, weightAction(object, roles))} />
         )}
-        {quota?.spec.limits === undefined ? null : (
-          <ActionButton action={withManagerWarning(quota, limitAction(quota))} />
+        {quotas.data === undefined ? null : (
+          <ActionButton action={quota ? withManagerWarning(quota, limit) : limit} />
         )}
         {quota === undefined ? null : <EditButton object={quota} kind="Quota" title="Edit quota" />}
-        {quotas.data?.items.length === 0 ? <ActionButton action={firstLimitAction(row)} /> : null}
       </Head>
       <Facts>
         <Fact name="Share">{clusterShareText(row.shares?.held)}</Fact>
