@@ -4,7 +4,9 @@ import {
   repairPatch,
   requestedRepair,
 } from '../../../common/model/dependencies/repair.ts';
+import { cronOfRun } from '../../../common/model/dependencies/round.ts';
 import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { programOfJob } from '../parts/programOf.ts';
 import type { Action } from './plan.ts';
 import { MESSAGE, patched, rightTo, targetOf } from './writes.ts';
 
@@ -20,6 +22,15 @@ const REPAIRS = [
     effect: 'will count as succeeded without running',
   },
 ] as const satisfies readonly { readonly repair: Repair; readonly [text: string]: string }[];
+
+function retryWarnings(job: AdhocJobObject): readonly string[] {
+  const cron = cronOfRun(job);
+  const newer = cron === undefined ? 'start a copy' : `edit ${cron} and use “Run now”`;
+  return [
+    `it runs the template that it was created with (${programOfJob(job.spec).images.join(', ')}); for another template, ${newer}`,
+    'its old Pods and their logs are deleted',
+  ];
+}
 
 /** Returns the actions that can repair a failed or skipped job, like `mezzo job retry`. */
 export function repairActions(job: AdhocJobObject): readonly Action[] {
@@ -37,7 +48,7 @@ export function repairActions(job: AdhocJobObject): readonly Action[] {
           ? {
               summary: `${target.name} ${REPAIR_EFFECTS[repair]}.`,
               changes: [],
-              warnings: [],
+              warnings: repair === 'retry' ? retryWarnings(job) : [],
               ...patched(target, patch.value, message),
               done: `${target.name} ${effect}`,
               undo: { kind: 'none', why: 'jobs may start immediately' },

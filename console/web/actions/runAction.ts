@@ -37,12 +37,12 @@ export function runAction(job: CronJobObject): Action {
       if (!run.ok) return run.refusal;
       const { name } = run.value.metadata;
       return {
-        summary: `One run of ${cron} starts now.`,
+        summary: `One run of ${cron} is created, and starts once it has capacity.`,
         changes: [],
         warnings: insists ? [`${overlap}; both would run at the same time`] : [],
         ...(insists && { typed: cron }),
         ...created({ kind: 'AdhocJob', namespace, name }, run.value, values[MESSAGE]),
-        done: `${name} has been started`,
+        done: `${name} has been created`,
         undo: { kind: 'delete' },
       };
     },
