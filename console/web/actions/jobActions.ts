@@ -14,6 +14,8 @@ import { deleted, MESSAGE, patched, rightTo, scaled, targetOf } from './writes.t
  */
 const MAX_UNCONFIRMED_STOPS = 10;
 
+const MAY_EVICT = 'if capacity is short, the new instances wait, or may evict other Pods';
+
 function scale(job: ServiceJobObject): Action {
   const target = targetOf('ServiceJob', job);
   const before = job.spec.instances ?? 1;
@@ -31,7 +33,7 @@ function scale(job: ServiceJobObject): Action {
       const isMuch = fewer > MAX_UNCONFIRMED_STOPS || (fewer > 0 && fewer * 2 >= before);
       return {
         changes: [{ what: 'instances', before: numberText(before), after: numberText(after) }],
-        warnings: fewer > 0 ? [countText(fewer, 'instance stops', 'instances stop')] : [],
+        warnings: [fewer > 0 ? countText(fewer, 'instance stops', 'instances stop') : MAY_EVICT],
         ...(isMuch ? { typed: String(after) } : {}),
         // The scale subresource cannot store a reason.
         ...(message.trim() === ''
@@ -69,12 +71,14 @@ export interface ActionSet {
   readonly more: readonly Action[];
 }
 
-export function serviceJobActions(job: ServiceJobObject, nowMs: number): ActionSet {
-  const { shown, more } = updateActions(job, nowMs);
+/** `chosen` is the revision that the user has selected. */
+export function serviceJobActions(job: ServiceJobObject, nowMs: number, chosen = ''): ActionSet {
+  const { shown, more } = updateActions(job, nowMs, chosen);
+  const canScale = !isPerAgent(job) && job.metadata.deletionTimestamp === undefined;
   const stops = stopsText(job.status?.counts?.running);
   const warned = (action: Action): Action => withManagerWarning(job, action);
   return {
-    shown: (isPerAgent(job) ? shown : [...shown, scale(job)]).map(warned),
+    shown: (canScale ? [...shown, scale(job)] : shown).map(warned),
     more: [...more, remove(targetOf('ServiceJob', job), stops)].map(warned),
   };
 }

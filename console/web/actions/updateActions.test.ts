@@ -62,3 +62,12 @@ test.each<[Situation, string, readonly string[]]>([
   const after = { ...before, spec: { ...before.spec, template: { image } } } as ServiceJobObject;
   expect(editNotes(before, after)).toEqual(notes.map((note) => expect.stringContaining(note)));
 });
+
+test.each([
+  ['1', '1'],
+  ['', '2'],
+  ['99', '2'],
+])('with the revision "%s" selected, a rollback suggests %s', (chosen, suggested) => {
+  const { shown } = updateActions(objectIn('rolledBack'), 0, chosen);
+  expect(shown.find(({ name }) => name === 'rollback')?.fields?.[0]?.value).toBe(suggested);
+});

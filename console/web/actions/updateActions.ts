@@ -63,14 +63,16 @@ function undoOf(action: UpdateAction, job: ServiceJobObject, fields: UpdateField
 }
 
 /** The inputs of the actions that have any. */
-const FIELDS: { readonly [action in UpdateAction]?: (job: ServiceJobObject) => Field } = {
+const FIELDS: {
+  readonly [action in UpdateAction]?: (job: ServiceJobObject, chosen: string) => Field;
+} = {
   approve: (job) => {
     const { approval = '/all' } = job.status?.update ?? {};
     const all = ['all', 'all steps of this update'] as const;
     const options = approval.endsWith('/all') ? [all] : [['next', 'this step'] as const, all];
     return { name: 'steps', label: 'Steps', value: options[0]?.[0] ?? '', options };
   },
-  rollback: (job) => {
+  rollback: (job, chosen) => {
     const suggested = defaultRollbackTarget(job);
     const current = currentRevision(job);
     const choices = (job.status?.revisions ?? []).filter(
@@ -83,7 +85,9 @@ const FIELDS: { readonly [action in UpdateAction]?: (job: ServiceJobObject) => F
     return {
       name: 'revision',
       label: 'To revision',
-      value: String(suggested?.revision ?? ''),
+      value: options.some(([value]) => value === chosen)
+        ? chosen
+        : String(suggested?.revision ?? ''),
       options: suggested === undefined ? [['', 'choose one'], ...options] : options,
     };
   },
@@ -98,9 +102,14 @@ function templatesOf(job: ServiceJobObject, after: number | undefined): Pick<Pla
     : { templates: { uid, namespace, before, after } };
 }
 
-function actionOf(action: UpdateAction, job: ServiceJobObject, request: ActionRequest): Action {
+function actionOf(
+  action: UpdateAction,
+  job: ServiceJobObject,
+  request: ActionRequest,
+  chosen: string,
+): Action {
   const target = targetOf('ServiceJob', job);
-  const field = FIELDS[action]?.(job);
+  const field = FIELDS[action]?.(job, chosen);
   const decide = ({ revision = '', steps, [MESSAGE]: message }: Values): Plan | string => {
     const to = revision === '' ? undefined : Number(revision);
     const outcome = decideUpdateAction(action, job, { ...request, to, all: steps === 'all' });
@@ -126,7 +135,7 @@ function actionOf(action: UpdateAction, job: ServiceJobObject, request: ActionRe
 }
 
 /** Returns the actions on a job's update that would change something now. */
-export function updateActions(job: ServiceJobObject, nowMs: number) {
+export function updateActions(job: ServiceJobObject, nowMs: number, chosen = '') {
   const request = { nowIso: new Date(nowMs).toISOString(), nameOf };
   const situation = situationOf(job);
   const changes = (action: UpdateAction, to?: number): boolean =>
@@ -138,7 +147,7 @@ export function updateActions(job: ServiceJobObject, nowMs: number) {
   const buttons = BUTTONS[situation];
   const others = (Object.keys(TITLES) as UpdateAction[]).filter((name) => !buttons.includes(name));
   const build = (names: readonly UpdateAction[]): readonly Action[] =>
-    names.filter(applies).map((name) => actionOf(name, job, request));
+    names.filter(applies).map((name) => actionOf(name, job, request, chosen));
   return { shown: build(buttons), more: build(others) };
 }
 

@@ -3,6 +3,8 @@ export { AboutPage } from '../pages/about/aboutPage.tsx';
 export { ActivityPage } from '../pages/activity/activityPage.tsx';
 export { FrameworkPage } from '../pages/frameworks/frameworkPage.tsx';
 export { FrameworksPage } from '../pages/frameworks/frameworksPage.tsx';
+export { RevisionChange } from '../pages/job/revisionChange.tsx';
+export { Revisions } from '../pages/job/revisions.tsx';
 export { BulkForm } from '../pages/jobs/bulkForm.tsx';
 export { NewJobForm } from '../pages/jobs/newJobForm.tsx';
 export { MaintenancePage } from '../pages/maintenance/maintenancePage.tsx';

@@ -11,6 +11,7 @@ import { ProgramFacts } from '../../parts/programFacts.tsx';
 import { programOfJob } from '../../parts/programOf.ts';
 import { Age, Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
+import { CopyJobButton } from '../jobs/jobsButtons.tsx';
 import { Blocks } from './blocks.tsx';
 import { countBlocks } from './decideBlocks.ts';
 import { decideStrip } from './decideStrip.ts';
@@ -45,7 +46,9 @@ export function AdhocJobView({ job, object, row }: JobViewProps<AdhocJobObject>)
   const strip = decideStrip(instances, own.tasks?.values() ?? [], status);
   return (
     <>
-      <JobHead job={job} actions={adhocJobActions(object)} />
+      <JobHead job={job} actions={adhocJobActions(object)}>
+        <CopyJobButton job={object} />
+      </JobHead>
       <JobFacts row={row} role={reportedRoleOf(object)}>
         {row?.run === undefined ? null : (
           <Fact name="Run of">

@@ -1,9 +1,12 @@
+import { currentRevision } from '../../../../common/model/update/situation.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { ActionButtons } from '../../actions/actionButton.tsx';
+import type { Action } from '../../actions/plan.ts';
 import { useLoaded } from '../../data/loaded.ts';
 import { Block } from '../../parts/layout.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { type KeptRevisions, templatesPath } from '../../parts/yaml/keptRevision.ts';
-import { TemplateDiff } from '../../parts/yaml/templateDiff.tsx';
+import { RevisionDiff, TemplateDiff } from '../../parts/yaml/templateDiff.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { type NoComparison, revisionPair } from './revisionPair.ts';
 
@@ -29,17 +32,32 @@ function Change({ kept, revision }: { readonly kept: KeptRevisions; readonly rev
   return <TemplateDiff before={before} after={after} />;
 }
 
-/** Shows the changes of the revision selected in the URL. Renders nothing if none is selected. */
-export function RevisionChange({ job }: { readonly job: ServiceJobObject }) {
-  const { uid = '', namespace = '' } = job.metadata;
+/** Compares the revision selected in the URL with the current one, and with the one before it. */
+export function RevisionChange(props: {
+  readonly job: ServiceJobObject;
+  readonly actions: readonly Action[];
+}) {
+  const { uid = '', namespace = '' } = props.job.metadata;
   const chosen = inQuery('revision');
   const path = chosen === '' ? undefined : templatesPath(uid, namespace);
   const answer = useLoaded<KeptRevisions>(path, { version: chosen });
+  const after = Number(chosen);
+  const before = currentRevision(props.job)?.revision ?? after;
   return chosen === '' ? null : (
-    <Block title={`What revision ${chosen} changed`}>
-      <Answer of={answer} what="Reading the templates">
-        {(kept) => <Change kept={kept} revision={Number(chosen)} />}
-      </Answer>
-    </Block>
+    <>
+      {before === after ? null : (
+        <Block key={before} title={`From the current revision ${before} to ${after}`}>
+          <RevisionDiff {...{ uid, namespace, before, after }} />
+          <div class="actions" key={after}>
+            <ActionButtons of={props.actions.filter(({ name }) => name === 'rollback')} />
+          </div>
+        </Block>
+      )}
+      <Block title={`What revision ${chosen} changed`}>
+        <Answer of={answer} what="Reading the templates">
+          {(kept) => <Change kept={kept} revision={after} />}
+        </Answer>
+      </Block>
+    </>
   );
 }

@@ -10,15 +10,12 @@ import {
   type KeptRevisions,
   templatesPath,
 } from '../../parts/yaml/keptRevision.ts';
-import { inQuery } from '../../route/navigation.ts';
+import { inQuery, openHref } from '../../route/navigation.ts';
 import { withQuery } from '../../route/route.ts';
 
-/** Returns a link that toggles the display of a revision's changes below the table. */
-function hrefOfChange(revision: number): string {
-  const isChosen = inQuery('revision') === String(revision);
-  const query = withQuery(location.search, { revision: isChosen ? '' : String(revision) });
-  return `${location.pathname}${query}`;
-}
+/** Returns a link that shows a revision's changes below the table. */
+const hrefOfChange = (revision: number): string =>
+  `${location.pathname}${withQuery(location.search, { revision: String(revision) })}`;
 
 function Origin({ of }: { readonly of: KeptRevision | undefined }) {
   const created = timeOf(of?.metadata.creationTimestamp);
@@ -59,7 +56,12 @@ export function Revisions({ metadata, status }: ServiceJobObject) {
       </thead>
       <tbody>
         {revisions.map(({ revision, image, cause, good, worked, hash }) => (
-          <tr key={revision} aria-selected={inQuery('revision') === String(revision)}>
+          <tr
+            key={revision}
+            class="target"
+            onClick={() => openHref(hrefOfChange(revision))}
+            aria-selected={inQuery('revision') === String(revision)}
+          >
             <td class="right mono">
               <a data-row title="Show changes" href={hrefOfChange(revision)}>
                 {revision}

@@ -5,15 +5,15 @@ import { serviceJobActions } from '../../actions/jobActions.ts';
 import { editNotes } from '../../actions/updateActions.ts';
 import { useOwnTasks } from '../../data/ownTasks.ts';
 import { HistoryChart } from '../../parts/chart/historyChart.tsx';
+import { lazy } from '../../parts/lazy.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
+import { inQuery } from '../../route/navigation.ts';
 import { Dependencies } from './graph/dependencies.tsx';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
 import { JobTabs } from './jobTabs.tsx';
 import { LogsLink, tasksPart } from './jobTasks.tsx';
 import { WhatIf } from './lazyWhatIf.ts';
 import { Preemptions } from './preemptions.tsx';
-import { RevisionChange } from './revisionChange.tsx';
-import { Revisions } from './revisions.tsx';
 import { RightSize } from './rightSize.tsx';
 import { ServiceProgram } from './serviceProgram.tsx';
 import { UpdateBlock } from './updateBlock.tsx';
@@ -21,13 +21,17 @@ import { isNotable } from './updateText.ts';
 import { Warnings } from './warnings.tsx';
 import { WhyBlock } from './whyBlock.tsx';
 
+const Revisions = lazy(async () => (await import('../../app/rarePages.ts')).Revisions);
+const RevisionChange = lazy(async () => (await import('../../app/rarePages.ts')).RevisionChange);
+
 export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObject>) {
   const { spec, status = {} } = object;
   const own = useOwnTasks('job', job);
   const { update } = status;
+  const actions = serviceJobActions(object, Date.now(), inQuery('revision'));
   return (
     <>
-      <JobHead job={job} actions={serviceJobActions(object, Date.now())}>
+      <JobHead job={job} actions={actions}>
         <EditButton
           WhatIf={WhatIf}
           object={object}
@@ -56,7 +60,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
             show: () => (
               <>
                 <Revisions {...object} />
-                <RevisionChange job={object} />
+                <RevisionChange job={object} actions={actions.shown} />
               </>
             ),
           },

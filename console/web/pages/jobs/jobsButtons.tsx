@@ -1,4 +1,7 @@
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { useRefusal } from '../../actions/rights.ts';
+import { rightTo } from '../../actions/writes.ts';
 import { session } from '../../data/api.ts';
 import { lazy } from '../../parts/lazy.tsx';
 import { PanelButton } from '../../parts/panelButton.tsx';
@@ -10,7 +13,12 @@ const NewJobForm = lazy(async () => (await import('../../app/rarePages.ts')).New
 const MAX_JOBS = 50;
 
 /** The buttons of the list of jobs. `rows` are those that match the filter. */
-export function JobsButtons({ rows }: { readonly rows: readonly FeedRows['jobs'][] }) {
+export function JobsButtons(props: {
+  readonly rows: readonly FeedRows['jobs'][];
+  /** Why the filter cannot be read. */
+  readonly fault?: string | undefined;
+}) {
+  const { rows, fault } = props;
   if (session.value?.actions === false) return null;
   const own = rows.filter(({ guests }) => guests === undefined);
   const fits = own.length > 0 && own.length <= MAX_JOBS;
@@ -20,7 +28,10 @@ export function JobsButtons({ rows }: { readonly rows: readonly FeedRows['jobs']
         title="Change several"
         label="Change several jobs"
         size="wide"
-        refusal={fits ? undefined : `Filter the list to between 1 and ${MAX_JOBS} Mezzo jobs first`}
+        refusal={
+          fault ??
+          (fits ? undefined : `Filter the list to between 1 and ${MAX_JOBS} Mezzo jobs first`)
+        }
       >
         {(close) => <BulkForm keys={own.map(({ job }) => job).toSorted()} close={close} />}
       </PanelButton>
@@ -28,5 +39,16 @@ export function JobsButtons({ rows }: { readonly rows: readonly FeedRows['jobs']
         {(close) => <NewJobForm close={close} />}
       </PanelButton>
     </>
+  );
+}
+
+/** The template of an AdhocJob cannot be changed, so a user corrects it in a copy. */
+export function CopyJobButton({ job }: { readonly job: AdhocJobObject }) {
+  const { namespace } = job.metadata;
+  const refusal = useRefusal(rightTo('create', { kind: 'AdhocJob', namespace }));
+  return session.value?.actions === false ? null : (
+    <PanelButton title="Start a copy" label="Start a copy" size="wide" refusal={refusal}>
+      {(close) => <NewJobForm original={job} close={close} />}
+    </PanelButton>
   );
 }

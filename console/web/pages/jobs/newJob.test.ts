@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { newJob, newJobFields } from './newJob.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { copyOf, newJob, newJobFields } from './newJob.ts';
 
 const known = { jobs: ['ServiceJob/default/my-job'], roles: ['shop'] };
 
@@ -15,5 +16,19 @@ test('a CronJob with its own image gets neither the example command nor a port',
   expect(job).toHaveProperty('spec.jobTemplate.spec.template', {
     image: 'report:1',
     resources: { cpus: '100m', mem: '32Mi' },
+  });
+});
+
+test('the copy of a run has an unused name of a valid length, and belongs to no CronJob', () => {
+  const name = 'n'.repeat(40);
+  const labels = { 'mezzo.dev/cron-job': 'nightly' };
+  const metadata = { name, namespace: 'data', labels, ownerReferences: [{ name: 'nightly' }] };
+  const run = { metadata, spec: { role: 'eng' }, status: {} } as unknown as AdhocJobObject;
+  const stem = name.slice(0, 36);
+  expect(copyOf(run, [`AdhocJob/data/${name}`, `AdhocJob/data/${stem}-2`])).toEqual({
+    apiVersion: 'mezzo.dev/v1alpha1',
+    kind: 'AdhocJob',
+    metadata: { name: `${stem}-3`, namespace: 'data' },
+    spec: { role: 'eng' },
   });
 });

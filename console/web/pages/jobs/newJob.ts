@@ -1,4 +1,4 @@
-import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
+import { type AdhocJobObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 import type { Field, Values } from '../../actions/plan.ts';
 
 const FIELDS: readonly Field[] = [
@@ -25,19 +25,32 @@ const FIELDS: readonly Field[] = [
 ];
 const ONLY_FOR: Values = { port: 'ServiceJob', schedule: 'CronJob' };
 
+function unusedName(stem: string, jobs: readonly string[]): string {
+  const names = new Set(jobs.map((key) => key.split('/')[2]));
+  let name = stem;
+  // The name of a job has at most 40 characters.
+  for (let count = 2; names.has(name); count += 1) name = `${stem.slice(0, 36)}-${count}`;
+  return name;
+}
+
+/** The copy has no labels or owners, by which a CronJob or a GitOps tool would count it as its own. */
+export const copyOf = ({ metadata, spec }: AdhocJobObject, jobs: readonly string[]): object => ({
+  apiVersion: API_VERSION,
+  kind: 'AdhocJob',
+  metadata: { name: unusedName(metadata.name, jobs), namespace: metadata.namespace },
+  spec,
+});
+
 /** Returns the fields of the form, with defaults that run: an unused name and an existing role. */
 export function newJobFields(
   typed: Values,
   known: { readonly jobs: readonly string[]; readonly roles: readonly string[] },
 ): readonly Field[] {
   const { kind = 'ServiceJob', image } = typed;
-  const names = new Set(known.jobs.map((key) => key.split('/')[2]));
-  let name = 'my-job';
-  for (let count = 2; names.has(name); count += 1) name = `my-job-${count}`;
   const example = kind === 'ServiceJob' ? 'while true; do date; sleep 10; done' : 'date';
   // The example must not replace the entry point of the user's own image.
   const values: Values = {
-    name,
+    name: unusedName('my-job', known.jobs),
     role: known.roles[0] ?? '',
     command: image === undefined ? example : '',
     ...typed,

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { FieldView } from '../../actions/actionForm.tsx';
 import type { Values } from '../../actions/plan.ts';
 import { showToast } from '../../actions/showToast.ts';
@@ -11,7 +12,7 @@ import { WhatIf } from '../../parts/yaml/whatIf.tsx';
 import { YamlField } from '../../parts/yaml/yamlField.tsx';
 import { useYaml } from '../../parts/yaml/yamlView.tsx';
 import { openPage } from '../../route/navigation.ts';
-import { newJob, newJobFields } from './newJob.ts';
+import { copyOf, newJob, newJobFields } from './newJob.ts';
 
 /** The keys of the visible jobs, and the visible roles, those in use first. */
 function useKnown() {
@@ -27,15 +28,20 @@ function showCreated({ kind, metadata }: KubeObject): void {
 }
 
 /** Creates an object from a form or from YAML, after a dry run and a what-if. */
-export function NewJobForm({ close }: { readonly close: () => void }) {
+export function NewJobForm(props: {
+  readonly original?: AdhocJobObject;
+  readonly close: () => void;
+}) {
+  const { original, close } = props;
   const yaml = useYaml();
   const [typed, setTyped] = useState<Values>({});
   const [ownText, setOwnText] = useState<string>();
   const [tried, setTried] = useState<{ readonly text: string; readonly object: KubeObject }>();
   const [fault, setFault] = useState('');
-  const fields = newJobFields(typed, useKnown());
+  const known = useKnown();
+  const fields = newJobFields(typed, known);
   if (yaml === undefined) return <Loading />;
-  const text = ownText ?? yaml.toYaml(newJob(fields));
+  const text = ownText ?? yaml.toYaml(original ? copyOf(original, known.jobs) : newJob(fields));
   const isTried = tried?.text === text;
   const send = async (): Promise<void> => {
     setFault('');
@@ -48,16 +54,23 @@ export function NewJobForm({ close }: { readonly close: () => void }) {
   return (
     <>
       <div class="new-job">
-        <fieldset disabled={ownText !== undefined} aria-label="The new job">
-          {fields.map((field) => (
-            <FieldView
-              key={field.name}
-              field={field}
-              value={field.value}
-              change={(value) => setTyped({ ...typed, [field.name]: value })}
-            />
-          ))}
-        </fieldset>
+        {original ? (
+          <p>
+            {original.metadata.name} stays as it is: stop it if it should not run. Jobs that wait
+            for it do not wait for the copy.
+          </p>
+        ) : (
+          <fieldset disabled={ownText !== undefined} aria-label="The new job">
+            {fields.map((field) => (
+              <FieldView
+                key={field.name}
+                field={field}
+                value={field.value}
+                change={(value) => setTyped({ ...typed, [field.name]: value })}
+              />
+            ))}
+          </fieldset>
+        )}
         <YamlField label="YAML of the new job" text={text} change={setOwnText} />
       </div>
       <Fault text={fault} />
