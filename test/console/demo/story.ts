@@ -162,6 +162,13 @@ function addHardware(api: Api): void {
   api.patch(AGENTS, { name: 'gpu-30' }, 'merge', { status }, { subresource: 'status' });
 }
 
+/** A namespace that names a role closes it to all others, unless the Role lists them. */
+const SHARED_ROLES: { readonly [path: string]: readonly string[] } = {
+  data: ['data'],
+  'data/etl': ['data', 'reports'],
+  ops: ['ops', 'tools'],
+};
+
 function addRoles(api: Api): void {
   const weights = { eng: 2, 'eng/web': 2, ml: 2 } as { readonly [path: string]: number };
   const paths = 'eng eng/web eng/search eng/payments ml ml/serve ml/train data data/etl data/lake';
@@ -169,6 +176,7 @@ function addRoles(api: Api): void {
     make(api, ROLES, path.replace('/', '-'), {
       path,
       weight: weights[path] ?? 1,
+      ...(path in SHARED_ROLES && { namespaces: SHARED_ROLES[path] }),
       ...(path === 'ml' && { sharing: { halfLifeSeconds: 600 } }),
     });
   make(api, QUOTAS, 'eng', { role: 'eng', guarantees: cpus(160), limits: cpus(340) });
