@@ -12,9 +12,10 @@ const withValues = (values: readonly (readonly [number, string])[], asked: strin
     return Promise.resolve(JSON.stringify({ status: 'success', data: { result } }));
   },
 });
-const at = (hoursAgo: number): number => (1_000 - hoursAgo) * 3_600;
+/** The end of the hour that began `hoursAgo`, in seconds. */
+const at = (hoursAgo: number): number => (1_001 - hoursAgo) * 3_600;
 
-test('requests hourly values for a week, and preserves gaps', async () => {
+test('requests hourly means for a week, and preserves gaps', async () => {
   const asked: string[] = [];
   const values = [
     [at(2), '1.5'],
@@ -27,9 +28,10 @@ test('requests hourly values for a week, and preserves gaps', async () => {
   expect(history?.series['allocated.mem']?.at(-3)).toBe(2);
   expect(history).toMatchObject({ from: 833 * HOUR, stepMs: HOUR, knownSince: 998 * HOUR });
   const { searchParams } = new URL(asked[0] ?? '', 'http://prometheus/');
+  expect(searchParams.get('query')).toMatch(/^avg_over_time\(.+\[3600s:300s\]\)$/);
   expect([...searchParams].slice(1)).toEqual([
-    ['start', String(833 * 3_600)],
-    ['end', String(1_000 * 3_600)],
+    ['start', String(834 * 3_600)],
+    ['end', String(1_001 * 3_600)],
     ['step', '3600'],
   ]);
 });

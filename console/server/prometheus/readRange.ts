@@ -13,6 +13,12 @@ const RANGES: { readonly [Range in HistoryRange]: readonly [lengthMs: number, st
   '30d': [30 * 24 * HOUR, 6 * HOUR],
 };
 
+/**
+ * A value is the mean of this many moments of its step. With one moment for each six hours, a
+ * month's chart would never show a job that runs from two to five every night.
+ */
+const MOMENTS = 12;
+
 /** The reply to `query_range`, with one series at most. */
 interface Matrix {
   readonly data?: {
@@ -38,9 +44,10 @@ export async function readRange(
   const length = lengthMs / stepMs;
   const read = async ({ promql, unit }: Query): Promise<readonly (number | null)[]> => {
     const parameters = {
-      query: promql,
-      start: String(from / 1_000),
-      end: String(toMs / 1_000),
+      query: `avg_over_time((${promql})[${stepMs / 1_000}s:${stepMs / MOMENTS / 1_000}s])`,
+      // Prometheus names a step by its end, and a history by its beginning.
+      start: String((from + stepMs) / 1_000),
+      end: String((toMs + stepMs) / 1_000),
       step: String(stepMs / 1_000),
     };
     const text = await prometheus.get(
@@ -80,7 +87,7 @@ function valuesIn(
 ): readonly (number | null)[] {
   const values: (number | null)[] = Array.from({ length }, () => null);
   for (const [seconds, text] of data?.result?.[0]?.values ?? []) {
-    const index = Math.round((seconds * 1_000 - from) / stepMs);
+    const index = Math.round((seconds * 1_000 - from) / stepMs) - 1;
     const value = Number(text);
     if (index >= 0 && index < length && Number.isFinite(value))
       values[index] = Math.round(value * unit);
