@@ -27,10 +27,14 @@ export const AS_NOBODY: readonly string[] = [
 ];
 
 /**
- * Starts PostgreSQL on loopback, with its data in `dir`. The server exits when this process does,
+ * Starts PostgreSQL at `host`, with its data in `dir`. The server exits when this process does,
  * and does not sync to disk. With `tls` it accepts only encrypted connections.
  */
-export async function startPostgres(dir: string, tls?: KeyAndCertificate): Promise<Postgres> {
+export async function startPostgres(
+  dir: string,
+  tls?: KeyAndCertificate,
+  host = '127.0.0.1',
+): Promise<Postgres> {
   const isRoot = process.getuid?.() === 0;
   const { initdb } = await ensureAssets(['initdb', 'postgres']);
   // Other users cannot read root's cache, so the programs are copied.
@@ -62,7 +66,7 @@ export async function startPostgres(dir: string, tls?: KeyAndCertificate): Promi
   const [port = 0] = await freePorts(1);
   const settings = {
     port,
-    listen_addresses: '127.0.0.1',
+    listen_addresses: host,
     unix_socket_directories: '',
     fsync: 'off',
     jit: 'off',
@@ -90,7 +94,7 @@ async function requireTls(data: string, { key, certificate }: KeyAndCertificate)
     'server.key': key,
     'server.crt': certificate,
     'postgresql.auto.conf': 'ssl = on\n',
-    'pg_hba.conf': 'hostssl all all 127.0.0.1/32 scram-sha-256\n',
+    'pg_hba.conf': 'hostssl all all all scram-sha-256\n',
   };
   for (const [name, text] of Object.entries(files)) {
     await writeFile(join(data, name), text, { mode: 0o600 });

@@ -2,6 +2,7 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { httpRequest } from '../common/http/httpRequest.ts';
+import { joinHostPort } from '../common/model/addresses.ts';
 import { ensureAssets } from './assets/ensure.ts';
 import { freePorts } from './support/freePorts.ts';
 import { httpReady } from './support/httpReady.ts';
@@ -17,6 +18,8 @@ export interface ScrapeTarget {
 }
 
 interface Settings {
+  /** The address to listen on. Default: loopback. */
+  readonly host?: string | undefined;
   readonly honorLabels?: boolean;
   /** Settings of each scrape job, in Prometheus's own form, by the job's name. */
   readonly jobs?: Readonly<Record<string, object>>;
@@ -34,17 +37,17 @@ type Point = readonly [number, string];
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
- * A Prometheus server on loopback that scrapes its targets and evaluates its rules every second. It
- * exits with this process and stores its files in `dir`.
+ * A Prometheus server that scrapes its targets and evaluates its rules every second. It exits
+ * with this process and stores its files in `dir`.
  */
 export class Prometheus {
+  readonly url: string;
   readonly #dir: string;
-  readonly #url: string;
   readonly #process: ManagedProcess;
 
   private constructor(dir: string, url: string, child: ManagedProcess) {
     this.#dir = dir;
-    this.#url = url;
+    this.url = url;
     this.#process = child;
   }
 
@@ -52,7 +55,11 @@ export class Prometheus {
   static async start(
     dir: string,
     rules: string,
-    { honorLabels = true, jobs = { mezzo: { honor_labels: honorLabels } } }: Settings = {},
+    {
+      host = '127.0.0.1',
+      honorLabels = true,
+      jobs = { mezzo: { honor_labels: honorLabels } },
+    }: Settings = {},
   ): Promise<Prometheus> {
     const { prometheus: binary } = await ensureAssets(['prometheus']);
     const [port = 0] = await freePorts(1);
@@ -80,10 +87,10 @@ export class Prometheus {
       args: [
         `--config.file=${config}`,
         `--storage.tsdb.path=${join(dir, 'tsdb')}`,
-        `--web.listen-address=127.0.0.1:${port}`,
+        `--web.listen-address=${joinHostPort(host, port)}`,
       ],
     });
-    const url = `http://127.0.0.1:${port}`;
+    const url = `http://${joinHostPort(host, port)}`;
     await httpReady('Prometheus', `${url}/-/ready`, child);
     return new Prometheus(dir, url, child);
   }
@@ -151,7 +158,7 @@ export class Prometheus {
 
   /** Calls the Prometheus HTTP API; throws Prometheus's error if the query fails. */
   async #ask<T>(path: string, query: Readonly<Record<string, string>> = {}): Promise<T> {
-    const url = `${this.#url}/api/v1/${path}?${new URLSearchParams(query).toString()}`;
+    const url = `${this.url}/api/v1/${path}?${new URLSearchParams(query).toString()}`;
     const { body } = await httpRequest(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     const { data, error } = (await json(body)) as { readonly data: T; readonly error?: string };
     if (error !== undefined) throw new Error(error);

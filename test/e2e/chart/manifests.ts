@@ -30,12 +30,14 @@ interface Sleepers {
   readonly tier?: string;
   /** How long a task sleeps. Defaults to a day. */
   readonly seconds?: number;
+  /** A shell script that runs instead of `sleep`. */
+  readonly script?: string;
 }
 
 /** A job whose tasks sleep until they are stopped. */
 export const sleepers = (
   kind: 'ServiceJob' | 'AdhocJob',
-  { name, role, instances, cpus = '20m', tier, seconds = 86_400 }: Sleepers,
+  { name, role, instances, cpus = '20m', tier, seconds = 86_400, script }: Sleepers,
 ): object => ({
   apiVersion: API_VERSION,
   kind,
@@ -47,7 +49,7 @@ export const sleepers = (
     template: {
       image: BUSYBOX_IMAGE,
       imagePullPolicy: 'Never',
-      command: ['sleep', `${seconds}`],
+      command: script === undefined ? ['sleep', `${seconds}`] : ['sh', '-c', script],
       killGraceSeconds: 1,
       resources: { cpus, mem: '32Mi' },
     },

@@ -115,7 +115,7 @@ async function targetsOf(cluster: ChartCluster, monitor: Monitor): Promise<Scrap
 }
 
 /** Starts a Prometheus with the chart's rules, which scrapes what the chart's monitors name. */
-export async function startMonitoring(cluster: ChartCluster): Promise<Prometheus> {
+export async function startMonitoring(cluster: ChartCluster, host?: string): Promise<Prometheus> {
   const jobs: Record<string, object> = {};
   const targets: ScrapeTarget[] = [];
   for (const template of ['monitoring/servicemonitor', 'agent/podmonitor']) {
@@ -125,6 +125,7 @@ export async function startMonitoring(cluster: ChartCluster): Promise<Prometheus
   }
   const prometheus = await Prometheus.start(cluster.scratch, await renderedRules(cluster), {
     jobs,
+    host,
   });
   await prometheus.scrape(targets);
   return prometheus;
