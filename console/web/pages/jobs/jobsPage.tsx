@@ -93,7 +93,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     name: 'role',
     title: 'Role',
     width: 140,
-    from: 600,
+    from: 900,
     sort: ({ role }) => role,
     cell: ({ role, guests }) =>
       guests?.roles === undefined ? (
@@ -107,7 +107,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     title: 'CPU',
     width: 80,
     right: true,
-    from: 600,
+    from: 900,
     down: true,
     sort: (job) => held(job, 'cpus'),
     cell: (job) => amountText('cpus', held(job, 'cpus')),
