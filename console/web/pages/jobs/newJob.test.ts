@@ -25,7 +25,7 @@ test('the copy of a run has an unused name of a valid length, and belongs to no 
   const metadata = { name, namespace: 'data', labels, ownerReferences: [{ name: 'nightly' }] };
   const run = { metadata, spec: { role: 'eng' }, status: {} } as unknown as AdhocJobObject;
   const stem = name.slice(0, 36);
-  expect(copyOf(run, [`AdhocJob/data/${name}`, `AdhocJob/data/${stem}-2`])).toEqual({
+  expect(copyOf(run, [`AdhocJob/data/${stem}-2`])).toEqual({
     apiVersion: 'mezzo.dev/v1alpha1',
     kind: 'AdhocJob',
     metadata: { name: `${stem}-3`, namespace: 'data' },

@@ -25,8 +25,9 @@ const FIELDS: readonly Field[] = [
 ];
 const ONLY_FOR: Values = { port: 'ServiceJob', schedule: 'CronJob' };
 
+/** `jobs` are keys or names. */
 function unusedName(stem: string, jobs: readonly string[]): string {
-  const names = new Set(jobs.map((key) => key.split('/')[2]));
+  const names = new Set(jobs.map((key) => key.split('/').at(-1)));
   let name = stem;
   // The name of a job has at most 40 characters.
   for (let count = 2; names.has(name); count += 1) name = `${stem.slice(0, 36)}-${count}`;
@@ -37,7 +38,10 @@ function unusedName(stem: string, jobs: readonly string[]): string {
 export const copyOf = ({ metadata, spec }: AdhocJobObject, jobs: readonly string[]): object => ({
   apiVersion: API_VERSION,
   kind: 'AdhocJob',
-  metadata: { name: unusedName(metadata.name, jobs), namespace: metadata.namespace },
+  metadata: {
+    name: unusedName(metadata.name, [...jobs, metadata.name]),
+    namespace: metadata.namespace,
+  },
   spec,
 });
 
