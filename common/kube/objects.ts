@@ -43,6 +43,7 @@ export function prepare<T extends KubeObject>(ref: ResourceRef, parsed: unknown)
 
 interface ManagedFields {
   readonly manager?: string;
+  readonly operation?: string;
   readonly time?: string;
   readonly subresource?: string;
   readonly fieldsV1?: {
@@ -54,10 +55,22 @@ interface ManagedFields {
   };
 }
 
-/** Only a manifest sets the role, which is required and immutable. A patch does not. */
-function declaresRevision({ fieldsV1 }: ManagedFields): boolean {
-  const spec = fieldsV1?.['f:spec'];
-  return spec?.['f:role'] !== undefined && spec['f:update']?.['f:revision'] !== undefined;
+const LAST_APPLIED = 'f:kubectl.kubernetes.io/last-applied-configuration';
+
+/**
+ * True for a client that writes its manifest again and again: by server-side apply, by client-side
+ * apply, or as Helm 3. Others create an object once, and may later patch it under the same name.
+ */
+const appliesManifests = ({ manager = '', operation, fieldsV1 }: ManagedFields): boolean =>
+  operation === 'Apply' ||
+  fieldsV1?.['f:metadata']?.['f:annotations']?.[LAST_APPLIED] !== undefined ||
+  /^helm/i.test(manager);
+
+/** Only a whole manifest sets the role, which is required and immutable. A patch does not. */
+function declaresRevision(entry: ManagedFields): boolean {
+  const spec = entry.fieldsV1?.['f:spec'];
+  const isWhole = spec?.['f:role'] !== undefined;
+  return isWhole && spec['f:update']?.['f:revision'] !== undefined && appliesManifests(entry);
 }
 
 const announcesDeletion = ({ fieldsV1 }: ManagedFields): boolean =>
