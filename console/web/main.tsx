@@ -1,6 +1,7 @@
 import { applyTimeZone } from './data/timeZone.ts';
 import './styles/main.css';
 import { render } from 'preact';
+import { writeCode } from './actions/writeCode.ts';
 import { App } from './app/app.tsx';
 import { applyTheme } from './app/theme.ts';
 import { logInByLink } from './data/api.ts';
@@ -8,10 +9,13 @@ import { restWhileHidden } from './data/live.ts';
 import { tick } from './data/now.ts';
 import { listenToKeys } from './keys/keys.ts';
 import { followLinks } from './route/navigation.ts';
+import { guardTyped } from './route/typedWork.ts';
 
+writeCode.load = () => import('./app/rarePages.ts');
 applyTheme();
 applyTimeZone();
 followLinks();
+guardTyped();
 listenToKeys();
 tick();
 restWhileHidden();

@@ -73,7 +73,8 @@ async function certifyNewKey(contents: X509CertificateCreateCommonParams, author
     notBefore: new Date(Date.now() - CLOCK_SKEW_MS),
     notAfter: new Date(Date.now() + VALID_MS),
     publicKey,
-    signingKey: authority?.privateKey ?? privateKey,
+    // Node knows more usages than a browser, with whose types the console's tests check this file.
+    signingKey: (authority?.privateKey ?? privateKey) as webcrypto.CryptoKey & { usages: 'sign'[] },
     signingAlgorithm: ALGORITHM,
   });
   const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();

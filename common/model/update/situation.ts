@@ -96,9 +96,12 @@ const NOT_FAULTS: ReadonlySet<string> = new Set([
  */
 const REFUSED = 'new instances get ';
 
+/** True for a reason of Stalled that neither an update nor the instances cause. */
+export const isFaultOfSpec = (reason: string): boolean => !NOT_FAULTS.has(reason);
+
 function isBlocked(job: UpdatedJob): boolean {
   const reason = stalledOf(job)?.reason;
-  return reason !== undefined && !NOT_FAULTS.has(reason);
+  return reason !== undefined && isFaultOfSpec(reason);
 }
 
 const hasReason = (job: UpdatedJob, ...reasons: readonly string[]): boolean =>

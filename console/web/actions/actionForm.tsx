@@ -1,11 +1,11 @@
-import { useState } from 'preact/hooks';
-import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { useRef, useState } from 'preact/hooks';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { CopyButton } from '../parts/copyButton.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { Fault } from '../parts/states.tsx';
 import { RevisionDiff } from '../parts/yaml/templateDiff.tsx';
-import { perform } from './perform.ts';
 import type { Action, Field, Plan, Values } from './plan.ts';
+import { writeCode } from './writeCode.ts';
+import { WriteFault } from './writeFault.tsx';
 import { MESSAGE, NONCE } from './writes.ts';
 
 interface FieldProps {
@@ -91,31 +91,42 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
 export function ActionForm(props: { readonly action: Action; readonly close: () => void }) {
   const { action, close } = props;
   const fields = action.fields ?? [];
-  const [values, setValues] = useState<Values>(() => ({
-    [NONCE]: String(Math.random()),
-    ...Object.fromEntries(fields.map(({ name, value }) => [name, value])),
-  }));
+  // A field that the user has not touched follows the object, and so never counts as changed.
+  const [own, setOwn] = useState<Values>(() => ({ [NONCE]: String(Math.random()) }));
+  const values = { ...Object.fromEntries(fields.map(({ name, value }) => [name, value])), ...own };
   const [typed, setTyped] = useState('');
-  const [fault, setFault] = useState('');
+  const [fault, setFault] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
   const decided = action.decide(values);
-  const set = (name: string) => (value: string) => setValues({ ...values, [name]: value });
+  // The first preview is what the user has seen. A later change of the same field is a conflict.
+  const first = useRef<KubeObject | undefined>(undefined);
+  if (typeof decided !== 'string') first.current ??= decided.seen;
+  const set = (name: string) => (value: string) => {
+    setOwn({ ...own, [name]: value });
+    setFault(undefined);
+  };
   const isReady =
     typeof decided !== 'string' && (decided.typed === undefined || decided.typed === typed.trim());
-  const send = async (event: Event): Promise<void> => {
-    event.preventDefault();
+  const send = async (seen = first.current): Promise<void> => {
     if (typeof decided === 'string' || !isReady || isBusy) return;
     setBusy(true);
     try {
-      await perform(decided);
+      const { perform } = await writeCode.load();
+      await perform({ ...decided, seen });
       close();
     } catch (error) {
-      setFault(errorMessage(error));
+      setFault(error);
       setBusy(false);
     }
   };
   return (
-    <form class="panel-form" onSubmit={(event) => void send(event)}>
+    <form
+      class="panel-form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void send();
+      }}
+    >
       {fields.map((field) => (
         <FieldView
           key={field.name}
@@ -139,7 +150,7 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
           change={setTyped}
         />
       )}
-      <Fault text={fault} />
+      <WriteFault error={fault} goOn={(seen) => void send(seen)} />
       <div class="actions">
         <button
           type="submit"

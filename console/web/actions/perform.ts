@@ -1,85 +1,61 @@
 import { DELETION_NOTICE } from '../../../common/model/deletionNotice.ts';
-import { errorMessage } from '../../../common/model/errorMessage.ts';
-import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { callKube } from '../data/api.ts';
-import { unchanged, writeBesideStatus } from './besideStatus.ts';
-import type { Plan, Write } from './plan.ts';
-import { showToast } from './showToast.ts';
+import { withoutCause } from '../parts/yaml/cause.ts';
+import { announce } from './announce.ts';
+import type { Plan } from './plan.ts';
 import { dated, signed } from './signed.ts';
-import { causeOf } from './writes.ts';
+import { readAgain, sendPatch, type Written, writeChange } from './writeChange.ts';
 
-const MERGE = 'application/merge-patch+json';
-
-export const CHANGED_SINCE = 'somebody else has changed this object; review it, then try again';
-
-/**
- * Reports a change and offers to undo it for 30 seconds. `back` performs the undo, and throws if
- * that is no longer possible.
- */
-export function showDone(
-  done: string,
-  back: () => Promise<unknown>,
-  undone = `the change “${done}” is reverted`,
-): void {
-  showToast(done, async () => {
-    try {
-      await back();
-      showToast(`Undone: ${undone}`);
-    } catch (error) {
-      showToast(`Not undone: ${errorMessage(error)}`);
-    }
-  });
+async function remove(path: string, seen: KubeObject): Promise<Written> {
+  const before = await readAgain(path, seen);
+  // The notice lets the journal name the user. A user who may not patch can still delete.
+  const annotations = { [DELETION_NOTICE]: new Date().toISOString() };
+  await sendPatch(path, { metadata: { annotations } }).catch(() => undefined);
+  await callKube(path, { method: 'DELETE', body: { preconditions: { uid: seen.metadata.uid } } });
+  return { path, before };
 }
 
-export const send = ({ method, path, body }: Write): Promise<KubeObject> =>
-  method === 'DELETE'
-    ? announceDeletion(path).then(() => callKube(path, { method, body }))
-    : callKube(signed(path), {
-        method,
-        body: dated(body, Date.now()),
-        ...(method === 'PATCH' ? { contentType: MERGE } : {}),
-      });
-
-/** Lets the journal name the user who deletes. A user who may not patch can still delete. */
-async function announceDeletion(path: string): Promise<void> {
-  if (!path.includes('apis/mezzo.dev/')) return;
-  const body = { metadata: { annotations: { [DELETION_NOTICE]: new Date().toISOString() } } };
-  await send({ method: 'PATCH', path, body }).catch(() => undefined);
-}
-
-function revertPatch(path: string, patch: object, found: KubeObject): Promise<KubeObject> {
-  const { resourceVersion } = found.metadata;
-  // Clear the change cause, because it describes the original change and not the undo.
-  const annotations = causeOf(found) === undefined ? {} : { annotations: { [CHANGE_CAUSE]: null } };
-  const body = { ...patch, metadata: { resourceVersion, ...annotations } };
-  return send({ method: 'PATCH', path, body });
-}
-
-async function undo(
-  { undo: way, object: path }: Plan,
-  generation: number | undefined,
-): Promise<void> {
-  const expected = { path, generation, ifChanged: CHANGED_SINCE };
-  if (way.kind === 'patch')
-    await writeBesideStatus(expected, (found) => revertPatch(path, way.patch, found));
-  if (way.kind !== 'delete') return;
-  await unchanged(expected);
-  await send({ method: 'DELETE', path });
-}
-
-/**
- * Executes a plan and offers to undo it for 30 seconds. Errors: `ApiError`, in which case nothing
- * was changed.
- */
-export async function perform(plan: Plan): Promise<void> {
-  await send(plan.write);
-  if (plan.undo.kind === 'none') {
-    showToast(plan.done);
-    return;
+/** Makes the write of a plan. Errors: `Conflict` or `ApiError`, in which case nothing was changed. */
+export async function send({ write, object: path, seen }: Plan): Promise<Written> {
+  const { method, body } = write;
+  if (method === 'POST') {
+    const call = { method, body: dated(body, Date.now()) };
+    return { path, after: await callKube(signed(write.path), call) };
   }
-  const generation = await callKube(plan.object)
-    .then(({ metadata }) => metadata.generation)
-    .catch(() => undefined);
-  showDone(plan.done, () => undo(plan, generation), plan.undone);
+  // A Pod is no object of Mezzo's, and its plan has the precondition.
+  if (seen === undefined) return callKube(path, { method, body }).then(() => ({ path }));
+  if (method === 'DELETE') return remove(path, seen);
+  const isScale = write.path !== path;
+  const { spec } = body as { readonly spec?: { readonly replicas?: number } };
+  const to = isScale ? { spec: { instances: spec?.replicas } } : (body as object);
+  return writeChange({ path, to, seen, isScale });
+}
+
+function contentOf(object: KubeObject): object {
+  const { labels, annotations } = object.metadata;
+  return withoutCause({ ...object, metadata: { labels, annotations }, status: undefined });
+}
+
+/** Reverts a write, unless the spec has changed again: the later change may depend on this one. */
+async function revert({ before, after, ...place }: Written): Promise<Written> {
+  if (after === undefined) return place;
+  const now = await readAgain(place.path, after);
+  if (now.metadata.generation !== after.metadata.generation)
+    throw new Error('somebody else has changed this object; review it, then try again');
+  if (before === undefined) return remove(place.path, after);
+  return writeChange({ ...place, from: contentOf(after), to: contentOf(before), seen: after });
+}
+
+/** Announces a write, with a button that reverts it. */
+export function showDone(written: Written, done: string, undone?: string): void {
+  const text = `Undone: ${undone ?? `the change “${done}” is reverted`}`;
+  void announce(written, done, async () => announce(await revert(written), text));
+}
+
+/** Executes a plan and announces the result. Errors: those of `send`. */
+export async function perform(plan: Plan): Promise<void> {
+  const written = await send(plan);
+  if (plan.undo.kind === 'none') void announce(written, plan.done);
+  else showDone(written, plan.done, plan.undone);
 }

@@ -1,3 +1,4 @@
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Kind } from '../data/kinds.ts';
 
 /** One request to the API server, made with the user's own token. */
@@ -52,6 +53,8 @@ export interface Plan {
   readonly write: Write;
   /** Path of the object that is changed or created. */
   readonly object: string;
+  /** The object from which the plan was made. */
+  readonly seen?: KubeObject | undefined;
   readonly kubectl: string;
   /** The command that names the Pods which the change would evict. */
   readonly whatIf?: string;
@@ -94,6 +97,6 @@ export interface Target {
   readonly kind: Kind;
   readonly namespace?: string | undefined;
   readonly name: string;
-  /** Reason recorded for the object's last change. */
-  readonly cause?: string | undefined;
+  /** The stored object, which `targetOf` sets. Only a target that is created has none. */
+  readonly seen?: KubeObject;
 }

@@ -15,8 +15,9 @@ export const closeToast = (id: number): void => {
 };
 
 /** Shows a message for half a minute, with a button to undo the change if `undo` is given. */
-export function showToast(text: string, undo?: () => Promise<void>): void {
+export function showToast(text: string, undo?: () => Promise<void>): number {
   const id = ++lastId;
   toasts.value = [...toasts.value.slice(-2), { id, text, ...(undo === undefined ? {} : { undo }) }];
   setTimeout(() => closeToast(id), SHOWN_MS);
+  return id;
 }

@@ -12,7 +12,7 @@ export const targetOf = (kind: Target['kind'], object: KubeObject): Target => ({
   kind,
   namespace: object.metadata.namespace,
   name: object.metadata.name,
-  cause: causeOf(object),
+  seen: object,
 });
 
 export const MESSAGE = 'message';
@@ -41,7 +41,7 @@ export const rightTo = (
   name,
 });
 
-type WriteParts = Pick<Plan, 'write' | 'object' | 'kubectl'>;
+type WriteParts = Pick<Plan, 'write' | 'object' | 'seen' | 'kubectl'>;
 
 /**
  * Builds a merge patch that stores the reason in the change-cause annotation, replacing the
@@ -51,7 +51,7 @@ export function patched(target: Target, patch: object, message = ''): WriteParts
   const cause = message.trim() || null;
   const { metadata } = patch as Partial<KubeObject>;
   const body =
-    cause === null && target.cause === undefined
+    cause === null && (target.seen && causeOf(target.seen)) === undefined
       ? patch
       : {
           ...patch,
@@ -61,6 +61,7 @@ export function patched(target: Target, patch: object, message = ''): WriteParts
   return {
     write: { method: 'PATCH', path, body },
     object: path,
+    seen: target.seen,
     kubectl: `kubectl${inNamespace(target.namespace)} patch ${kubectlKind(target.kind)} ${target.name} --type=merge -p ${quoted(JSON.stringify(body))}`,
   };
 }
@@ -70,6 +71,7 @@ export function scaled(target: Target, replicas: number): WriteParts {
   return {
     write: { method: 'PATCH', path: `${path}/scale`, body: { spec: { replicas } } },
     object: path,
+    seen: target.seen,
     kubectl: `kubectl${inNamespace(target.namespace)} scale ${kubectlKind(target.kind)} ${target.name} --replicas=${replicas}`,
   };
 }
@@ -79,6 +81,7 @@ export function deleted(target: Target): WriteParts {
   return {
     write: { method: 'DELETE', path },
     object: path,
+    seen: target.seen,
     kubectl: `kubectl${inNamespace(target.namespace)} delete ${kubectlKind(target.kind)} ${target.name}`,
   };
 }

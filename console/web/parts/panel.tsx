@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { hasTyped, mayDiscard } from '../route/typedWork.ts';
 
 export type PanelSize = 'wide' | 'menu';
 
@@ -20,7 +21,8 @@ function moveInside(panel: HTMLElement): void {
 
 /**
  * A panel that opens below its button or, on a phone, at the bottom of the screen. Pressing Escape
- * or clicking outside closes it and returns the focus to the previously focused element.
+ * or clicking outside closes it and returns the focus to the previously focused element. If the
+ * user has typed something, it asks first.
  */
 export function Panel(props: {
   readonly label: string;
@@ -37,20 +39,31 @@ export function Panel(props: {
     const first = panel.current?.querySelector<HTMLElement>(FOCUSABLE);
     first?.focus();
     if (first instanceof HTMLInputElement) first.select();
+    const leave = (event: Event): void => {
+      if (mayDiscard()) return props.close();
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    };
     const press = (event: KeyboardEvent): void => {
       if (event.key !== 'Escape') return;
       event.preventDefault();
-      props.close();
+      leave(event);
     };
-    const click = (event: PointerEvent): void => {
+    // The question waits for the click, so that a “no” can cancel it, and a scroll bar asks nothing.
+    let isOutside = false;
+    const point = ({ target }: Event): void => {
       const place = panel.current?.parentElement;
-      if (event.target instanceof Node && place?.contains(event.target) === false) props.close();
+      isOutside = !place?.contains(target as Node) && !(target as Element).closest('.cover');
+      if (isOutside && !hasTyped()) props.close();
     };
-    document.addEventListener('keydown', press, true);
-    document.addEventListener('pointerdown', click);
+    const click = (event: MouseEvent): void => void (isOutside && event.detail > 0 && leave(event));
+    const stop = new AbortController();
+    const options = { capture: true, signal: stop.signal };
+    document.addEventListener('keydown', press, options);
+    document.addEventListener('pointerdown', point, options);
+    document.addEventListener('click', click, options);
     return () => {
-      document.removeEventListener('keydown', press, true);
-      document.removeEventListener('pointerdown', click);
+      stop.abort();
       if (before instanceof HTMLElement && before.isConnected) before.focus();
     };
   }, []);

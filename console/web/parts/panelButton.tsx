@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { showToast } from '../actions/showToast.ts';
+import { forgetTyped, mayDiscard } from '../route/typedWork.ts';
 import { Panel, type PanelSize } from './panel.tsx';
 
 /** A button that opens a panel. If `refusal` is set, that message is shown instead. */
@@ -20,7 +21,10 @@ export function PanelButton(props: {
 }) {
   const [isOpen, setOpen] = useState(false);
   const { refusal } = props;
-  const close = (): void => setOpen(false);
+  const close = (): void => {
+    forgetTyped();
+    setOpen(false);
+  };
   return (
     <div class="panel-place">
       <button
@@ -29,7 +33,9 @@ export function PanelButton(props: {
         aria-disabled={refusal !== undefined}
         aria-expanded={isOpen}
         title={refusal}
-        onClick={() => (refusal === undefined ? setOpen(!isOpen) : showToast(refusal))}
+        onClick={() =>
+          refusal === undefined ? (!isOpen || mayDiscard()) && setOpen(!isOpen) : showToast(refusal)
+        }
         {...props.button}
       >
         {props.title}

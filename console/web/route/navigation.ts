@@ -1,5 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { BASE, hrefOf, routeOf, withQuery } from './route.ts';
+import { mayDiscard } from './typedWork.ts';
 
 const address = signal({ path: location.pathname, search: location.search });
 
@@ -26,6 +27,7 @@ export function setQuery(changes: { readonly [name: string]: string | undefined 
  * the page. A step within a page, such as into a directory, does add an entry.
  */
 export function openHref(href: string, isStep = false): void {
+  if (!mayDiscard()) return;
   const isSamePage = new URL(href, location.href).pathname === location.pathname;
   if (isSamePage && !isStep) history.replaceState(null, '', href);
   else history.pushState(null, '', href);
@@ -39,7 +41,11 @@ export const openPage = (path: string): void => openHref(hrefOf(path));
  * Makes links within the console open without a page reload. The browser handles all other links.
  */
 export function followLinks(): void {
-  addEventListener('popstate', read);
+  addEventListener('popstate', () => {
+    // The browser has already moved, so staying means to go forward again.
+    if (mayDiscard()) read();
+    else history.pushState(null, '', `${address.value.path}${address.value.search}`);
+  });
   document.addEventListener('click', (event) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null;
     if (link === null || event.defaultPrevented || event.button !== 0) return;

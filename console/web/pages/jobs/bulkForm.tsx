@@ -5,6 +5,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { countText } from '../../../words/numbers.ts';
 import { FieldView } from '../../actions/actionForm.tsx';
+import { objectionTo } from '../../actions/announce.ts';
 import { send } from '../../actions/perform.ts';
 import type { Plan } from '../../actions/plan.ts';
 import { callKube } from '../../data/api.ts';
@@ -35,11 +36,12 @@ function useResults() {
     setResults(Object.fromEntries(rows.map(({ job }) => [job, 'Waiting …'])));
     for (const { job, plan } of rows) {
       if (typeof plan === 'string') continue;
-      const result = await send(plan.write).then(
-        () => 'Done',
-        (error: unknown) => `Failed: ${errorMessage(error)}`,
+      const show = (result: string) => setResults((former) => ({ ...former, [job]: result }));
+      await send(plan).then(
+        // The next write does not wait for the operator's answer to this one.
+        (written) => void objectionTo(written).then((objection) => show(objection ?? 'Done')),
+        (error: unknown) => show(`Failed: ${errorMessage(error)}`),
       );
-      setResults((former) => ({ ...former, [job]: result }));
     }
   };
   return { results, run };

@@ -3,15 +3,17 @@ import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { FieldView } from '../../actions/actionForm.tsx';
+import { announce } from '../../actions/announce.ts';
+import { createObject } from '../../actions/createObject.ts';
 import type { Values } from '../../actions/plan.ts';
-import { showToast } from '../../actions/showToast.ts';
-import { createObject } from '../../actions/writeObject.ts';
+import { type Kind, kubePath } from '../../data/kinds.ts';
 import { useRows } from '../../data/live.ts';
 import { Fault, Loading } from '../../parts/states.tsx';
 import { WhatIf } from '../../parts/yaml/whatIf.tsx';
 import { YamlField } from '../../parts/yaml/yamlField.tsx';
 import { useYaml } from '../../parts/yaml/yamlView.tsx';
 import { openPage } from '../../route/navigation.ts';
+import { mayDiscard } from '../../route/typedWork.ts';
 import { copyOf, newJob, newJobFields } from './newJob.ts';
 
 /** The keys of the visible jobs, and the visible roles, those in use first. */
@@ -21,8 +23,10 @@ function useKnown() {
   return { jobs: jobs.map(({ job }) => job), roles: roles.map(({ role }) => role) };
 }
 
-function showCreated({ kind, metadata }: KubeObject): void {
-  showToast(`${metadata.name} was created`);
+function showCreated(after: KubeObject): void {
+  const { kind, metadata } = after;
+  const path = kubePath({ kind: kind as Kind, ...metadata });
+  void announce({ path, after }, `${metadata.name} was created`);
   if (kind?.endsWith('Job'))
     openPage(`jobs/${kind}/${metadata.namespace ?? 'default'}/${metadata.name}`);
 }
@@ -88,7 +92,7 @@ export function NewJobForm(props: {
             Discard YAML edits
           </button>
         )}
-        <button type="button" class="button" onClick={close}>
+        <button type="button" class="button" onClick={() => mayDiscard() && close()}>
           Cancel
         </button>
       </div>

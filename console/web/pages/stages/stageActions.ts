@@ -5,9 +5,10 @@ import {
   extendedExpiry,
 } from '../../../../common/model/stages/lifetime.ts';
 import type { StageManifest } from '../../../../common/model/stages/types.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { remove } from '../../actions/jobActions.ts';
 import type { Action, Target } from '../../actions/plan.ts';
-import { patched, rightTo } from '../../actions/writes.ts';
+import { patched, rightTo, targetOf } from '../../actions/writes.ts';
 import { zonedText } from '../../data/timeZone.ts';
 
 const extend = (stage: StageManifest, target: Target, nowMs: number): Action => ({
@@ -37,7 +38,7 @@ const extend = (stage: StageManifest, target: Target, nowMs: number): Action => 
 });
 
 export function stageActions(stage: StageManifest, nowMs: number): readonly Action[] {
-  const target = { kind: 'Stage', name: stage.metadata.name } as const;
+  const target = targetOf('Stage', stage as KubeObject);
   const deletion = remove(target, deletionEffect(stage));
   return [
     ...(stage.spec.expiresAt === undefined ? [] : [extend(stage, target, nowMs)]),

@@ -3,13 +3,13 @@ import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../../common/model/labels.t
 type Open = { readonly [field: string]: unknown };
 type Metadata = Open & { readonly annotations?: { readonly [name: string]: string } };
 
-const metadataOf = (content: Open): Metadata => (content['metadata'] ?? {}) as Metadata;
+const metadataOf = (content: object): Metadata => ((content as Open)['metadata'] ?? {}) as Metadata;
 
 /**
  * Removes the previous change's reason from an object, because that reason does not apply to the
  * next change.
  */
-export function withoutCause(content: Open): Open {
+export function withoutCause(content: object): Open {
   const { annotations = {}, ...metadata } = metadataOf(content);
   const { [CHANGE_CAUSE]: _cause, [CHANGE_CAUSE_AT]: _at, ...others } = annotations;
   const isBare = Object.keys(others).length === 0;

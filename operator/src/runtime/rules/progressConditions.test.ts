@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
+import type { ReportingKind } from '../../../../common/model/progressReasons.ts';
 import { relayed } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { type StoredCondition, withCondition } from './conditions.ts';
 import { stallsAtMs, withMainCondition } from './progressConditions.ts';
-import type { ReportingKind } from './progressReasons.ts';
 
 /** A reason of the main condition at a time in seconds, and the generation if it is not 1. */
 type Step = readonly [reason: string, seconds: number, generation?: number];

@@ -4,9 +4,9 @@ import {
   RECONCILING,
   STALLED,
 } from '../../../../common/model/progress.ts';
+import { outlookOf, type ReportingKind } from '../../../../common/model/progressReasons.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { type ConditionValue, type StoredCondition, withCondition } from './conditions.ts';
-import { outlookOf, type ReportingKind } from './progressReasons.ts';
 
 interface Observation {
   readonly kind: ReportingKind;

@@ -4,7 +4,7 @@ import { Block } from '../../../parts/layout.tsx';
 import { lazy } from '../../../parts/lazy.tsx';
 import { messageText } from '../../../parts/text/messageText.tsx';
 
-const GraphBlock = lazy(async () => (await import('./graphBlock.tsx')).GraphBlock);
+const GraphBlock = lazy(async () => (await import('../../../app/rarePages.ts')).GraphBlock);
 
 const TITLES = { Waiting: 'Why it waits', Skipped: 'Why it was skipped', Failed: 'Why it failed' };
 

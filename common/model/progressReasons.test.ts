@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { JOB_REASONS } from '../../../../common/model/reasons/jobs.ts';
 import { outlookOf } from './progressReasons.ts';
+import { JOB_REASONS } from './reasons/jobs.ts';
 
 test('a job that cannot start tasks stalls, unless Mezzo ends the cause itself', () => {
   const faults = JOB_REASONS.find(({ title }) => title === 'Jobs that cannot start tasks');

@@ -1,15 +1,18 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { writeObject } from './writeObject.ts';
+import { writeChange } from './writeChange.ts';
 
 const realFetch = globalThis.fetch;
 afterEach(() => {
   globalThis.fetch = realFetch;
 });
 
-const job = (resourceVersion: string, generation = 1): KubeObject => ({
+const job = (resourceVersion: string, generation = 1) => ({
+  spec: { priority: generation },
   metadata: { name: 'web', namespace: 'shop', generation, resourceVersion },
 });
+
+const WISH = { path: 'web', to: { spec: { priority: 9 } }, seen: job('1') };
 
 /**
  * A fake API server that updates the object's status right after each of the first `statuses`
@@ -20,7 +23,7 @@ function busyServer(generation = 1, statuses = 1): string[] {
   let version = 1;
   const answer = (status: number, body: object): Response => Response.json(body, { status });
   globalThis.fetch = async (_input, init) => {
-    if (init?.method !== 'PUT') {
+    if (init?.method !== 'PATCH') {
       const read = answer(200, job(String(version), version === 1 ? 1 : generation));
       version = Math.min(version + 1, statuses + 1);
       return read;
@@ -36,19 +39,19 @@ function busyServer(generation = 1, statuses = 1): string[] {
 
 test("retries an edit that conflicts with the operator's status writes", async () => {
   const versions = busyServer(1, 4);
-  await writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
+  await writeChange(WISH);
   expect(versions).toEqual(['1', '2', '3', '4', '5']);
 });
 
 test('gives up with an explanation when the status keeps changing', async () => {
   busyServer(1, 1_000);
-  const written = writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
+  const written = writeChange(WISH);
   await expect(written).rejects.toThrow('the status of this object changes faster');
 });
 
-test('does not overwrite a concurrent change to the spec', async () => {
+test('does not overwrite a concurrent change to the same field', async () => {
   const versions = busyServer(2);
-  const written = writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
-  await expect(written).rejects.toThrow('somebody else has changed this object');
+  const written = writeChange(WISH);
+  await expect(written).rejects.toThrow('somebody else has changed spec.priority');
   expect(versions).toEqual(['1']);
 });
