@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { stateOf } from './agentCommands.ts';
+import { notesOf, stateOf } from './agentCommands.ts';
 import type { WindowObject } from './objects.ts';
 
 type Status = NonNullable<WindowObject['status']>;
@@ -21,4 +21,16 @@ test.each<[string, WindowObject, string]>([
   const ready = { type: 'Ready', status: 'True', reason: 'AgentReady', message: '' };
   const agent = { kind: 'Agent', metadata: { name: 'node-1' }, status: { conditions: [ready] } };
   expect(stateOf(agent, [maintenance])).toBe(state);
+});
+
+test('the list says how far the drains of its nodes are, and that other Pods lower the capacity', () => {
+  const conditions = [{ type: 'Ready', status: 'False', reason: 'TasksStay', message: 'why' }];
+  const drain = (agent: string, phase: string) =>
+    window({ agents: [agent] }, { phase, conditions });
+  const windows = [drain('node-1', 'Active'), drain('node-1', 'Done'), drain('node-2', 'Active')];
+  const agent = { kind: 'Agent', metadata: { name: 'node-1' } };
+  expect(notesOf([agent], windows)).toEqual(['rack-7: why']);
+  expect(notesOf([{ ...agent, status: { foreign: { cpus: '1' } } }], [])).toEqual([
+    expect.stringContaining('Pods outside every role'),
+  ]);
 });

@@ -8,7 +8,7 @@ import { listing } from './listing.ts';
 import type { AgentObject, KubeObject, WindowObject } from './objects.ts';
 import { withoutKind } from './reference.ts';
 import { inScope, LABELS_COLUMN } from './scope.ts';
-import type { Column } from './table.ts';
+import { type Column, remark } from './table.ts';
 
 const AGENTS = 'agents.mezzo.dev';
 const WINDOWS = 'maintenancewindows.mezzo.dev';
@@ -72,6 +72,27 @@ export function stateOf(
   return ready.status === 'True' ? 'active' : ready.reason;
 }
 
+const OUTSIDE_NOTE =
+  'CAPACITY is what Pods outside every role leave to the roles; mezzo top agents shows the whole nodes';
+
+/** Says how far each drain has come, and why the capacity is less than that of the nodes. */
+export const notesOf = (
+  agents: readonly AgentObject[],
+  windows: readonly WindowObject[],
+): readonly string[] => [
+  ...windows
+    .filter((window) => isActive(window) && window.spec.mode !== 'Freeze')
+    .filter((window) => agents.some(({ metadata }) => isFor(window, metadata.name)))
+    .flatMap(({ metadata, status }) =>
+      (status?.conditions ?? [])
+        .filter(({ type }) => type === 'Ready')
+        .map(({ message }) => `${metadata.name}: ${message}`),
+    ),
+  ...(agents.some(({ status }) => Object.keys(status?.foreign ?? {}).length > 0)
+    ? [OUTSIDE_NOTE]
+    : []),
+];
+
 /**
  * Builds a window that drains one agent until it is deleted. The operator API's DRAIN_AGENT call
  * creates the same object.
@@ -121,10 +142,15 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'agent list',
     does: 'lists nodes with their capacity and allocated resources',
-    ...listing([], async ({ cluster, options }) => {
+    ...listing([], async ({ cluster, options, style }) => {
       const objects = await cluster.list<AgentObject>(AGENTS, ...inScope(options));
       const windows = await cluster.list<WindowObject>(WINDOWS);
-      return { objects, columns: () => columns(objects, windows), none: 'no agents' };
+      return {
+        objects,
+        columns: () => columns(objects, windows),
+        none: 'no agents',
+        details: () => notesOf(objects, windows).map((note) => remark(note, style)),
+      };
     }),
   },
   {
@@ -152,7 +178,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
       const text = JSON.stringify(madeWithCause(drain, { options, now }));
       const [data] = await cluster.apply({ file: '-', text });
       return {
-        text: `draining ${name}; to wait until it is empty: kubectl wait mmw/drain-${name} --for=condition=Ready`,
+        text: `draining ${name}; to wait until its tasks have left: kubectl wait mmw/drain-${name} --for=condition=Ready; mezzo agent list says what holds the drain up, and which other Pods remain`,
         data,
       };
     },

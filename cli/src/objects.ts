@@ -184,6 +184,7 @@ export interface AgentObject extends KubeObject {
     readonly conditions?: readonly Condition[];
     readonly pool?: string;
     readonly capacity?: Amounts;
+    readonly foreign?: Amounts;
     readonly allocated?: Amounts;
     readonly offered?: Amounts;
     readonly tasks?: number;
@@ -194,6 +195,7 @@ export interface WindowObject extends KubeObject {
   readonly spec: { readonly agents?: readonly string[]; readonly mode?: string };
   readonly status?: {
     readonly phase?: string;
+    readonly conditions?: readonly Condition[];
     /** Agents listed by name or matched by the window's selector. */
     readonly agents?: readonly { readonly name: string }[];
   };

@@ -72,6 +72,9 @@ export const MaintenanceWindowStatus = StatusBase.extend({
           .enum(['Waiting', 'Frozen', 'Draining', 'Drained', 'Released'])
           .describe('Progress of the node.'),
         tasksLeft: count('Tasks that remain on the node.'),
+        otherPods: count(
+          'Pods that remain on the node because a drain does not move them. It leaves out the Pods of DaemonSets, and is absent if there are none.',
+        ).optional(),
         answers: z
           .object({
             accepted: count('Frameworks that agreed to vacate the node.'),

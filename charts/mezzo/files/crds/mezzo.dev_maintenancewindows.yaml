@@ -256,6 +256,13 @@ spec:
                         type: integer
                         minimum: 0
                         maximum: 2147483647
+                      otherPods:
+                        description: >-
+                          Pods that remain on the node because a drain does not move them. It leaves out the
+                          Pods of DaemonSets, and is absent if there are none.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
                       answers:
                         description: Responses of frameworks to the inverse offers for the node.
                         type: object

@@ -228,7 +228,18 @@ describe('the Ready condition', () => {
     expect(await ready()).toMatchObject({
       status: 'True',
       message:
-        'no task is left on 1 agent(s); 1 other Pod(s) still run there; kubectl drain moves them',
+        'no task is left on 1 agent(s); 1 other Pod(s) still run there: shop/web on node-1; kubectl drain moves them',
+    });
+    expect((await reconcile()).status?.agents).toEqual([
+      { name: 'node-1', state: 'Drained', tasksLeft: 0, otherPods: 1 },
+    ]);
+  });
+  test('names the tasks that do not stop', async () => {
+    all.api.delete(PODS, all.pod(taskPod({ agent: 'node-1', status: READY })).metadata);
+    open();
+    expect(await ready()).toMatchObject({
+      reason: 'Draining',
+      message: expect.stringContaining('these have not stopped yet: apps/shop-0-0 on node-1'),
     });
   });
   test('is False while it is unknown whether a Pod was created on the agent', async () => {

@@ -83,7 +83,12 @@ export function createMaintenanceController(options: MaintenanceOptions): Contro
         ? await oneAtATime(() => drainStep(options, window))
         : { agents: agentsIn(options, window, IDLE_STATE[phase]), waitsFor: [], blocked: [] };
       const absent = absentAgents(options.world, window);
-      const agents = [...present, ...absent.left];
+      const isDraining = phase === 'Active' && window.spec.mode === 'Drain';
+      const { agents, stopping, others } = withRemaining(
+        options.world,
+        [...present, ...absent.left],
+        isDraining,
+      );
       const generation = window.metadata.generation ?? 0;
       const ready = readyCondition(window, {
         phase,
@@ -91,7 +96,8 @@ export function createMaintenanceController(options: MaintenanceOptions): Contro
         unknown: absent.unknown,
         waitsFor,
         blocked,
-        others: agents.flatMap((agent) => otherPodsOn(options.world, agent.name)).length,
+        stopping,
+        others,
       });
       const conditions = withMainCondition(window.status?.conditions, ready, {
         kind: 'MaintenanceWindow',
@@ -121,6 +127,23 @@ export function createMaintenanceController(options: MaintenanceOptions): Contro
       };
     },
   };
+}
+
+/** Names the Pods that a drain waits for or leaves behind, and counts the latter for each agent. */
+function withRemaining(world: World, all: readonly AgentProgress[], isDraining: boolean) {
+  const stopping: string[] = [];
+  const others: string[] = [];
+  const agents = all.map((agent) => {
+    if (!isDraining) return agent;
+    const named = (pods: readonly Pod[]) =>
+      pods.map(({ metadata }) => `${metadata.namespace}/${metadata.name} on ${agent.name}`).sort();
+    const tasks = agent.state === 'Draining' ? tasksOn(world, agent.name) : [];
+    stopping.push(...named(tasks.filter(({ deleting }) => deleting).map(({ pod }) => pod)));
+    const left = named(otherPodsOn(world, agent.name));
+    others.push(...left);
+    return left.length === 0 ? agent : { ...agent, otherPods: left.length };
+  });
+  return { agents, stopping, others };
 }
 
 /**

@@ -13,8 +13,10 @@ export interface WindowProgress {
   readonly waitsFor: readonly WaitingJob[];
   /** Tasks that could not be moved, each with the reason. */
   readonly blocked: readonly string[];
-  /** Number of other Pods on the agents, which Mezzo does not evict. */
-  readonly others: number;
+  /** Tasks that were told to stop, and have not ended yet. */
+  readonly stopping: readonly string[];
+  /** The other Pods on the agents, which Mezzo does not evict. */
+  readonly others: readonly string[];
 }
 
 /**
@@ -23,7 +25,7 @@ export interface WindowProgress {
  */
 export function readyCondition(
   { spec }: MaintenanceWindowObject,
-  { phase, agents, unknown, waitsFor, blocked, others }: WindowProgress,
+  { phase, agents, unknown, waitsFor, blocked, stopping, others }: WindowProgress,
 ): ConditionValue {
   const ready = (status: 'True' | 'False', reason: Reason, message: string): ConditionValue => ({
     type: 'Ready',
@@ -57,8 +59,12 @@ export function readyCondition(
   if (!isDrain)
     return ready('True', 'Frozen', `${count} accept no new tasks; ${left} task(s) keep running`);
   if (left === 0) {
-    const rest = `; ${others} other Pod(s) still run there; kubectl drain moves them`;
-    return ready('True', 'Drained', `no task is left on ${count}${others === 0 ? '' : rest}`);
+    const rest = `; ${others.length} other Pod(s) still run there: ${formatNames(others)}; kubectl drain moves them`;
+    return ready(
+      'True',
+      'Drained',
+      `no task is left on ${count}${others.length === 0 ? '' : rest}`,
+    );
   }
   const remains = `${count} accept no new tasks; ${left} task(s) remain`;
   if (blocked.length > 0)
@@ -67,7 +73,9 @@ export function readyCondition(
       'TasksStay',
       `${remains}; these cannot be moved: ${formatNames(blocked)}`,
     );
-  if (waitsFor.length === 0) return ready('False', 'Draining', remains);
+  const slow =
+    stopping.length === 0 ? '' : `; these have not stopped yet: ${formatNames(stopping)}`;
+  if (waitsFor.length === 0) return ready('False', 'Draining', `${remains}${slow}`);
   return ready('False', 'WaitingForJobs', `${remains}; ${describeWaiting(waitsFor)}`);
 }
 
