@@ -24,13 +24,9 @@ export const withLent = (row: Usage & Pick<FeedSums, 'revocable'>): Usage => ({
   unmeasured: row.unmeasured,
 });
 
-/** The resources of an agent that are neither allocated nor offered. */
-export const idleOn = ({ capacity, allocated, offered }: FeedRows['agents']): Resources =>
-  subtract(capacity, add(allocated, offered));
-
-/** The resources that tasks hold beyond the capacity of their agent. */
-export const excessOn = ({ capacity, allocated }: FeedRows['agents']): Resources =>
-  subtract(allocated, capacity);
+/** What Pods have requested beyond the total of their node. */
+export const excessOn = ({ figures }: FeedRows['agents']): Resources =>
+  subtract(figures?.requested ?? {}, figures?.total ?? {});
 
 /** The allocation to compare with `usedOf`. It leaves out the tasks that are not measured. */
 export const measuredOf = ({ allocated, unmeasured }: Usage, resource: string): number =>

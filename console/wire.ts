@@ -1,4 +1,5 @@
 import type { Directory, FilePart } from '../common/model/inspect/openPath.ts';
+import type { NodeFigures } from '../common/model/nodeFigures.ts';
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { FrameworkWaits } from '../common/schema/http/frameworkWaits.ts';
 import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
@@ -145,6 +146,7 @@ export interface Overview {
   readonly lending: Lending | null;
   /** Top-level roles; largest share first, at most 12. */
   readonly roles: readonly RoleShare[];
+  readonly moreRoles: number;
   readonly counts: Counts;
   /** Recent events, newest first; null if the journal cannot be read. */
   readonly events: readonly ActivityEntry[] | null;
@@ -159,17 +161,17 @@ export interface Problem {
   readonly since: number | null;
   readonly link: Link;
 }
-export interface Capacity {
+export interface Capacity extends NodeFigures<number> {
   readonly resource: string;
-  readonly total: number;
+  /** The amount of which roles have their shares. */
+  readonly forRoles: number;
   /** Measured for cpus and mem only. */
   readonly used: number | null;
   /** Held by the tasks that `used` leaves out. */
   readonly unmeasured?: number | undefined;
   readonly allocated: number;
   readonly offered: number;
-  readonly idle: number;
-  /** The `used` and `allocated` series of the last hour; only for cpus and mem. */
+  /** The `used`, `allocated` and `requested` series of the last hour; only for cpus and mem. */
   readonly lastHour: History | null;
 }
 /** Revocable CPU, in milli-CPUs. */

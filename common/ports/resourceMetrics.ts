@@ -177,6 +177,11 @@ export const RESOURCE_METRICS = {
     ...AGENT,
     'resource',
   ]),
+  mezzo_agent_foreign_cpu_cores: gauge('CPU of the Pods on a node that count in no role.', AGENT),
+  mezzo_agent_foreign_memory_bytes: gauge(
+    'Memory of the Pods on a node that count in no role.',
+    AGENT,
+  ),
   mezzo_agent_used_cpu_cores: gauge('CPU used by the tasks on a node.', AGENT),
   mezzo_agent_used_memory_bytes: gauge('Working set of the tasks on a node.', AGENT),
   mezzo_agent_unmeasured_cpu_cores: gauge(

@@ -17,6 +17,7 @@ import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOpe
 import { withoutKind } from '../reference.ts';
 import { ALL_NAMESPACES } from '../scope.ts';
 import { type Column, remark } from '../table.ts';
+import { formatNodeSums, idleText, type NodeRow } from './nodes.ts';
 import { formatSizes, type SizedJob } from './sizes.ts';
 import { formatUses, isOrder, type Order, type ResourceUsage, usesOf } from './use.ts';
 
@@ -41,7 +42,7 @@ interface TaskUse extends ResourceUsage {
   readonly agent: string;
 }
 
-interface AgentUse extends ResourceUsage {
+interface AgentUse extends ResourceUsage, NodeRow {
   readonly agent: string;
   readonly tasks: number;
   readonly capacity: { readonly [resource: string]: string };
@@ -65,6 +66,8 @@ const AGENT_COLUMNS: readonly Column<AgentUse>[] = [
   ['TASKS', ({ tasks }) => tasks, 'minor'],
   ['CPU CAPACITY', ({ capacity }) => capacity['cpus'], 'minor'],
   ['MEM CAPACITY', ({ capacity }) => capacity['mem'], 'minor'],
+  ['CPU IDLE', (node) => idleText(node, 'cpus'), 'minor'],
+  ['MEM IDLE', (node) => idleText(node, 'mem'), 'minor'],
 ];
 
 const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
@@ -197,7 +200,8 @@ async function topAgents({ call, order }: TopRequest): Promise<Answer> {
     uses.length === 0
       ? remark(`no agents${proviso}`, call.style)
       : formatUses(AGENT_COLUMNS, uses, call.style);
-  return { text, data: uses.map(({ of }) => of) };
+  const sums = formatNodeSums(rows, call.style);
+  return { text: [text, ...sums].join('\n\n'), data: uses.map(({ of }) => of) };
 }
 
 const ROUNDING_NOTE = 'role usage is rounded, so low usage shows as 0';

@@ -8,7 +8,7 @@ import {
 import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
 import { type Column, formatTable, type TableStyle } from '../table.ts';
 
-type Amounts = { readonly [resource: string]: string };
+export type Amounts = { readonly [resource: string]: string };
 
 /** Allocation and usage of a set of tasks: a row of an operator view, or a role's status. */
 export interface ResourceUsage {
@@ -100,7 +100,7 @@ const percentOf = (part: number, whole: number): number | undefined =>
 const MIB = 2 ** 20;
 
 /** Rounds memory up to whole MiB. */
-function textOf(name: string, amounts: Resources): string {
+export function textOf(name: string, amounts: Resources): string {
   const amount = amountOf(amounts, name);
   return formatQuantity(name, name === 'mem' ? Math.ceil(amount / MIB) * MIB : amount);
 }

@@ -1,6 +1,7 @@
 import type { Trigger } from '../../model/cronTrigger.ts';
 import type { Dependency } from '../../model/dependencies/linkedJob.ts';
 import type { Round } from '../../model/dependencies/round.ts';
+import type { NodeFigures } from '../../model/nodeFigures.ts';
 import type { PoolShare } from '../../model/poolShare.ts';
 import type { StatusProblem } from '../../model/problems/problemOf.ts';
 import type { Resources } from '../../model/resources.ts';
@@ -162,7 +163,9 @@ interface AgentRow extends FeedSums, ReportingRow {
   readonly rack?: string | undefined;
   /** Absent in the default pool. */
   readonly pool?: string | undefined;
+  /** What is left for the roles. The figures have the whole node. */
   readonly capacity: Resources;
+  readonly figures?: NodeFigures | undefined;
   /** Capacity that may be lent. */
   readonly lent: Resources;
   /** The part of the sums that belongs to tasks on lent CPU. Absent if there are none. */
@@ -298,6 +301,7 @@ export const FEED_COLUMNS = {
     'zone',
     'rack',
     'capacity',
+    'figures',
     'lent',
     'closed',
     'lostAt',

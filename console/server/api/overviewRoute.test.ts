@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import {
   API_VERSION,
   CRON_JOBS,
+  MAINTENANCE_WINDOWS,
   ROLES,
   SERVICE_JOBS,
   STAGES,
@@ -10,6 +12,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { until } from '../../../test/support/apiHarness.ts';
 import { ConsoleHarness, type Person } from '../../../test/support/consoleHarness.ts';
+import { ended, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { Overview } from '../../wire.ts';
 
 let all: ConsoleHarness;
@@ -67,4 +70,43 @@ test('failed runs, failing receivers and stalled stages reach those who may see 
   for (const problem of expected)
     await until(problem, async () => (await problemsOf(admin)).includes(problem), 60_000);
   expect((await problemsOf(ana)).filter((problem) => expected.includes(problem))).toEqual([]);
+});
+
+test('says how many roles it leaves out, and counts no Pod that has ended', async () => {
+  const { api } = all.operator;
+  for (let at = 0; at < 14; at += 1) all.operator.make(ROLES, `team-${at}`, { path: `team-${at}` });
+  const { metadata } = api.create(PODS, taskPod({ metadata: { finalizers: ['test/keep'] } }));
+  api.patch(PODS, metadata, 'merge', { status: ended(0) }, { subresource: 'status' });
+  const admin = await all.login({ token: 'admin' });
+  const overview = () => admin.get<Overview>('overview');
+  await until('the roles', async () => ((await overview()).counts.roles ?? 0) >= 14, 60_000);
+  const { roles, moreRoles, counts } = await overview();
+  expect([roles.length + moreRoles, counts.tasks]).toEqual([counts.roles, 0]);
+  expect(await (await admin.fetch('tasks')).text()).toContain(metadata.name);
+});
+
+test('reports a drain that left tasks behind for a day after its end', async () => {
+  const { api } = all.operator;
+  const ready = {
+    type: 'Ready',
+    status: 'False',
+    reason: 'EndedUndrained',
+    message: 'never moved',
+  };
+  for (const hours of [23, 25]) {
+    const start = new Date(api.clock.nowMs() - hours * 3_600_000).toISOString();
+    const spec = { agents: ['node-1'], start, durationSeconds: 60 };
+    const metadata = { name: `before-${hours}` };
+    all.operator.make(MAINTENANCE_WINDOWS, metadata.name, spec);
+    const conditions = [{ ...ready, lastTransitionTime: start }];
+    const status = { phase: 'Done', observedGeneration: 1, conditions };
+    api.patch(MAINTENANCE_WINDOWS, metadata, 'merge', { status }, { subresource: 'status' });
+  }
+  const admin = await all.login({ token: 'admin' });
+  const windows = async () =>
+    (await admin.get<Overview>('overview')).problems
+      .filter(({ link }) => link.path === 'maintenance')
+      .map(({ about }) => about);
+  await until('a window', async () => (await windows()).length > 0, 60_000);
+  expect(await windows()).toEqual(['MaintenanceWindow before-23']);
 });

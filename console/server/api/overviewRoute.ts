@@ -95,6 +95,9 @@ function overviewOf(
     ...(operator === undefined ? [] : decideHealthProblems(operator, nowMs)),
     ...decideProblems({ state, jobs, roles, agents, frameworks, objects: objects.problems, nowMs }),
   ];
+  const total = sumOf([...tables.agents.values()].map((agent) => agent.capacity));
+  const shares = decideShares({ roles, jobs, total });
+  const live = seenOf(tables, 'tasks', visibility).filter(({ ended }) => ended === undefined);
   const lastHour =
     visibility.missing.agents === undefined ? history.read('cluster', '1h', nowMs) : undefined;
   const countOf = (table: FeedTable, { length }: readonly unknown[]): number | null =>
@@ -111,14 +114,11 @@ function overviewOf(
       lastHour: lastHour === undefined ? null : ofResource(lastHour, entry.resource),
     })),
     lending: decideLending(agents),
-    roles: decideShares({
-      roles,
-      jobs,
-      total: sumOf([...tables.agents.values()].map((agent) => agent.capacity)),
-    }).slice(0, MAX_ROLES),
+    roles: shares.slice(0, MAX_ROLES),
+    moreRoles: Math.max(0, shares.length - MAX_ROLES),
     counts: {
       jobs: countOf('jobs', jobs),
-      tasks: countOf('tasks', seenOf(tables, 'tasks', visibility)),
+      tasks: countOf('tasks', live),
       agents: countOf('agents', agents),
       frameworks: countOf('frameworks', frameworks),
       roles: countOf('roles', roles),
@@ -136,5 +136,5 @@ function ofResource({ series, ...history }: History, resource: string): History 
   const [used, allocated] = [series[`used.${resource}`], series[`allocated.${resource}`]];
   return used === undefined || allocated === undefined
     ? null
-    : { ...history, series: { used, allocated } };
+    : { ...history, series: { used, allocated, requested: series[`requested.${resource}`] ?? [] } };
 }

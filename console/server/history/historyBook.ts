@@ -3,8 +3,10 @@ import { Ring } from './ring.ts';
 
 /** The measured metrics, in the order in which they are stored. */
 const FIGURES = ['used.cpus', 'used.mem', 'allocated.cpus', 'allocated.mem'] as const;
-type Figure = (typeof FIGURES)[number];
-export type Figures = { readonly [figure in Figure]: number | undefined };
+/** Nodes also have Pods outside every role. */
+const NODE_FIGURES = [...FIGURES, 'requested.cpus', 'requested.mem'] as const;
+export type Figures = { readonly [figure in (typeof NODE_FIGURES)[number]]?: number | undefined };
+const figuresFor = (of: string) => (/^(cluster|agent)/.test(of) ? NODE_FIGURES : FIGURES);
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -14,7 +16,7 @@ export const MEASURED_EVERY_MS = 30 * SECOND;
 
 /**
  * Step size and retention of the history for each kind of object, shortest retention first. The
- * history needs about 12 KiB per role, 4 KiB per job and 1 KiB per agent.
+ * history needs about 12 KiB per role, 4 KiB per job and 1.5 KiB per agent.
  */
 const RETENTION: {
   readonly [kind: string]: readonly (readonly [stepMs: number, lengthMs: number])[];
@@ -70,7 +72,7 @@ export class HistoryBook {
     this.#all.delete(of);
     this.#all.set(of, kept);
     kept.measuredMs = timeMs;
-    const values = FIGURES.map((figure) => figures[figure] ?? Number.NaN);
+    const values = figuresFor(of).map((figure) => figures[figure] ?? Number.NaN);
     for (const ring of kept.rings) ring.add(timeMs, values);
   }
 
@@ -97,7 +99,7 @@ export class HistoryBook {
       from,
       stepMs,
       series: Object.fromEntries(
-        FIGURES.map((figure, column) => [figure, ring.read(column, from, nowMs)] as const),
+        figuresFor(of).map((figure, column) => [figure, ring.read(column, from, nowMs)] as const),
       ),
       knownSince: kept.knownSince,
     };
@@ -147,7 +149,7 @@ function newSeries(of: string, nowMs: number): ObjectSeries | undefined {
   if (shapes === undefined) return undefined;
   const rings = shapes.map(
     ([stepMs, lengthMs]) =>
-      new Ring({ stepMs, steps: Math.ceil(lengthMs / stepMs), width: FIGURES.length }),
+      new Ring({ stepMs, steps: Math.ceil(lengthMs / stepMs), width: figuresFor(of).length }),
   );
   return { rings, knownSince: nowMs, measuredMs: nowMs };
 }

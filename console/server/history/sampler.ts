@@ -1,3 +1,4 @@
+import { type NodeFigures, sumFigures } from '../../../common/model/nodeFigures.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import { chartedUse, type Usage, usageTogether } from '../../resources.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
@@ -20,16 +21,19 @@ export const startSampler = ({ clock, feed, history }: SamplerOptions): CancelTi
 
 function sample(tables: FeedFollower['tables'], history: HistoryBook, nowMs: number): void {
   const agents = [...tables.agents.values()];
-  history.add('cluster', nowMs, figuresOf(usageTogether(agents)));
+  const cluster = { ...usageTogether(agents), figures: sumFigures(agents) };
+  history.add('cluster', nowMs, figuresOf(cluster));
   for (const role of tables.roles.values())
     history.add(`role:${role.role}`, nowMs, figuresOf(role));
   for (const job of tables.jobs.values()) history.add(`job:${job.job}`, nowMs, figuresOf(job));
   for (const agent of agents) history.add(`agent:${agent.agent}`, nowMs, figuresOf(agent));
 }
 
-const figuresOf = (row: Usage): Figures => ({
+const figuresOf = (row: Usage & { readonly figures?: NodeFigures | undefined }): Figures => ({
   'used.cpus': chartedUse(row, 'cpus'),
   'used.mem': chartedUse(row, 'mem'),
   'allocated.cpus': row.allocated['cpus'] ?? 0,
   'allocated.mem': row.allocated['mem'] ?? 0,
+  'requested.cpus': row.figures?.requested['cpus'] ?? 0,
+  'requested.mem': row.figures?.requested['mem'] ?? 0,
 });

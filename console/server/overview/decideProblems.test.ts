@@ -172,14 +172,27 @@ test.each(['cpus', 'gpus', 'example.com/fpga'])(
   (name) => {
     const holding = (id: string, amount: number) => ({
       ...agent(id),
-      capacity: { [name]: 4_000 },
-      allocated: { [name]: amount },
+      figures: {
+        total: { [name]: 4_000 },
+        requested: { [name]: amount },
+        outside: {},
+        unavailable: {},
+        idle: {},
+      },
     });
     expect(shown({ agents: [holding('a', 5_000), holding('b', 0), holding('c', 4_000)] })).toEqual([
       ['Node over-allocated', 'a', expect.stringContaining(': 5 of 4 allocated'), 'agents/a'],
     ]);
   },
 );
+
+test('reports an owner once, although its Pods wait in two roles', () => {
+  const roles = ['a', 'b'].map((path) => ({ role: path, allocated: {}, counts: { pending: 1 } }));
+  const guests = { isAdmitted: true, sets: [], roles };
+  expect(problems({ jobs: [waiting('web', 2, 9, { why: 'no node fits', guests })] })).toHaveLength(
+    1,
+  );
+});
 
 test('reports Quotas that are over-committed for the same cause as one problem', () => {
   const roles = [

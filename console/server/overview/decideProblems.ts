@@ -1,3 +1,4 @@
+import { sumFigures } from '../../../common/model/nodeFigures.ts';
 import { isWaitingProblem } from '../../../common/model/problems/problemOf.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
@@ -17,6 +18,7 @@ import {
   agentProblems,
   frameworkProblems,
   jobProblems,
+  jobsToJudge,
   type ObjectProblem,
   objectProblems,
 } from './statusProblems.ts';
@@ -45,12 +47,15 @@ type Rule = (facts: ProblemFacts) => readonly Problem[];
  * Returns the problems that need attention, most severe first. Problems from the same rule are
  * sorted oldest first.
  */
-export function decideProblems(facts: ProblemFacts): readonly Problem[] {
-  return RULES.flatMap((rule) =>
+export function decideProblems(all: ProblemFacts): readonly Problem[] {
+  const facts = { ...all, jobs: jobsToJudge(all) };
+  const problems = RULES.flatMap((rule) =>
     rule(facts).toSorted(
       (left, right) => (left.since ?? facts.nowMs) - (right.since ?? facts.nowMs),
     ),
   );
+  const keyOf = ({ about, text, link }: Problem): string => [about, text, link.path].join();
+  return [...Map.groupBy(problems, keyOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
 const operatorSilent: Rule = ({ state: { operator, since, cause = 'it does not answer' } }) =>
@@ -173,10 +178,9 @@ const overAllocatedAgents: Rule = ({ agents }) => {
   if (first === undefined) return [];
   const isOne = affected.length === 1;
   const amounts = orderedResources(...affected.map(excessOn)).map((resource) => {
-    const short = affected.filter((agent) => resource in excessOn(agent));
-    const sum = (cell: 'allocated' | 'capacity'): number =>
-      short.reduce((all, agent) => all + (agent[cell][resource] ?? 0), 0);
-    return `${resourceName(resource)}: ${amountText(resource, sum('allocated'))} of ${amountText(resource, sum('capacity'))} allocated`;
+    const short = sumFigures(affected.filter((agent) => resource in excessOn(agent)));
+    const sum = (of: 'requested' | 'total') => amountText(resource, short[of][resource] ?? 0);
+    return `${resourceName(resource)}: ${sum('requested')} of ${sum('total')} allocated`;
   });
   const path = isOne ? `agents/${first.agent}` : 'agents?q=state%3Aover-allocated&view=table';
   return [
@@ -184,7 +188,7 @@ const overAllocatedAgents: Rule = ({ agents }) => {
       mark: 'failed',
       title: isOne ? 'Node over-allocated' : `${affected.length} nodes over-allocated`,
       about: namesOf(affected.map((agent) => agent.agent)),
-      text: `${amounts.join('; ')}; restore the capacity, or stop a task there`,
+      text: `${amounts.join('; ')}; restore the capacity, or stop a Pod there`,
       since: null,
       link: { text: isOne ? 'Node' : 'Nodes', path },
     },
@@ -279,6 +283,7 @@ const waitingFrameworks: Rule = ({ frameworks, nowMs }) =>
 const throttledJobs: Rule = ({ jobs }) =>
   jobs
     .filter((job) => (job.counts?.['throttled'] ?? 0) > 0)
+    .filter(({ problems }) => !problems?.some(({ name }) => name === 'InstancesFailing'))
     .map((job) => ({
       mark: 'throttled',
       title: 'Throttled',

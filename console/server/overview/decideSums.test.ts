@@ -15,23 +15,59 @@ const role = (path: string, more: object) => ({
   ...more,
 });
 
-test('counts capacity that is neither allocated nor offered as idle, and unmeasured usage as null', () => {
+const figures = (more: object) => ({
+  total: {},
+  requested: {},
+  outside: {},
+  unavailable: {},
+  idle: {},
+  ...more,
+});
+
+test('adds up the nodes, and shows unmeasured usage as null', () => {
   const agents = [
-    agent({ capacity: { cpus: 4_000, disk: 9 }, allocated: { cpus: 3_000 }, used: { cpus: 500 } }),
-    agent({ capacity: { cpus: 4_000, 'a/b': 2 }, offered: { cpus: 1_000 } }),
+    agent({
+      capacity: { cpus: 3_000, disk: 9 },
+      allocated: { cpus: 2_000 },
+      used: { cpus: 500 },
+      figures: figures({
+        total: { cpus: 4_000, disk: 9 },
+        requested: { cpus: 3_000 },
+        outside: { cpus: 1_000 },
+        unavailable: { cpus: 1_000, disk: 9 },
+      }),
+    }),
+    agent({
+      capacity: { cpus: 4_000 },
+      offered: { cpus: 1_000 },
+      figures: figures({ total: { cpus: 4_000 }, idle: { cpus: 3_000 } }),
+    }),
   ];
-  expect(decideCapacity(agents)).toEqual([
-    { resource: 'cpus', total: 8_000, used: 500, allocated: 3_000, offered: 1_000, idle: 4_000 },
-    { resource: 'disk', total: 9, used: null, allocated: 0, offered: 0, idle: 9 },
-    { resource: 'a/b', total: 2, used: null, allocated: 0, offered: 0, idle: 2 },
+  expect(decideCapacity(agents)).toMatchObject([
+    {
+      resource: 'cpus',
+      total: 8_000,
+      forRoles: 7_000,
+      used: 500,
+      allocated: 2_000,
+      outside: 1_000,
+      requested: 3_000,
+      offered: 1_000,
+      unavailable: 1_000,
+      idle: 3_000,
+    },
+    { resource: 'disk', total: 9, used: null, requested: 0, unavailable: 9, idle: 0 },
   ]);
 });
 
 test('an over-allocated agent hides neither its resource nor the idle room of others', () => {
-  const agents = [agent({ allocated: { gpus: 1, 'a/b': 1 } }), agent({ capacity: { gpus: 4 } })];
+  const agents = [
+    agent({ figures: figures({ requested: { gpus: 1, 'a/b': 1 } }) }),
+    agent({ figures: figures({ total: { gpus: 4 }, idle: { gpus: 4 } }) }),
+  ];
   expect(decideCapacity(agents)).toMatchObject([
-    { resource: 'gpus', total: 4, allocated: 1, idle: 4 },
-    { resource: 'a/b', total: 0, allocated: 1, idle: 0 },
+    { resource: 'gpus', total: 4, requested: 1, idle: 4 },
+    { resource: 'a/b', total: 0, requested: 1, idle: 0 },
   ]);
 });
 

@@ -1,29 +1,27 @@
+import { mapFigures, sumFigures } from '../../../common/model/nodeFigures.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
-import { idleOn, usageTogether, usedOf } from '../../resources.ts';
+import { usageTogether, usedOf } from '../../resources.ts';
 import { waitsByRole } from '../../roleShares.ts';
 import type { Capacity, Lending, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
 
-/**
- * Capacity of the agents by resource: total = allocated + offered + idle, unless an agent is
- * over-allocated. Use is measured for some resources only.
- */
+/** Adds up the nodes, by resource. Use is measured for some resources only. */
 export function decideCapacity(
   agents: readonly FeedRows['agents'][],
 ): readonly Omit<Capacity, 'lastHour'>[] {
-  const total = sumOf(agents.map((agent) => agent.capacity));
+  const figures = sumFigures(agents);
+  const forRoles = sumOf(agents.map((agent) => agent.capacity));
   const offered = sumOf(agents.map((agent) => agent.offered));
   const { allocated, used, unmeasured } = usageTogether(agents);
-  const idle = sumOf(agents.map(idleOn));
-  return orderedResources(total, allocated).map((resource) => ({
+  return orderedResources(figures.total, figures.requested).map((resource) => ({
     resource,
-    total: amountOf(total, resource),
+    ...mapFigures(figures, (amounts) => amountOf(amounts, resource)),
+    forRoles: amountOf(forRoles, resource),
     used: usedOf({ used }, resource) ?? null,
     unmeasured: unmeasured?.[resource],
     allocated: amountOf(allocated, resource),
     offered: amountOf(offered, resource),
-    idle: amountOf(idle, resource),
   }));
 }
 

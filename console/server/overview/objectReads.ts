@@ -4,6 +4,7 @@ import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   API_VERSION,
   MAINTENANCE_WINDOWS,
+  type MaintenanceWindowObject,
   POOLS,
   QUOTAS,
   RESERVATIONS,
@@ -15,12 +16,17 @@ import { SharedReads } from '../activity/sharedReads.ts';
 import type { ApiContext } from '../api/context.ts';
 import { ask, type Identity } from '../kube/cluster.ts';
 import type { Session } from '../session/sessions.ts';
-import type { ObjectProblem } from './statusProblems.ts';
+import { ENDED_SHOWN_MS, type ObjectProblem } from './statusProblems.ts';
 
 interface Listed extends Pick<UpdatedJob, 'status'> {
   readonly metadata: { readonly name: string };
-  readonly spec?: { readonly path?: string; readonly role?: string };
+  readonly spec?: { readonly path?: string; readonly role?: string } & Partial<Window>;
 }
+type Window = Pick<MaintenanceWindowObject['spec'], 'start' | 'durationSeconds'>;
+
+/** Only a MaintenanceWindow has an end. */
+const endOf = ({ spec }: Listed): number =>
+  Date.parse(spec?.start ?? '') + 1_000 * (spec?.durationSeconds ?? 0) || Infinity;
 
 const toRole = ({ spec }: Listed): Link => ({
   text: 'Role',
@@ -48,7 +54,7 @@ export interface ObjectFindings {
  * share one read of it, so the cost does not grow with their number.
  */
 export class ObjectReads {
-  readonly #context: Pick<ApiContext, 'cluster' | 'visibilities'>;
+  readonly #context: Pick<ApiContext, 'cluster' | 'visibilities' | 'clock'>;
   readonly #reads: SharedReads<readonly ObjectProblem[] | undefined>;
 
   constructor(context: Pick<ApiContext, 'cluster' | 'visibilities' | 'clock'>) {
@@ -79,6 +85,7 @@ export class ObjectReads {
     if (reply?.status !== 200) return undefined;
     const { items } = JSON.parse(reply.text) as { readonly items: readonly Listed[] };
     return items
+      .filter((object) => this.#context.clock.nowMs() - endOf(object) < ENDED_SHOWN_MS)
       .filter((object) => ref !== STAGES || stalledOf(object) !== undefined)
       .flatMap((object) =>
         problemsIn(ref.kind, object.status?.conditions).map((problem) => ({

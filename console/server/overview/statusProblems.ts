@@ -43,6 +43,21 @@ interface Facts {
   readonly nowMs: number;
 }
 
+/** How long the overview reports a job or a drain that has ended badly. */
+export const ENDED_SHOWN_MS = 24 * 3_600_000;
+
+/** Leaves out the jobs that ended long ago, and each active run that its CronJob reports by name. */
+export function jobsToJudge({ jobs, nowMs }: Facts): Facts['jobs'] {
+  const problemsOf = new Map(jobs.map(({ job, problems }) => [job, problems]));
+  return jobs.filter(({ job, run, result, problems = [] }) => {
+    const isOld = ({ name, since = nowMs }: StatusProblem): boolean =>
+      (name === 'JobFailed' || name === 'JobSkipped') && nowMs - since > ENDED_SHOWN_MS;
+    if (run === undefined) return result === undefined || !problems.some(isOld);
+    const isNamed = ({ message }: StatusProblem) => message.includes(`${job.split('/').at(-1)} `);
+    return result !== undefined || !problemsOf.get(run.of)?.some(isNamed);
+  });
+}
+
 /**
  * `isExplained` says whether another rule reports the state of a job. A run that has ended is
  * reported through its CronJob, until a later run succeeds.

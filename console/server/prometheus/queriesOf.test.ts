@@ -28,10 +28,18 @@ test('escapes names so that they cannot inject PromQL', () => {
 test('queries only metrics and labels that the operator exports', () => {
   for (const name of ['agent:a', 'role:r', 'job:k/n/j'])
     for (const { promql } of queriesOf(name)) {
-      const [, metric = '', labels = ''] = /\((mezzo_\w+)\{(.*)\}\)/.exec(promql) ?? [];
+      const [, metric = '', labels = ''] = /\((mezzo_\w+)\{(.*?)\}\)/.exec(promql) ?? [];
       const known = OPERATOR_METRICS[metric as keyof typeof OPERATOR_METRICS];
       const asked = [...labels.matchAll(/(?:exported_)?(\w+)=~?"/g)].map(([, label]) => label);
       expect(asked.length).toBeGreaterThan(0);
       expect(known?.labels).toEqual(expect.arrayContaining(asked));
     }
+});
+
+test('only nodes have the requests of Pods outside roles', () => {
+  const requested = (of: string) => queriesOf(of).find(({ series }) => series === 'requested.cpus');
+  expect(requested('agent:a')?.promql).toMatch(
+    /mezzo_agent_allocated_cpu_cores\{agent="a"\}.* \+ .*mezzo_agent_foreign_cpu_cores\{agent="a"\}/,
+  );
+  expect(requested('role:r')).toBeUndefined();
 });

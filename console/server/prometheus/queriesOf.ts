@@ -62,9 +62,17 @@ export function queriesOf(of: string): readonly Query[] {
     `max(sum by (instance) (${select(metric)}) and on (instance) (mezzo_leader == 1))`;
   const gaps = (used: string): string =>
     ` unless ${sum(used.replace('used', 'unmeasured'))} > ${MAX_UNMEASURED_IN_HISTORY} * ${sum(used.replace('used', 'allocated'))}`;
-  return Object.entries(FIGURES).map(([series, { metric, unit }]) => ({
+  const queries = Object.entries(FIGURES).map(([series, { metric, unit }]) => ({
     series,
     unit,
     promql: `${sum(metric)}${metric.startsWith('used') ? gaps(metric) : ''}`,
   }));
+  const requested = queries
+    .filter(({ series }) => prefix === 'mezzo_agent' && series.startsWith('allocated'))
+    .map(({ series, unit, promql }) => ({
+      series: series.replace('allocated', 'requested'),
+      unit,
+      promql: `${promql} + ${promql.replace('_agent_allocated_', '_agent_foreign_')}`,
+    }));
+  return [...queries, ...requested];
 }

@@ -1,8 +1,8 @@
 import type { Resources } from '../../../common/model/resources.ts';
 import { useOverview } from './overview.ts';
 
-/** Total capacity of all agents that the user may see. */
+/** The capacity of which roles have their shares, on the nodes that the user may see. */
 export function useClusterTotal(): Resources {
   const capacity = useOverview().data?.capacity ?? [];
-  return Object.fromEntries(capacity.map(({ resource, total }) => [resource, total]));
+  return Object.fromEntries(capacity.map(({ resource, forRoles }) => [resource, forRoles]));
 }

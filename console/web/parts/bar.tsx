@@ -1,20 +1,17 @@
 import { type BarAmounts, barText, decideBar } from './decideBar.ts';
 
-const width = (percent: number) => ({ width: `${percent}%` });
+const SEGMENTS = ['used', 'held', 'unmeasured', 'outside', 'offered', 'unavailable'] as const;
+const width = (percent = 0) => ({ width: `${percent}%` });
 
-/**
- * Resource bar shared by all pages. Shows used, unused, unmeasured, offered and idle amounts,
- * with marks for the guarantee and the limit.
- */
+/** The resource bar of all pages, with marks for the guarantee and the limit. The rest is idle. */
 export function Bar({ resource, ...amounts }: BarAmounts & { readonly resource: string }) {
-  const { used, held, unmeasured, offered, guarantee, limit } = decideBar(amounts);
+  const { guarantee, limit, ...parts } = decideBar(amounts);
   const text = barText(resource, amounts);
   return (
     <div class="bar" role="img" aria-label={text} title={text}>
-      <i class="used" style={width(used)} />
-      <i class="held" style={width(held)} />
-      <i class="unmeasured" style={width(unmeasured)} />
-      <i class="offered" style={width(offered)} />
+      {SEGMENTS.map((name) => (
+        <i key={name} class={name === 'outside' ? 'plain' : name} style={width(parts[name])} />
+      ))}
       {guarantee === undefined ? null : (
         <span class="tick guarantee" style={{ left: `${guarantee}%` }} />
       )}
@@ -37,10 +34,11 @@ export const PartBar = (props: {
   </div>
 );
 
+const OF_BAR = new Set(['offered', 'plain', 'unavailable']);
 const Swatch = (props: { readonly kind: string; readonly text: string }) => (
   <span>
-    <span class={props.kind === 'offered' ? 'bar swatch' : `swatch ${props.kind}`}>
-      {props.kind === 'offered' ? <i class="offered" style={width(100)} /> : null}
+    <span class={OF_BAR.has(props.kind) ? 'bar swatch' : `swatch ${props.kind}`}>
+      {OF_BAR.has(props.kind) ? <i class={props.kind} style={width(100)} /> : null}
     </span>
     {props.text}
   </span>
@@ -51,7 +49,9 @@ export const BarLegend = ({ marks = false }: { readonly marks?: boolean }) => (
     <Swatch kind="new" text="used" />
     <Swatch kind="old" text="allocated, not used" />
     <Swatch kind="unmeasured" text="allocated, use not measured" />
+    {marks ? null : <Swatch kind="plain" text="requested outside roles" />}
     <Swatch kind="offered" text="offered" />
+    {marks ? null : <Swatch kind="unavailable" text="unavailable" />}
     <Swatch kind="idle" text="idle" />
     {marks ? <Swatch kind="guarantee" text="guaranteed" /> : null}
     {marks ? <Swatch kind="limit" text="limit" /> : null}

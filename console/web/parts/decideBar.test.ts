@@ -32,6 +32,12 @@ test.each([
   expect(decideBar(amounts)).toEqual({ unmeasured: 0, ...expected });
 });
 
+test('a node has segments for Pods outside roles and for unavailable capacity', () => {
+  const amounts = { total: 8_000, allocated: 2_000, outside: 4_000, unavailable: 2_000 };
+  expect(decideBar(amounts)).toMatchObject({ unmeasured: 25, outside: 50, unavailable: 25 });
+  expect(barText('cpus', amounts)).toContain('4 requested outside roles, 2 unavailable');
+});
+
 test('the text description of a usage bar mentions when usage is not measured', () => {
   expect(barText('mem', { total: 4 * 2 ** 30, allocated: 2 ** 30, limit: 2 ** 31 })).toBe(
     'Memory: 1 GiB of 4 GiB allocated, use not measured, limit 2 GiB',

@@ -1,3 +1,4 @@
+import type { NodeFigures } from '../../../common/model/nodeFigures.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { type Usage, usedOf } from '../../resources.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
@@ -9,6 +10,9 @@ export interface BarAmounts {
   /** Held by the tasks that `used` leaves out. */
   readonly unmeasured?: number | undefined;
   readonly allocated: number;
+  /** Requested by Pods outside every role, beside `allocated`. */
+  readonly outside?: number | undefined;
+  readonly unavailable?: number | undefined;
   readonly offered?: number | undefined;
   readonly guaranteed?: number | undefined;
   readonly limit?: number | undefined;
@@ -16,6 +20,7 @@ export interface BarAmounts {
 
 interface Holder extends Usage {
   readonly offered?: Resources;
+  readonly figures?: NodeFigures | undefined;
   readonly guaranteed?: Resources;
 }
 
@@ -24,6 +29,8 @@ export const barAmounts = (row: Holder, resource: string): Omit<BarAmounts, 'tot
   used: usedOf(row, resource),
   unmeasured: row.unmeasured?.[resource],
   allocated: row.allocated[resource] ?? 0,
+  outside: row.figures?.outside[resource],
+  unavailable: row.figures?.unavailable[resource],
   offered: row.offered?.[resource],
   guaranteed: row.guaranteed?.[resource],
 });
@@ -34,6 +41,8 @@ export interface BarParts {
   readonly held: number;
   readonly unmeasured: number;
   readonly offered: number;
+  readonly outside?: number;
+  readonly unavailable?: number;
   readonly guarantee?: number;
   readonly limit?: number;
 }
@@ -56,6 +65,8 @@ export function decideBar(amounts: BarAmounts): BarParts {
     held: rest - unmeasured,
     unmeasured,
     offered: shownOffered,
+    ...(amounts.outside ? { outside: Math.min(100 - used - rest, part(amounts.outside)) } : {}),
+    ...(amounts.unavailable ? { unavailable: part(amounts.unavailable) } : {}),
     ...(guaranteed > 0 && guaranteed <= total ? { guarantee: part(guaranteed) } : {}),
     ...(limit !== undefined && limit <= total ? { limit: part(limit) } : {}),
   };
@@ -70,8 +81,10 @@ export function barText(resource: string, amounts: BarAmounts): string {
     ...(amounts.used === undefined || amounts.unmeasured === undefined
       ? []
       : [`use of ${text(amounts.unmeasured)} not measured`]),
-    ...((amounts.offered ?? 0) > 0 ? [`${text(amounts.offered ?? 0)} offered`] : []),
-    ...((amounts.guaranteed ?? 0) > 0 ? [`${text(amounts.guaranteed ?? 0)} guaranteed`] : []),
+    ...(amounts.outside ? [`${text(amounts.outside)} requested outside roles`] : []),
+    ...(['offered', 'unavailable', 'guaranteed'] as const).flatMap((name) =>
+      amounts[name] ? `${text(amounts[name])} ${name}` : [],
+    ),
     ...(amounts.limit === undefined ? [] : [`limit ${text(amounts.limit)}`]),
   ].join(', ');
 }

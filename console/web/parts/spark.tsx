@@ -7,7 +7,7 @@ const HEIGHT = 28;
 
 /** A small chart of use and allocation, scaled to the total. */
 export function Spark(props: { readonly history: Pick<History, 'series'>; readonly most: number }) {
-  const { used, allocated } = props.history.series;
+  const { used, allocated, requested } = props.history.series;
   const { measured, unmeasured } = splitAllocation(allocated, used);
   const path = (values: History['series'][string] = []): string =>
     sparkPath(values, props.most, WIDTH, HEIGHT);
@@ -18,6 +18,7 @@ export function Spark(props: { readonly history: Pick<History, 'series'>; readon
       preserveAspectRatio="none"
       aria-hidden="true"
     >
+      <path class="requested" d={path(requested)} />
       <path class="held" d={path(measured)} />
       <path class="unmeasured" d={path(unmeasured)} />
       <path class="used" d={path(used)} />

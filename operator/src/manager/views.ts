@@ -81,7 +81,7 @@ export function createViews(parts: ViewedParts): Views {
       scrape: (render) => inHalfOfEachTurn(scrapeSteps(render), clock),
       roles: () => run(roleViewSteps(input())),
       jobs: () => run(jobViewSteps(input())),
-      agents: () => run(agentViewSteps(input())),
+      agents: () => run(agentViewSteps(input(), { hasFigures: true })),
     },
     tasks: () => taskRows(input()),
     usageOf: (task) => usage.usedBy(watches.world.pods.get(task)?.metadata.uid ?? ''),

@@ -28,6 +28,7 @@ import type { ShareBooks } from '../sharing/shareBooks.ts';
 import { frameworksById, shownFrameworkOf } from '../tasks/shownFramework.ts';
 import { ownerKeyOfPod, shownJobOf } from '../tasks/shownJob.ts';
 import { gatedGuests, whyGated } from './gatedGuests.ts';
+import { nodeFigures } from './nodeFigures.ts';
 import { poolShares } from './poolViews.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
 
@@ -172,19 +173,25 @@ const nameOf = (object: FrameworkObject): NamespacedKey => ({
 const sizingOf = (sizing: JobSizing | undefined): Pick<JobView, 'sizing'> =>
   sizing === undefined ? {} : { sizing };
 
-export function* agentViewSteps(input: ViewInput): Generator<void, readonly AgentView[]> {
-  const { gathered, offers, usage } = input;
+export function* agentViewSteps(
+  { world, gathered, offers, usage }: ViewInput,
+  { hasFigures = false } = {},
+): Generator<void, readonly AgentView[]> {
   const [sums, offersOn] = [usage.sums(), Map.groupBy(offers, (offer) => offer.agent)];
-  return yield* mapInSteps(gathered.snapshot.agents, (agent) => ({
-    agent: agent.id,
-    ...(agent.pool && { pool: agent.pool.name }),
-    capacity: agent.allocatable ?? agent.total,
-    foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
-    ...withOffers(sums.agents.of(agent.id), offersOn.get(agent.id)),
-    revocableCapacity: agent.revocable,
-    schedulable: agent.schedulable,
-    reason: agent.unschedulableReason,
-  }));
+  return yield* mapInSteps(gathered.snapshot.agents, (agent) => {
+    const own = withOffers(sums.agents.of(agent.id), offersOn.get(agent.id));
+    return {
+      agent: agent.id,
+      ...(agent.pool && { pool: agent.pool.name }),
+      capacity: agent.allocatable ?? agent.total,
+      foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
+      ...own,
+      ...(hasFigures && { figures: nodeFigures(world, agent, own) }),
+      revocableCapacity: agent.revocable,
+      schedulable: agent.schedulable,
+      reason: agent.unschedulableReason,
+    };
+  });
 }
 
 export function taskRows({ world, gathered, usage }: ViewInput): readonly TaskRow[] {

@@ -256,6 +256,7 @@ class StateFigures {
     const capacity = agent.reason === 'NodeNotReady' ? NO_RESOURCES : agent.capacity;
     this.#all('mezzo_agent_capacity', labels, capacity, others);
     this.#all('mezzo_agent_allocated', labels, agent.allocated, others);
+    this.#pair('mezzo_agent_foreign', labels, agent.foreign);
     this.#readUsage('mezzo_agent', labels, agent);
     this.#pair('mezzo_agent_revocable', labels, agent.revocableCapacity);
   }

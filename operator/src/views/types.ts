@@ -1,5 +1,6 @@
 import type { JobKind } from '../../../common/model/job.ts';
 import type { NamespacedKey } from '../../../common/model/keys.ts';
+import type { NodeFigures } from '../../../common/model/nodeFigures.ts';
 import type { PastUseView } from '../../../common/model/pastUse.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
@@ -30,6 +31,8 @@ export interface AgentView extends Sums {
   readonly pool?: string;
   readonly capacity: Resources;
   readonly foreign: Resources;
+  /** Set only for the API's list, because it takes a look at each Pod. */
+  readonly figures?: NodeFigures;
   readonly revocableCapacity: Resources;
   readonly schedulable: boolean;
   readonly reason: string | undefined;

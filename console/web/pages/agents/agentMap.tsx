@@ -1,9 +1,10 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { agentShown } from '../../../words/states.ts';
 import { shownTheme } from '../../app/theme.ts';
 import { colourReader } from '../../parts/chart/colours.ts';
 import { rem, textScale } from '../../parts/textSize.ts';
 import { openPage } from '../../route/navigation.ts';
-import { type AgentRow, agentShown, type Colour, heatOf } from './agentState.ts';
+import { type AgentRow, type Colour, heatOf } from './agentState.ts';
 import { areasOf, type Cell, cellAt, layoutMap, type MapLayout } from './layoutMap.ts';
 
 const ROOM = 640;

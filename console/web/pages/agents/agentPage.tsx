@@ -6,16 +6,18 @@ import type {
   ReservationObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { excessOn, idleOn } from '../../../resources.ts';
+import { excessOn } from '../../../resources.ts';
 import {
   amountText,
   orderedResources,
   resourceName,
   resourcesText,
 } from '../../../words/amounts.ts';
+import { freeText, requestedText } from '../../../words/figures.ts';
 import { ownTasksOn } from '../../../words/guests.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { reasonText } from '../../../words/reasons.ts';
+import { agentShown } from '../../../words/states.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
 import { activateActions } from '../../actions/activateActions.ts';
@@ -37,13 +39,15 @@ import { messageText } from '../../parts/text/messageText.tsx';
 import { Age } from '../../parts/time.tsx';
 import { YamlView } from '../../parts/yaml/yamlView.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
+import { DrainNote } from '../maintenance/drainNote.tsx';
 import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
-import { type AgentRow, agentShown } from './agentState.ts';
+import type { AgentRow } from './agentState.ts';
 import { Hardware } from './hardware.tsx';
 
 /** Task columns without the agent column, which would be the same in every row. */
 const COLUMNS = TASK_COLUMNS.filter(({ name }) => name !== 'agent');
+const OFTEN = { everyMs: 5_000 };
 
 const Place = ({ of: { pool, zone, rack } }: { readonly of: AgentRow }) => (
   <>
@@ -73,18 +77,18 @@ const Amounts = ({ row }: { readonly row: AgentRow }) => (
   <section>
     <table>
       <tbody>
-        {orderedResources(row.capacity, row.allocated).map((name) => {
-          const total = row.capacity[name] ?? 0;
+        {orderedResources(row.figures?.total ?? {}, excessOn(row)).map((name) => {
+          const total = row.figures?.total[name] ?? 0;
           const excess = excessOn(row)[name];
           return (
             <tr key={name}>
               <td class="strong">{resourceName(name)}</td>
-              <td class="right">{amountText(name, total)}</td>
+              <td class="right">{requestedText(row.figures, name)}</td>
               <td class="wide">
                 <Bar resource={name} total={total} {...barAmounts(row, name)} />
               </td>
               {excess === undefined ? (
-                <td class="right at-600">{amountText(name, idleOn(row)[name] ?? 0)} idle</td>
+                <td class="right at-600">{row.figures && freeText(row.figures, name)}</td>
               ) : (
                 <td class="right">
                   <State mark="failed" label={`${amountText(name, excess)} over-allocated`} />
@@ -224,8 +228,9 @@ export function AgentPage({ params }: PageProps) {
         {row.closed === undefined ? null : <ActivateButtons name={name} />}
         <ActionButtons of={actions} />
       </Head>
+      {row.closed === undefined ? null : <Drains name={name} />}
       <Amounts row={row} />
-      <HistoryChart of={`agent:${name}`} limit={row.capacity} />
+      <HistoryChart of={`agent:${name}`} limit={row.figures?.total ?? {}} />
       <ReservedHere agent={name} />
       <Tabs of={partsOf(row, own)} />
     </>
@@ -233,12 +238,19 @@ export function AgentPage({ params }: PageProps) {
 }
 
 function ActivateButtons({ name }: { readonly name: string }) {
-  const when = { everyMs: 5_000 };
-  const agent = useObject<AgentObject>({ kind: 'Agent', name }, when).data;
-  const windows = useObjects<MaintenanceWindowObject>({ kind: 'MaintenanceWindow' }, when).data;
+  const agent = useObject<AgentObject>({ kind: 'Agent', name }, OFTEN).data;
+  const windows = useObjects<MaintenanceWindowObject>({ kind: 'MaintenanceWindow' }, OFTEN).data;
   return agent === undefined ? null : (
     <ActionButtons of={activateActions(agent, windows?.items ?? [], Date.now())} />
   );
+}
+
+/** Says what the drains of a node wait for, and which Pods they leave there. */
+function Drains({ name }: { readonly name: string }) {
+  const { data } = useObjects<MaintenanceWindowObject>({ kind: 'MaintenanceWindow' }, OFTEN);
+  return data?.items
+    .filter(({ status }) => status?.agents?.some((agent) => agent.name === name))
+    .map((window) => <DrainNote key={window.metadata.name} window={window} />);
 }
 
 /** Time left until the tasks on an unresponsive agent are replaced. */

@@ -14,10 +14,10 @@ export const agentRank = (agent: Pick<AgentRow, 'closed'>): number =>
  * Metrics by which the map can be coloured. Each is shown as a fraction of the agent's capacity.
  */
 export const COLOURS = {
-  cpus: 'CPU allocated',
-  mem: 'Memory allocated',
+  cpus: 'CPU requested',
+  mem: 'Memory requested',
   unused: 'CPU allocated, not used',
-  gpus: 'GPUs allocated',
+  gpus: 'GPUs requested',
 } as const;
 export type Colour = keyof typeof COLOURS;
 
@@ -27,10 +27,11 @@ export type Colour = keyof typeof COLOURS;
  */
 export function heatOf(agent: AgentRow, colour: Colour): number | undefined {
   const resource = colour === 'unused' ? 'cpus' : colour;
-  const total = agent.capacity[resource] ?? 0;
+  const total = agent.figures?.total[resource] ?? 0;
   const used = colour === 'unused' ? usedOf(agent, 'cpus') : 0;
   if (total === 0 || used === undefined) return undefined;
-  const held = colour === 'unused' ? measuredOf(agent, resource) : (agent.allocated[resource] ?? 0);
+  const held =
+    colour === 'unused' ? measuredOf(agent, resource) : (agent.figures?.requested[resource] ?? 0);
   const amount = Math.max(0, held - used);
   return Math.min(1, amount / total);
 }

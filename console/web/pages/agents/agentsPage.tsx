@@ -1,6 +1,7 @@
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
-import { amountText, partText } from '../../../words/amounts.ts';
+import { requestedText } from '../../../words/figures.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
+import { agentShown } from '../../../words/states.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
 import { agentActions } from '../../actions/agentActions.ts';
 import { useFiltered } from '../../data/filtered.ts';
@@ -19,10 +20,10 @@ import { Empty } from '../../parts/states.tsx';
 import { inQuery, setQuery } from '../../route/navigation.ts';
 import { hrefOf } from '../../route/route.ts';
 import { AgentMap } from './agentMap.tsx';
-import { type AgentRow, agentRank, agentShown, COLOURS, type Colour } from './agentState.ts';
+import { type AgentRow, agentRank, COLOURS, type Colour, heatOf } from './agentState.ts';
 
 const AgentBar = ({ of, resource }: { readonly of: AgentRow; readonly resource: string }) => (
-  <Bar resource={resource} total={of.capacity[resource] ?? 0} {...barAmounts(of, resource)} />
+  <Bar resource={resource} total={of.figures?.total[resource] ?? 0} {...barAmounts(of, resource)} />
 );
 
 const COLUMNS: readonly Column<AgentRow>[] = [
@@ -57,14 +58,13 @@ const COLUMNS: readonly Column<AgentRow>[] = [
   ...(['cpus', 'mem'] as const).flatMap((resource): readonly Column<AgentRow>[] => [
     {
       name: resource,
-      title: resource === 'cpus' ? 'CPU allocated' : 'Memory allocated',
+      title: resource === 'cpus' ? 'CPU requested' : 'Memory requested',
       width: 140,
       right: true,
       from: 1100,
       down: true,
-      sort: ({ allocated, capacity }) => (allocated[resource] ?? 0) / (capacity[resource] ?? 1),
-      cell: ({ allocated, capacity }) =>
-        partText(resource, allocated[resource] ?? 0, capacity[resource] ?? 0),
+      sort: (row) => heatOf(row, resource) ?? 0,
+      cell: ({ figures }) => requestedText(figures, resource),
     },
     {
       name: `${resource}Bar`,
@@ -100,7 +100,7 @@ function Chosen({ row }: { readonly row: AgentRow }) {
       <span class="measure">
         <AgentBar of={row} resource="cpus" />
       </span>
-      <span>{amountText('cpus', row.capacity['cpus'] ?? 0)} CPU</span>
+      <span>{requestedText(row.figures, 'cpus')} CPU</span>
       <span>{countText(row.tasks, 'task')}</span>
       <span class="muted cut at-900">{jobs.slice(0, 6).join(', ')}</span>
       <ActionButtons of={agentActions({ ...row, pods: tasks, nowMs: Date.now() })} />

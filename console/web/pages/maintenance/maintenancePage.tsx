@@ -10,10 +10,10 @@ import { zonedText } from '../../data/timeZone.ts';
 import { Block, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
-import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { decideTimeLine, type Span } from './decideTimeLine.ts';
+import { DrainNote } from './drainNote.tsx';
 
 const PHASES: { readonly [phase: string]: Shown } = {
   Active: { mark: 'stopping', label: 'Active' },
@@ -25,7 +25,7 @@ const AGENTS: { readonly [state: string]: Shown } = {
   Draining: { mark: 'stopping', label: 'draining' },
   Waiting: { mark: 'pending', label: 'waiting' },
   Frozen: { mark: 'stopping', label: 'frozen' },
-  Drained: { mark: 'finished', label: 'drained' },
+  Drained: { mark: 'finished', label: 'tasks moved' },
   Released: { mark: 'running', label: 'released' },
 };
 
@@ -95,16 +95,17 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
   const agents = (window.status?.agents ?? []).toSorted(
     (left, right) => order.indexOf(left.state) - order.indexOf(right.state),
   );
-  const done = agents.filter(({ state }) => state === 'Drained' || state === 'Frozen').length;
-  const blocked = window.status?.conditions?.find(({ reason }) => reason === 'WaitingForJobs');
+  // In a drain, a frozen node still waits for its turn.
+  const goal = window.spec.mode === 'Freeze' ? 'Frozen' : 'Drained';
+  const done = agents.filter(({ state, otherPods }) => state === goal && !otherPods).length;
   return (
     <Block
       title={`${window.metadata.name}: ${numberText(done)} of ${countText(agents.length, 'node')} ready`}
     >
-      {blocked === undefined ? null : <p class="note">{messageText(blocked.message)}</p>}
+      <DrainNote window={window} />
       <table>
         <tbody>
-          {agents.slice(0, MAX_AGENTS).map(({ name, state, tasksLeft }) => (
+          {agents.slice(0, MAX_AGENTS).map(({ name, state, tasksLeft, otherPods }) => (
             <tr key={name}>
               <td class="mono">
                 <a data-row href={hrefOf(`agents/${name}`)}>
@@ -114,7 +115,8 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
               <td>
                 <State {...(AGENTS[state] ?? { mark: 'pending', label: state })} />
               </td>
-              <td class="fill">{tasksLeft === 0 ? '' : `${countText(tasksLeft, 'task')} left`}</td>
+              <td>{tasksLeft === 0 ? '' : `${countText(tasksLeft, 'task')} left`}</td>
+              <td class="fill">{otherPods ? `${countText(otherPods, 'other Pod')} left` : ''}</td>
             </tr>
           ))}
         </tbody>

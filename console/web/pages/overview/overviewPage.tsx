@@ -16,35 +16,38 @@ import { Problems } from './problems.tsx';
 const amount = (resource: string, value: number | null) =>
   value === null ? <span class="muted">not measured</span> : amountText(resource, value);
 
+/** The figures of a resource, each with the least width of the page at which it is shown. */
+const FIGURES = [
+  ['total', 'Total', 600],
+  ['requested', 'Requested', 600],
+  ['outside', 'Outside roles', 900],
+  ['used', 'Used by roles', 900],
+  ['offered', 'Offered', 1100],
+  ['unavailable', 'Unavailable', 600],
+  ['idle', 'Idle', 600],
+] as const;
+
 const CapacityRow = ({ of }: { readonly of: Capacity }) => {
-  const { resource, total, used, allocated, offered, idle, lastHour } = of;
+  const { resource, total, used, requested, idle, lastHour } = of;
   return (
     <tr>
       <th scope="row" class="strong">
         {resourceName(resource)}
       </th>
-      <td class="right at-600">{amount(resource, total)}</td>
-      <td class="right at-900">
-        {used !== null && of.unmeasured !== undefined ? '≥ ' : ''}
-        {amount(resource, used)}
-      </td>
-      <td class="right at-600">{amount(resource, allocated)}</td>
-      <td class="right at-900">{amount(resource, offered)}</td>
-      <td class="right at-600">{amount(resource, idle)}</td>
+      {FIGURES.map(([name, , from]) => (
+        <td key={name} class={`right at-${from}`}>
+          {name === 'used' && used !== null && of.unmeasured !== undefined ? '≥ ' : ''}
+          {amount(resource, of[name])}
+        </td>
+      ))}
       <td class="wide">
-        <Bar
-          resource={resource}
-          total={total}
-          used={used ?? undefined}
-          unmeasured={of.unmeasured}
-          allocated={allocated}
-          offered={offered}
-        />
+        <Bar {...of} used={used ?? undefined} />
         <span class="below-600 muted">
-          {amount(resource, idle)} idle of {amount(resource, total)}
+          {amount(resource, requested)} requested, {amount(resource, idle)} idle of{' '}
+          {amount(resource, total)}
         </span>
       </td>
-      <td class="hour at-900">
+      <td class="hour at-1280">
         {lastHour === null ? (
           <span class="muted">not recorded</span>
         ) : (
@@ -63,25 +66,15 @@ const CapacityTable = ({ data }: { readonly data: Overview }) => (
           <th scope="col">
             <span class="unseen">Resource</span>
           </th>
-          <th scope="col" class="right at-600">
-            Total
-          </th>
-          <th scope="col" class="right at-900">
-            Used
-          </th>
-          <th scope="col" class="right at-600">
-            Allocated
-          </th>
-          <th scope="col" class="right at-900">
-            Offered
-          </th>
-          <th scope="col" class="right at-600">
-            Idle
-          </th>
+          {FIGURES.map(([name, title, from]) => (
+            <th key={name} scope="col" class={`right at-${from}`}>
+              {title}
+            </th>
+          ))}
           <th scope="col">
             <span class="unseen">Parts of the total</span>
           </th>
-          <th scope="col" class="at-900">
+          <th scope="col" class="at-1280">
             Last hour
           </th>
         </tr>
@@ -112,7 +105,7 @@ const LentCpu = ({ of: { lent, borrowed, used, unmeasured } }: { readonly of: Le
     <p class="note muted">
       Tasks of the tier <code>revocable</code> run on CPU that other tasks have requested but leave
       idle, and give it back when those tasks need it. In the table above, the CPU of revocable
-      tasks counts as used, but not as allocated.
+      tasks counts as used, but not as requested.
       {borrowed > lent
         ? ' Revocable tasks hold more than the nodes provide now, so they may slow down.'
         : ''}
@@ -148,7 +141,7 @@ const RoleRow = ({ of }: { readonly of: RoleShare }) => (
 );
 
 /** Table of the top-level roles. */
-const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
+const Roles = ({ roles, moreRoles }: Overview) => (
   <Block title="Roles by share">
     <table>
       <thead>
@@ -174,6 +167,11 @@ const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
         ))}
       </tbody>
     </table>
+    {moreRoles > 0 && (
+      <a class="link" href={hrefOf('roles')}>
+        {countText(moreRoles, 'more role')}
+      </a>
+    )}
   </Block>
 );
 
@@ -233,7 +231,7 @@ export function OverviewPage() {
               {data.capacity.length === 0 ? null : <CapacityTable data={data} />}
               {data.lending === null ? null : <LentCpu of={data.lending} />}
               <div class="columns">
-                {data.roles.length === 0 ? null : <Roles roles={data.roles} />}
+                {data.roles.length === 0 ? null : <Roles {...data} />}
                 <Events {...data} />
               </div>
               {data.isWhole ? null : (

@@ -48,7 +48,7 @@ function NoProblems({ data: { counts, isWhole, unread } }: { readonly data: Over
           : 'No problems reported that you may see'}
       </h1>
       <p class="muted">
-        {countText(counts.tasks ?? 0, 'task')} of {countText(counts.jobs ?? 0, 'job')}
+        {countText(counts.tasks ?? 0, 'live task')}
         {counts.agents === null ? '' : ` on ${countText(counts.agents, 'node')}`}.
       </p>
       <Unchecked unread={unread} />

@@ -1,9 +1,10 @@
+import { sumFigures } from '../../../../common/model/nodeFigures.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
-import { sumOf } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import type { PoolObject } from '../../../../common/schema/mezzoKinds.ts';
-import { orderedResources, partText, resourceName } from '../../../words/amounts.ts';
+import { orderedResources, resourceName } from '../../../words/amounts.ts';
+import { freeText, requestedText } from '../../../words/figures.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { useObjects } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
@@ -26,8 +27,7 @@ interface PoolProps {
 }
 
 function Capacity({ name, agents }: Omit<PoolProps, 'shares'>) {
-  const capacity = sumOf(agents.map((agent) => agent.capacity));
-  const allocated = sumOf(agents.map((agent) => agent.allocated));
+  const figures = sumFigures(agents);
   return (
     <Facts>
       <Fact name="Nodes">
@@ -35,9 +35,9 @@ function Capacity({ name, agents }: Omit<PoolProps, 'shares'>) {
           {numberText(agents.length)}
         </a>
       </Fact>
-      {orderedResources(capacity).map((resource) => (
-        <Fact key={resource} name={`${resourceName(resource)} allocated`}>
-          {partText(resource, allocated[resource] ?? 0, capacity[resource] ?? 0)}
+      {orderedResources(figures.total).map((resource) => (
+        <Fact key={resource} name={`${resourceName(resource)} requested`}>
+          {requestedText(figures, resource)}, {freeText(figures, resource)}
         </Fact>
       ))}
     </Facts>

@@ -55,12 +55,14 @@ function Chart(props: {
     const value = history.series[`${series}.${resource}`]?.[index];
     return typeof value === 'number' ? `${amountText(resource, value)} ${series}` : missing;
   };
+  const requested = text('requested', '');
   return (
     <figure class="chart">
       <figcaption>
         {resourceName(resource)}{' '}
         <span class="muted">
           {text('used', 'use not measured')}, {text('allocated', 'allocation not recorded')}
+          {requested && ` to roles, ${requested} by all Pods`}
           {point === undefined ? null : (
             <>
               {' at '}

@@ -55,12 +55,14 @@ export function plot(
   const allocated = series('allocated');
   const { measured, unmeasured } = splitAllocation(allocated, series('used'));
   const times = allocated.map((_, index) => (history.from + index * history.stepMs) / 1_000);
-  const held = Math.max(0, ...allocated.map((value) => value ?? 0));
+  const requested = times.map((_, at) => history.series[`requested.${resource}`]?.[at] ?? null);
+  const held = Math.max(0, ...[...allocated, ...requested].map((value) => value ?? 0));
   const line = limit !== undefined && limit <= MAX_LIMIT_FACTOR * held ? limit : null;
   return draw(place, {
-    data: [times, measured, unmeasured, series('used'), times.map(() => line)],
+    data: [times, requested, measured, unmeasured, series('used'), times.map(() => line)],
     series: [
       {},
+      { label: 'requested', fill: colour('edge'), width: 0, points: { show: false } },
       { label: 'allocated', fill: colour('held'), width: 0, points: { show: false } },
       {
         label: 'unmeasured',

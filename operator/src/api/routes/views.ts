@@ -1,4 +1,5 @@
 import { type RequestHandler, Router } from 'express';
+import { mapFigures } from '../../../../common/model/nodeFigures.ts';
 import { formatPastShare } from '../../../../common/model/pastUse.ts';
 import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
@@ -120,6 +121,7 @@ const showAgent = (agent: AgentView): object => ({
   ...amounts(agent),
   capacity: formatResources(agent.capacity),
   foreign: formatResources(agent.foreign),
+  figures: agent.figures && mapFigures(agent.figures, formatResources),
   revocableCapacity: formatResources(agent.revocableCapacity),
 });
 

@@ -13,6 +13,7 @@ import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
+import { nodeFigures } from '../nodeFigures.ts';
 import { agentRow, offerRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
@@ -22,7 +23,7 @@ import { markByRotation, readMarked } from './readMarked.ts';
 interface AgentRowsOptions {
   readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly clock: Clock;
-  readonly world: Pick<World, 'nodes' | 'agents'>;
+  readonly world: Pick<World, 'nodes' | 'agents' | 'pods'>;
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly tables: FeedTables;
   readonly frameworks: Pick<FrameworkRows, 'object'>;
@@ -81,6 +82,7 @@ export class AgentRows {
     const { conditions } = world.agents.get({ name: agent })?.status ?? {};
     const row = {
       ...agentRow(figures.agent, roundedSums(sums), awaited),
+      figures: nodeFigures(world, figures.agent, sums),
       lostAt: lostAt(agent),
       guests,
       problems: problemsCell(problemsIn('Agent', conditions)),
