@@ -285,8 +285,8 @@ const READING: readonly Walk[] = [
       });
       const asking = page.waitForRequest(/api\/activity\?kind=task/);
       await page.click('nav[aria-label=Kind] a:has-text("Tasks")');
-      const until = new URL((await asking).url()).searchParams.get('until') ?? '';
-      assert.ok(Date.parse(until) > Date.now() + 3_000_000);
+      const since = new URL((await asking).url()).searchParams.get('since') ?? '';
+      assert.ok(Date.parse(since) > Date.now() - 600_000);
     },
   },
   {

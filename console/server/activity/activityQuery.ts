@@ -34,15 +34,16 @@ export interface ActivityQuery {
  * Splits the parameters of `api/activity`: those for the journal, and those that the console
  * applies itself. Throws `Refused`.
  */
-export function splitQuery(given: URLSearchParams): ActivityQuery {
-  const query = new URLSearchParams(given);
+export function splitQuery(given: URLSearchParams, ofSearch = {}): ActivityQuery {
+  const query = new URLSearchParams({ ...Object.fromEntries(given), ...ofSearch });
   const only = query.get('only') ?? '';
   const enough = Number(query.get('limit') ?? 100);
   query.delete('only');
+  query.delete('about');
+  if (only !== '' || given.has('about')) query.set('limit', PAGE);
   if (only === '') return { isWanted: ALL, query, enough };
   const isWanted = Object.hasOwn(ONLY, only) ? ONLY[only] : undefined;
   if (isWanted === undefined)
     throw new Refused(400, `the parameter "only" must be one of ${Object.keys(ONLY).join(', ')}`);
-  query.set('limit', PAGE);
   return { isWanted, query, enough };
 }

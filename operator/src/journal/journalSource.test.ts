@@ -49,6 +49,21 @@ test('a repeated event is recorded again only after a quiet period', async () =>
   expect(entries.map(({ message }) => message)).toEqual(['instance 1', 'instance 2', 'instance 1']);
 });
 
+test('an event is recorded with the role of its object', () => {
+  const { clock, entries, source } = setUp();
+  const all = new OperatorWorld(clock);
+  const stop = source.follow(all.world);
+  const template = { image: 'app:1', resources: { cpus: '1' } };
+  for (const [ref, spec] of [
+    [ROLES, { path: 'eng/web' }],
+    [SERVICE_JOBS, { role: 'eng/web', instances: 1, template }],
+  ] as const)
+    source.event({ ...killed('note'), regarding: { ref, ...keyOf(all.make(ref, 'web', spec)) } });
+  stop();
+  const events = entries.filter(({ message }) => message === 'note');
+  expect(events.map(({ role }) => role)).toEqual(['eng/web', 'eng/web']);
+});
+
 test('records changes to a role, but not to its status', () => {
   const { clock, entries, source } = setUp();
   const all = new OperatorWorld(clock);

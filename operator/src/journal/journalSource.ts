@@ -22,7 +22,7 @@ import { decideSharedPodEntries, isGroupPod } from './entries/decideSharedPodEnt
 import { decideRemovalEntry, decideTaskEntry } from './entries/decideTaskEntry.ts';
 import { decideWriteEntries } from './entries/decideWriteEntries.ts';
 import { FrameworkEntries } from './frameworkEntries.ts';
-import { ownerOfEvent } from './ownerOfEvent.ts';
+import { ownerOfEvent, roleOfEvent } from './ownerOfEvent.ts';
 
 export interface JournalSourceOptions {
   /** Records an entry. Must not throw or block. */
@@ -70,7 +70,8 @@ export class JournalSource {
     // Thousands of Pods of one owner may get the same event.
     const key = owner === undefined ? seriesKey(event) : `${owner} ${event.reason} ${event.note}`;
     if (this.#isRepeat(key)) return;
-    this.#record(decideEventEntry({ event, owner, ...this.#here() }));
+    const role = roleOfEvent(this.#world, event.regarding);
+    this.#record(decideEventEntry({ event, owner, role, ...this.#here() }));
   }
 
   action(framework: ActingFramework, action: FrameworkAction): void {

@@ -1,5 +1,7 @@
 import { podSetKeyOf } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import { reportedRoleOf } from '../../../common/model/reportedRole.ts';
+import { findJob } from '../jobs/shared/jobWorkloads.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 import type { World } from '../runtime/world.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
@@ -23,4 +25,21 @@ export function ownerOfEvent(
     world?.pods.byIndex('podSet', key)[0]?.guest ??
     {};
   return owner === undefined ? key : ownerKeyOf(namespace, owner);
+}
+
+/** Returns the role that an event concerns. It is recorded, because the object may be deleted. */
+export function roleOfEvent(
+  world: World | undefined,
+  { ref: { kind }, name, namespace = '' }: EventInput['regarding'],
+): string | undefined {
+  if (world === undefined) return undefined;
+  if (kind === 'Role') return world.roles.get({ name })?.spec.path;
+  if (kind === 'Quota') return world.quotas.get({ name })?.spec.role;
+  if (kind === 'Pod') return world.pods.get({ namespace, name })?.guest?.role;
+  if (kind === 'PodSet') return world.podSets.get({ namespace, name })?.spec.role;
+  const job =
+    kind === 'CronJob'
+      ? world.cronJobs.get({ namespace, name })
+      : findJob(world, `${kind}/${namespace}/${name}`);
+  return job && reportedRoleOf(job);
 }

@@ -42,6 +42,7 @@ const ONLY = [
 ] as const;
 const SPAN_WORDS = { '1h': 'Last hour', '6h': '6 hours', '24h': 'Day', '7d': 'Week' } as const;
 const PAGE = 500;
+const LIVE_MS = 10_000;
 const BAD: ReadonlySet<string> = new Set(['failed', 'lost']);
 
 const isBad = (entry: ActivityEntry): boolean => BAD.has(activityShown(entry).mark);
@@ -100,10 +101,7 @@ function ActivityHistogram({
   );
 }
 
-/**
- * Reads the view from the URL. A relative time span ends at the last filter change, so that the
- * list does not shift while the user reads it.
- */
+/** Reads the view from the URL. */
 function useView(): ActivityView & { readonly isFixed: boolean } {
   const given = inQuery('span', '1h');
   const span: Span = Object.hasOwn(SPANS, given) ? (given as Span) : '1h';
@@ -118,6 +116,7 @@ function useView(): ActivityView & { readonly isFixed: boolean } {
     fromMs: fromMs ?? toMs - SPANS[span],
     toMs,
     isFixed: fromMs !== undefined,
+    isLive: inQuery('from') + inQuery('to') + inQuery('after') === '',
   };
 }
 
@@ -128,7 +127,7 @@ const Filters = ({ isFixed, fromMs, toMs }: ReturnType<typeof useView>) => (
         class="field"
         type="text"
         aria-label="About"
-        placeholder="About a job, task, node: shop/checkout"
+        placeholder="About shop/checkout, role:eng, node:node-7"
         spellcheck={false}
         value={inQuery('about')}
         onChange={({ currentTarget }) => setQuery({ about: currentTarget.value, after: '' })}
@@ -187,8 +186,15 @@ const Pages = ({ view, next }: { readonly view: ActivityView; readonly next?: st
 );
 
 export function ActivityPage() {
-  const view = useView();
-  const answer = useLoaded<Activity>(`api/activity?${activityQuery(view, PAGE)}`);
+  const asked = useView();
+  const when = asked.isLive ? { everyMs: LIVE_MS } : {};
+  const answer = useLoaded<Activity>(`api/activity?${activityQuery(asked, PAGE)}`, when);
+  // The request stays the same while the range moves on, so that the list does not load anew.
+  const movedMs = asked.isLive ? Math.max(0, (answer.asOf ?? 0) - asked.toMs) : 0;
+  const view = { ...asked, fromMs: asked.fromMs + movedMs, toMs: asked.toMs + movedMs };
+  const entries = (answer.data?.entries ?? []).filter(
+    ({ timestamp }) => Date.parse(timestamp) >= view.fromMs,
+  );
   const isWhole = useOverview().data?.isWhole ?? true;
   return (
     <>
@@ -212,7 +218,7 @@ export function ActivityPage() {
           </Empty>
         }
       >
-        {({ entries, next }) =>
+        {({ next }) =>
           entries.length === 0 ? (
             <Empty title={nothingText(next)}>
               <Pages view={view} {...(next === undefined ? {} : { next })} />

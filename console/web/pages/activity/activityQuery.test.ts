@@ -12,14 +12,13 @@ const query = (about: string): Record<string, string> => {
   return others;
 };
 
-test.each([
-  ['', {}],
-  ['ServiceJob/shop/checkout', { job: 'ServiceJob/shop/checkout' }],
-  ['shop/checkout', { namespace: 'shop', subject: 'checkout' }],
-  ['role:eng/web', { role: 'eng/web' }],
-  [' node-7 ', { subject: 'node-7' }],
-])('translates the search "%s" into the parameters %j', (about, parameters) => {
-  expect(query(about)).toEqual(parameters);
+test('passes a search on to the server', () => {
+  expect([query(''), query('role:eng/web')]).toEqual([{}, { about: 'role:eng/web' }]);
+});
+
+test('a time range that moves on has no end, so that new entries are found', () => {
+  const view = { kind: '', about: '', fromMs: 0, toMs: 60_000, isLive: true };
+  expect(activityQuery(view, 500)).not.toContain('until');
 });
 
 test('counts entries per time bucket, and puts an entry at the end time in the last bucket', () => {

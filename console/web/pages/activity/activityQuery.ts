@@ -8,21 +8,14 @@ export interface ActivityView {
   readonly kind: string;
   /** `trouble`, `people`, or empty. */
   readonly only?: string;
-  /** `ServiceJob/shop/checkout`, `role:eng/web`, `shop/checkout` or a name. */
+  /** `ServiceJob/shop/checkout`, `role:eng/web`, `node:node-7`, `shop/checkout` or a name. */
   readonly about: string;
   readonly fromMs: number;
   readonly toMs: number;
+  /** True if the time range moves on, and includes new entries. */
+  readonly isLive?: boolean;
   /** Position at which the previous page ended; empty for the first page. */
   readonly after?: string;
-}
-
-function aboutOf(about: string): { readonly [parameter: string]: string } {
-  if (about === '') return {};
-  if (about.startsWith('role:')) return { role: about.slice('role:'.length) };
-  const parts = about.split('/');
-  if (parts.length === 3) return { job: about };
-  if (parts.length === 2) return { namespace: parts[0] ?? '', subject: parts[1] ?? '' };
-  return { subject: about };
 }
 
 /** Builds the `GET api/activity` parameters for a view. */
@@ -31,9 +24,9 @@ export function activityQuery(view: ActivityView, limit: number): string {
   return new URLSearchParams({
     ...(kind === '' ? {} : { kind }),
     ...(only === '' ? {} : { only }),
-    ...aboutOf(about.trim()),
+    ...(about === '' ? {} : { about }),
     since: new Date(fromMs).toISOString(),
-    until: new Date(toMs).toISOString(),
+    ...(view.isLive ? {} : { until: new Date(toMs).toISOString() }),
     ...(after === '' ? {} : { after }),
     limit: String(limit),
   }).toString();
@@ -102,9 +95,9 @@ export function countOverTime(
 
 /**
  * Text for an empty list. If `next` is set, the server stopped searching early, after reading many
- * entries that the user may not see.
+ * entries that do not match, or that the user may not see.
  */
 export const nothingText = (next: string | undefined): string =>
   next === undefined
     ? 'No matching entries in this time range'
-    : 'Too many entries to search in this time range; name a job, or choose a shorter range';
+    : 'No match among the entries searched so far; go on with Earlier, or name a job';

@@ -15,6 +15,7 @@ export interface RecordedEvent {
   };
   /** The key of the owner, if the event is about guests. */
   readonly owner?: string | undefined;
+  readonly role?: string | undefined;
   readonly nowMs: number;
   readonly scheduler: string;
 }
@@ -23,7 +24,8 @@ export interface RecordedEvent {
 const PREEMPTION = /^(Preemption|TaskPreempted|KubeSchedulerPreempted)/;
 
 /** The journal entry for an event: what the operator did to an object, and why. */
-export function decideEventEntry({ event, owner, nowMs, scheduler }: RecordedEvent): JournalEntry {
+export function decideEventEntry(recorded: RecordedEvent): JournalEntry {
+  const { event, owner, role = '', nowMs, scheduler } = recorded;
   const { regarding, reason, note, type } = event;
   const { name, namespace = '', ref } = regarding;
   const subject = {
@@ -36,7 +38,7 @@ export function decideEventEntry({ event, owner, nowMs, scheduler }: RecordedEve
     id: `event/${ref.kind}/${namespace}/${name}/${reason}/${nowMs}/${shortHash(note, 10)}`,
     timestampMs: nowMs,
     kind: PREEMPTION.test(reason) ? 'preemption' : subject.kind,
-    role: '',
+    role,
     status: reason,
     message: note,
     scheduler,
