@@ -171,7 +171,10 @@ export function JobsPage() {
               : countText(all, 'job')
         }
       >
-        <JobsButtons rows={rows?.filter((job) => view !== 'calendar' || isInCalendar(job)) ?? []} />
+        <JobsButtons
+          fault={faults[0]}
+          rows={rows?.filter((job) => view !== 'calendar' || isInCalendar(job)) ?? []}
+        />
       </Head>
       <FilterBar example="role:eng state:pending label:team=shop" faults={faults}>
         <nav class="chips" aria-label="View">
