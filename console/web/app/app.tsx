@@ -2,7 +2,7 @@ import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Overview } from '../../wire.ts';
 import { Toasts } from '../actions/toasts.tsx';
-import { loginFault, session } from '../data/api.ts';
+import { followSession, loginFault, session } from '../data/api.ts';
 import { maybeSetOperatorState } from '../data/live.ts';
 import { useLoaded } from '../data/loaded.ts';
 import { OverviewContext } from '../data/overview.ts';
@@ -110,12 +110,13 @@ function Shell() {
 }
 
 /**
- * Root component. When a session ends, the login form is shown over the page, and the page keeps
- * its state.
+ * Root component. When a session ends, the login form is shown instead of the page. The page is
+ * only hidden, so that the same user finds it again with all that was typed.
  */
 export function App() {
   const [wasHere, setWasHere] = useState(false);
   const who = session.value;
+  useEffect(followSession, []);
   useEffect(() => {
     if (who) setWasHere(true);
   }, [who]);
@@ -129,7 +130,9 @@ export function App() {
     );
   return (
     <>
-      <Shell />
+      <div hidden={who === null}>
+        <Shell />
+      </div>
       {who === null ? (
         <div class="cover" role="dialog" aria-modal="true" aria-label="Log in again">
           <Login isReturn />

@@ -7,7 +7,7 @@ const TOKEN_COMMAND = 'kubectl create token NAME --namespace NAMESPACE --duratio
 
 /**
  * Login form that asks for a token. `isReturn` means that the session has ended and the page is
- * still open behind the form.
+ * hidden until the next login.
  */
 export function Login({ isReturn = false }: { readonly isReturn?: boolean }) {
   const [token, setToken] = useState('');

@@ -87,7 +87,7 @@ export const callKube = <T = KubeObject>(path: string, options?: Call): Promise<
  */
 export async function findSession(): Promise<void> {
   try {
-    session.value = await call<Session>('api/session');
+    enter(await call<Session>('api/session'));
   } catch (error) {
     if (session.peek() === undefined) {
       loginFault.value = errorMessage(error);
@@ -100,16 +100,38 @@ export async function findSession(): Promise<void> {
 
 let lastUser: string | undefined;
 
-/**
- * Logs in. Reloads the page if the user has changed, because the new user must not see the loaded
- * data.
- */
+/** Empties the page first, because the reload takes time, and an open form could prevent it. */
+function forgetAll(): void {
+  document.body.replaceChildren();
+  location.reload();
+}
+
+/** Another user must not see the loaded data, or what was typed. */
+function enter(who: Session): void {
+  if ((lastUser ??= who.user) === who.user) session.value = who;
+  else forgetAll();
+}
+
+/** All tabs of a browser share one login. The message also reaches the tab that sends it. */
+const TABS = 'mezzo.session';
+// oxlint-disable-next-line unicorn/require-post-message-target-origin -- A channel has no target.
+const tellTabs = (news: 'in' | 'out'): void => new BroadcastChannel(TABS).postMessage(news);
+
+/** Keeps this tab in step with the session, which may end while the tab is hidden or left. */
+export function followSession(): void {
+  new BroadcastChannel(TABS).addEventListener('message', ({ data }) =>
+    data === 'out' ? forgetAll() : void findSession(),
+  );
+  addEventListener('pageshow', ({ persisted }) => persisted && forgetAll());
+  document.addEventListener('visibilitychange', () => document.hidden || void findSession());
+}
+
 export async function logIn(request: SessionRequest): Promise<void> {
   const who = await call<Session>('api/session', { method: 'POST', body: request });
-  if (lastUser !== undefined && lastUser !== who.user) location.reload();
   logins += 1;
   loginFault.value = '';
-  session.value = who;
+  enter(who);
+  tellTabs('in');
 }
 
 /**
@@ -128,9 +150,5 @@ export async function logInByLink(): Promise<void> {
 
 export async function logOut(): Promise<void> {
   await call('api/session', { method: 'DELETE' });
-  location.reload();
+  tellTabs('out');
 }
-
-session.subscribe((who) => {
-  lastUser = who?.user ?? lastUser;
-});
