@@ -78,7 +78,7 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
         {text}
       </p>
     ))}
-    {plan.undo.kind === 'none' ? <p class="muted">No undo: {plan.undo.why}.</p> : null}
+    {plan.noUndo ? <p class="muted">No undo: {plan.noUndo}.</p> : null}
     <Command title="Command that names the evicted Pods" text={plan.whatIf} />
     <Command title="Equivalent kubectl command" text={plan.kubectl} />
   </>

@@ -30,7 +30,6 @@ function unfreeze(agent: AgentObject): Action {
       warnings: [],
       ...patched(target, { spec: { freeze: false } }, message),
       done: `the freeze of ${target.name} has ended`,
-      undo: { kind: 'patch', patch: { spec: { freeze: true } } },
     }),
   };
 }
@@ -46,7 +45,7 @@ function endWindow(window: MaintenanceWindowObject): Action {
       warnings: [],
       ...deleted(target),
       done: `${target.name} has ended`,
-      undo: { kind: 'none', why: 'freeze or drain the node again instead' },
+      noUndo: 'freeze or drain the node again instead',
     }),
   };
 }

@@ -84,7 +84,6 @@ function window(mode: Mode, of: Node, values: Values): Plan {
       values[MESSAGE],
     ),
     done: `${agent} ${isDrain ? 'is being drained' : 'takes no new tasks'}`,
-    undo: { kind: 'delete' },
   };
 }
 

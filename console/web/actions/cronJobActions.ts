@@ -1,12 +1,12 @@
 import type { CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText } from '../../words/numbers.ts';
 import { type ActionSet, remove } from './jobActions.ts';
-import type { Action, Target } from './plan.ts';
+import type { Action, StoredTarget } from './plan.ts';
 import { runAction } from './runAction.ts';
 import { withManagerWarning } from './withManagerWarning.ts';
 import { MESSAGE, patched, rightTo, targetOf } from './writes.ts';
 
-function suspend(job: CronJobObject, target: Target): Action {
+function suspend(job: CronJobObject, target: StoredTarget): Action {
   const isSuspended = job.spec.suspend === true;
   const textOf = (suspended: boolean): string => (suspended ? 'suspended' : 'starts runs');
   return {
@@ -25,7 +25,6 @@ function suspend(job: CronJobObject, target: Target): Action {
       warnings: isSuspended ? [] : ['running runs continue'],
       ...patched(target, { spec: { suspend: !isSuspended } }, message),
       done: `${target.name} ${isSuspended ? 'is resumed' : 'starts no more runs'}`,
-      undo: { kind: 'patch', patch: { spec: { suspend: isSuspended } } },
     }),
   };
 }

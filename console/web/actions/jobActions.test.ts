@@ -29,7 +29,7 @@ const plan = (name: string, values: Values = {}): Plan => {
 };
 
 test('scaling patches the scale subresource and shows the equivalent kubectl command', () => {
-  const { write, kubectl, typed, undo } = plan('scale', { count: '30' });
+  const { write, kubectl, typed, noUndo } = plan('scale', { count: '30' });
   expect(write).toEqual({
     method: 'PATCH',
     path: 'apis/mezzo.dev/v1alpha1/namespaces/shop/servicejobs/checkout/scale',
@@ -37,7 +37,7 @@ test('scaling patches the scale subresource and shows the equivalent kubectl com
   });
   expect(kubectl).toBe('kubectl -n shop scale servicejobs.mezzo.dev checkout --replicas=30');
   expect(typed).toBeUndefined();
-  expect(undo).toEqual({ kind: 'patch', patch: { spec: { instances: 24 } } });
+  expect(noUndo).toBeUndefined();
 });
 
 test('scaling with a change reason patches the job itself, because the scale subresource cannot store the reason', () => {
@@ -115,6 +115,6 @@ test('at the first revision a rollback has no default target, but another revisi
 });
 
 test('deleting requires typing the job name and cannot be undone', () => {
-  const { typed, undo } = plan('delete');
-  expect([typed, undo.kind]).toEqual(['checkout', 'none']);
+  const { typed, noUndo } = plan('delete');
+  expect([typed, noUndo]).toEqual(['checkout', expect.stringContaining('cannot be undone')]);
 });

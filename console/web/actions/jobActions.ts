@@ -1,7 +1,7 @@
 import { isPerAgent } from '../../../common/model/desiredInstances.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../words/numbers.ts';
-import type { Action, Target } from './plan.ts';
+import type { Action, StoredTarget } from './plan.ts';
 import { repairActions } from './repairActions.ts';
 import { stopActions, stopsText } from './stopActions.ts';
 import { updateActions } from './updateActions.ts';
@@ -41,14 +41,13 @@ function scale(job: ServiceJobObject): Action {
           : patched(target, { spec: { instances: after } }, message)),
         done: `${target.name} has ${countText(after, 'instance')} instead of ${numberText(before)}`,
         undone: `${target.name} is scaled back to ${countText(before, 'instance')}`,
-        undo: { kind: 'patch', patch: { spec: { instances: before } } },
       };
     },
   };
 }
 
 /** The delete action. It appears only in the menu, away from the common actions. */
-export function remove(target: Target, what: string): Action {
+export function remove(target: StoredTarget, what: string): Action {
   return {
     name: 'delete',
     title: 'Delete',
@@ -60,7 +59,7 @@ export function remove(target: Target, what: string): Action {
       typed: target.name,
       ...deleted(target),
       done: `${target.name} is deleted`,
-      undo: { kind: 'none', why: 'this cannot be undone; keep its YAML if you may need it again' },
+      noUndo: 'this cannot be undone; keep its YAML if you may need it again',
     }),
   };
 }

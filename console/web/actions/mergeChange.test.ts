@@ -51,6 +51,8 @@ test.each([
   const { merged, changes } = mergeChange({ from: seen, to, seen, now });
   expect(changes.filter(({ isConflict }) => isConflict)).toEqual([]);
   expect(patchBetween(now, merged)).toEqual(patch);
+  const undone = mergeChange({ from: merged, to: now, seen: merged, now: merged }).merged;
+  expect(undone).toEqual(now);
 });
 
 test.each([

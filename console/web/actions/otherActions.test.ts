@@ -16,12 +16,12 @@ test('a manual run is owned by its CronJob and can be undone', () => {
     spec: { schedule: '@daily', jobTemplate: { spec: { role: 'data' } } },
   } as unknown as CronJobObject;
   const run = cronJobActions(job).shown.find(({ name }) => name === 'run');
-  const { object, write, undo } = planOf(run, { nonce: '0.5' });
+  const { object, write, noUndo } = planOf(run, { nonce: '0.5' });
   expect(object).toBe('apis/mezzo.dev/v1alpha1/namespaces/data/adhocjobs/nightly-5500000000');
   expect(write.body).toMatchObject({
     metadata: { labels: { 'mezzo.dev/cron-job': 'nightly' }, ownerReferences: [{ uid: 'u1' }] },
   });
-  expect(undo).toEqual({ kind: 'delete' });
+  expect(noUndo).toBeUndefined();
 });
 
 test('a run beside an active one needs the typed name, unless the policy allows it', () => {

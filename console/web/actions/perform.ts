@@ -56,6 +56,6 @@ export function showDone(written: Written, done: string, undone?: string): void 
 /** Executes a plan and announces the result. Errors: those of `send`. */
 export async function perform(plan: Plan): Promise<void> {
   const written = await send(plan);
-  if (plan.undo.kind === 'none') void announce(written, plan.done);
-  else showDone(written, plan.done, plan.undone);
+  if (plan.noUndo === undefined) showDone(written, plan.done, plan.undone);
+  else void announce(written, plan.done);
 }

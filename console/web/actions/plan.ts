@@ -25,12 +25,6 @@ export interface Change {
   readonly after: string;
 }
 
-/** How to undo a change. The undo is rejected if the object has been changed again since. */
-export type Undo =
-  | { readonly kind: 'patch'; readonly patch: object }
-  | { readonly kind: 'delete' }
-  | { readonly kind: 'none'; readonly why: string };
-
 /** Two revisions of the job with this uid. */
 export interface Templates {
   readonly uid: string;
@@ -62,7 +56,8 @@ export interface Plan {
   readonly done: string;
   /** Message after the undo. */
   readonly undone?: string;
-  readonly undo: Undo;
+  /** Why the action cannot be undone. If absent, reverting the write undoes it. */
+  readonly noUndo?: string | undefined;
 }
 
 export interface Field {
@@ -97,6 +92,7 @@ export interface Target {
   readonly kind: Kind;
   readonly namespace?: string | undefined;
   readonly name: string;
-  /** The stored object, which `targetOf` sets. Only a target that is created has none. */
-  readonly seen?: KubeObject;
 }
+
+/** An object that exists, as the page has read it. */
+export type StoredTarget = Target & { readonly seen: KubeObject };

@@ -51,7 +51,7 @@ export function repairActions(job: AdhocJobObject): readonly Action[] {
               warnings: repair === 'retry' ? retryWarnings(job) : [],
               ...patched(target, patch.value, message),
               done: `${target.name} ${effect}`,
-              undo: { kind: 'none', why: 'jobs may start immediately' },
+              noUndo: 'jobs may start immediately',
             }
           : 'a repair has been requested, and the operator has not carried it out yet',
     };

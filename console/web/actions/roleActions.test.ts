@@ -46,21 +46,15 @@ describe('limits', () => {
     actionFor(spec).decide(values) as Plan;
 
   test.each([
-    ['a changed limit', LIMITED, { cpus: '95', mem: '64Gi' }, { cpus: '95' }, { cpus: '100' }],
-    ['a further resource', LIMITED, { gpus: '4' }, { gpus: '4' }, { gpus: null }],
-    ['a removed limit', LIMITED, { mem: '' }, { mem: null }, { mem: '64Gi' }],
-    ['a limit beside a guarantee', GUARANTEED, { cpus: '99' }, { cpus: '99' }, null],
-    [
-      'the last removal',
-      { ...GUARANTEED, limits: { mem: '1Gi' } },
-      { mem: '' },
-      null,
-      { mem: '1Gi' },
-    ],
-  ])('%s is all that is patched, and can be undone', (_name, spec, values, limits, former) => {
-    const { write, undo } = planOf(spec, values);
+    ['a changed limit', LIMITED, { cpus: '95', mem: '64Gi' }, { cpus: '95' }],
+    ['a further resource', LIMITED, { gpus: '4' }, { gpus: '4' }],
+    ['a removed limit', LIMITED, { mem: '' }, { mem: null }],
+    ['a limit beside a guarantee', GUARANTEED, { cpus: '99' }, { cpus: '99' }],
+    ['the last removal', { ...GUARANTEED, limits: { mem: '1Gi' } }, { mem: '' }, null],
+  ])('%s is all that is patched, and can be undone', (_name, spec, values, limits) => {
+    const { write, noUndo } = planOf(spec, values);
     expect(write.body).toEqual({ spec: { limits } });
-    expect(undo).toEqual({ kind: 'patch', patch: { spec: { limits: former } } });
+    expect(noUndo).toBeUndefined();
   });
 
   test('have a field for each resource of the cluster', () => {
@@ -91,11 +85,15 @@ describe('limits', () => {
     );
   });
 
+  test('have no command for a removal, which a manifest cannot express', () => {
+    expect(planOf(LIMITED, { mem: '' })).not.toHaveProperty('whatIf');
+  });
+
   test('create a Quota with only the fields that were filled in', () => {
-    const { write, undo } = planOf(undefined, { cpus: '100', mem: '', gpus: ' ' });
+    const { write, noUndo } = planOf(undefined, { cpus: '100', mem: '', gpus: ' ' });
     expect(write).toMatchObject({ method: 'POST', body: { metadata: { name: 'org-ml' } } });
     expect(write.body).toHaveProperty('spec', { role: 'org/ml', limits: { cpus: '100' } });
-    expect(undo).toEqual({ kind: 'delete' });
+    expect(noUndo).toBeUndefined();
   });
 
   test('work for the role *, although it has no Role object and * is not a valid object name', () => {

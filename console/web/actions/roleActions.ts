@@ -58,7 +58,6 @@ export function weightAction(role: RoleObject, roles: Roles): Action {
         whatIf: whatIfCommand(target, { ...role.spec, weight: after }),
         ...patched(target, { spec: { weight: after } }, message),
         done: `${role.spec.path} has weight ${numberText(after)}`,
-        undo: { kind: 'patch', patch: { spec: { weight: before } } },
       };
     },
   };
@@ -75,10 +74,12 @@ interface LimitFacts {
 /** Sets, changes and removes the limits of a role. It creates the role's Quota if there is none. */
 export function limitAction({ row, quota, roles, total }: LimitFacts): Action {
   const { role } = row;
+  const stored = quota && targetOf('Quota', quota);
   // Role paths may contain characters that are invalid in object names.
-  const target: Target = quota
-    ? targetOf('Quota', quota)
-    : { kind: 'Quota', name: objectNameFor(role.replaceAll('/', '-')) };
+  const target: Target = stored ?? {
+    kind: 'Quota',
+    name: objectNameFor(role.replaceAll('/', '-')),
+  };
   const limits = parseLimits(quota?.spec.limits);
   const guarantees = parseResources(quota?.spec.guarantees);
   // Without a Role object `consumed` is unknown.
@@ -104,14 +105,12 @@ export function limitAction({ row, quota, roles, total }: LimitFacts): Action {
     // A limit that remained under the Kubernetes name would still apply.
     const isRenamed = changed.includes('gpus') && quota?.spec.limits?.[KUBE_GPU] !== undefined;
     // A Quota may lack `limits`, but may not have an empty map there.
-    const limitsBy = (of: typeof typed) =>
-      names.every((name) => of(name) === '')
-        ? null
-        : {
-            ...(isRenamed && { [KUBE_GPU]: null }),
-            ...Object.fromEntries(changed.map((name) => [name, of(name) || null])),
-          };
-    const next = limitsBy(typed);
+    const next = names.every((name) => typed(name) === '')
+      ? null
+      : {
+          ...(isRenamed && { [KUBE_GPU]: null }),
+          ...Object.fromEntries(changed.map((name) => [name, typed(name) || null])),
+        };
     const { guarantees: kept, tierLimits, pools } = quota?.spec ?? {};
     if (!(next ?? kept ?? tierLimits ?? pools))
       return `the Quota would be empty; delete it: kubectl delete quotas.mezzo.dev ${target.name}`;
@@ -131,14 +130,12 @@ export function limitAction({ row, quota, roles, total }: LimitFacts): Action {
           : []),
         `${reclaimText(roles, role, isLowered)}; a waiting Pod may preempt Pods of a lower tier or priority`,
       ],
-      whatIf: whatIfCommand(target, spec),
-      ...(quota
-        ? patched(target, { spec: { limits: next } }, values[MESSAGE])
+      // An applied manifest cannot remove a limit that another program wrote.
+      ...(next && !Object.values(next).includes(null) && { whatIf: whatIfCommand(target, spec) }),
+      ...(stored
+        ? patched(stored, { spec: { limits: next } }, values[MESSAGE])
         : created(target, { spec }, values[MESSAGE])),
       done: quota ? `the limits of ${role} are changed` : `${role} has limits`,
-      undo: quota
-        ? { kind: 'patch', patch: { spec: { limits: limitsBy(written) } } }
-        : { kind: 'delete' },
     };
   };
   return {

@@ -43,7 +43,6 @@ export function runAction(job: CronJobObject): Action {
         ...(insists && { typed: cron }),
         ...created({ kind: 'AdhocJob', namespace, name }, run.value, values[MESSAGE]),
         done: `${name} has been created`,
-        undo: { kind: 'delete' },
       };
     },
   };

@@ -51,10 +51,7 @@ export function replaceAction(
         object: path,
         kubectl: `kubectl -n ${namespace} delete pod ${name}`,
         done: `${name} ${words.done}`,
-        undo: {
-          kind: 'none',
-          why: words.final,
-        },
+        noUndo: words.final,
       };
     },
   };

@@ -44,9 +44,10 @@ test('a rollback of a job that has returned suggests no older revision', () => {
   expect(actionIn('rolledBack', 'rollback')?.fields?.[0]?.value).toBe('2');
 });
 
-test('undoing a rollback restores every field that it changed', () => {
+test('a rollback also ends an abort', () => {
   expect(planIn('aborted', 'rollback', { revision: '2' })).toMatchObject({
-    undo: { patch: { spec: { update: { revision: null, abort: 3 } } } },
+    write: { body: { spec: { update: { revision: 2, abort: null } } } },
+    noUndo: undefined,
   });
 });
 

@@ -1,10 +1,6 @@
 import { hasWorked } from '../../../common/model/revisions.ts';
 import { decideUpdateAction } from '../../../common/model/update/actions.ts';
-import type {
-  ActionRequest,
-  UpdateAction,
-  UpdateFields,
-} from '../../../common/model/update/outcome.ts';
+import type { ActionRequest, UpdateAction } from '../../../common/model/update/outcome.ts';
 import { defaultRollbackTarget, delaysOfChange } from '../../../common/model/update/rules.ts';
 import {
   currentRevision,
@@ -13,7 +9,7 @@ import {
   situationOf,
 } from '../../../common/model/update/situation.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
-import type { Action, Field, Plan, Undo, Values } from './plan.ts';
+import type { Action, Field, Plan, Values } from './plan.ts';
 import { MESSAGE, patched, rightTo, targetOf } from './writes.ts';
 
 const TITLES = {
@@ -53,14 +49,6 @@ const NO_UNDO: { readonly [action in UpdateAction]?: string } = {
   follow: 'roll back again to stop it',
   approve: 'abort the update or roll back to stop it',
 };
-
-function undoOf(action: UpdateAction, job: ServiceJobObject, fields: UpdateFields): Undo {
-  const why = NO_UNDO[action];
-  if (why !== undefined) return { kind: 'none', why };
-  const names = Object.keys(fields) as readonly (keyof UpdateFields)[];
-  const update = Object.fromEntries(names.map((name) => [name, job.spec.update?.[name] ?? null]));
-  return { kind: 'patch', patch: { spec: { update } } };
-}
 
 /** The inputs of the actions that have any. */
 const FIELDS: {
@@ -121,7 +109,7 @@ function actionOf(
       ...templatesOf(job, to),
       ...patched(target, { spec: { update: outcome.fields } }, message),
       done: `${target.name}: ${outcome.text}`,
-      undo: undoOf(action, job, outcome.fields),
+      noUndo: NO_UNDO[action],
     };
   };
   return {

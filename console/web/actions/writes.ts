@@ -2,13 +2,13 @@ import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { KINDS, type Kind, kubectlKind, kubePath } from '../data/kinds.ts';
-import type { Plan, Right, Target, Write } from './plan.ts';
+import type { Plan, Right, StoredTarget, Target, Write } from './plan.ts';
 
 /** Returns the reason recorded for an object's last change. */
 export const causeOf = ({ metadata }: KubeObject): string | undefined =>
   metadata.annotations?.[CHANGE_CAUSE];
 
-export const targetOf = (kind: Target['kind'], object: KubeObject): Target => ({
+export const targetOf = (kind: Target['kind'], object: KubeObject): StoredTarget => ({
   kind,
   namespace: object.metadata.namespace,
   name: object.metadata.name,
@@ -47,11 +47,11 @@ type WriteParts = Pick<Plan, 'write' | 'object' | 'seen' | 'kubectl'>;
  * Builds a merge patch that stores the reason in the change-cause annotation, replacing the
  * previous reason. kubectl shows this annotation.
  */
-export function patched(target: Target, patch: object, message = ''): WriteParts {
+export function patched(target: StoredTarget, patch: object, message = ''): WriteParts {
   const cause = message.trim() || null;
   const { metadata } = patch as Partial<KubeObject>;
   const body =
-    cause === null && (target.seen && causeOf(target.seen)) === undefined
+    cause === null && causeOf(target.seen) === undefined
       ? patch
       : {
           ...patch,
@@ -66,7 +66,7 @@ export function patched(target: Target, patch: object, message = ''): WriteParts
   };
 }
 
-export function scaled(target: Target, replicas: number): WriteParts {
+export function scaled(target: StoredTarget, replicas: number): WriteParts {
   const path = kubePath(target);
   return {
     write: { method: 'PATCH', path: `${path}/scale`, body: { spec: { replicas } } },
@@ -76,7 +76,7 @@ export function scaled(target: Target, replicas: number): WriteParts {
   };
 }
 
-export function deleted(target: Target): WriteParts {
+export function deleted(target: StoredTarget): WriteParts {
   const path = kubePath(target);
   return {
     write: { method: 'DELETE', path },

@@ -212,6 +212,7 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
       web.visit('jobs/ServiceJob/shop/search', async (page) => {
         await scale(page, 1, 2);
         await page.click('.toast button:has-text("Undo")');
+        await page.waitForSelector('dt:text-is("Running") + dd:text-matches(" of 1$")');
         await scale(page, 1, 3);
         await kubectl('scale', 'servicejob/search', '-n', 'shop', '--replicas=2');
         await page.click('.toast button:has-text("Undo")');

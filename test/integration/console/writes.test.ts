@@ -17,7 +17,7 @@ import { createClusterClient } from '../../../console/server/kube/clusterClient.
 import { createObject } from '../../../console/web/actions/createObject.ts';
 import { serviceJobActions } from '../../../console/web/actions/jobActions.ts';
 import { perform, showDone } from '../../../console/web/actions/perform.ts';
-import type { Plan, Values } from '../../../console/web/actions/plan.ts';
+import type { Values } from '../../../console/web/actions/plan.ts';
 import { type Toast, toasts } from '../../../console/web/actions/showToast.ts';
 import { type Conflict, writeChange } from '../../../console/web/actions/writeChange.ts';
 import { patched, targetOf } from '../../../console/web/actions/writes.ts';
@@ -130,8 +130,7 @@ async function press(job: ServiceJobObject, name: string, values: Values = {}): 
 
 async function setLimit(quota: QuotaObject, cpus: string): Promise<Toast> {
   const write = patched(targetOf('Quota', quota), { spec: { limits: { cpus } } });
-  const undo = { kind: 'none', why: '' } as const;
-  await perform({ ...write, changes: [], warnings: [], done: 'changed', undo } satisfies Plan);
+  await perform({ ...write, changes: [], warnings: [], done: 'changed' });
   return announced();
 }
 
@@ -210,6 +209,9 @@ test('a job that is created, edited and rolled back in the console runs its next
   expect((await jobNamed('shop')).metadata[WRITTEN_BY]?.manager).toBe(session.value?.user);
   expect((await edit(await jobNamed('shop'), ['app:2', 'app:3'])).text).toBe('changed');
   await runs('shop', 3);
+  const { undo } = await press(await jobNamed('shop'), 'rollback', { revision: '1' });
+  await undo?.();
+  expect((await jobNamed('shop')).spec.update?.revision).toBeUndefined();
 });
 
 test.each([
@@ -233,9 +235,11 @@ test('a limit is announced as changed only if the operator accepts it', async ()
   expect((await setLimit(opened, '2')).text).toBe('changed');
   const changed = await all.get<QuotaObject>(QUOTAS, 'small');
   expect(changed.status?.inEffect?.limits).toEqual({ cpus: '2', mem: '2Gi' });
-  expect((await setLimit(changed, '100m')).text).toMatch(
-    /^small is saved, but .* not accepted it: .*cpus/,
-  );
+  const refused = await setLimit(changed, '100m');
+  expect(refused.text).toMatch(/^small is saved, but .* not accepted it: .*cpus/);
+  await refused.undo?.();
+  expect((await announced()).text).toMatch(/^Undone/);
+  expect((await all.get<QuotaObject>(QUOTAS, 'small')).spec).toEqual(changed.spec);
 });
 
 test('says so if the operator does not answer', async () => {

@@ -3,7 +3,7 @@ import { countText, numberText } from '../../../words/numbers.ts';
 import type { Shown } from '../../../words/states.ts';
 import { ActionButton } from '../../actions/actionButton.tsx';
 import type { Action } from '../../actions/plan.ts';
-import { deleted, rightTo } from '../../actions/writes.ts';
+import { deleted, rightTo, targetOf } from '../../actions/writes.ts';
 import { useObjects } from '../../data/kube.ts';
 import { now } from '../../data/now.ts';
 import { zonedText } from '../../data/timeZone.ts';
@@ -33,7 +33,7 @@ const AGENTS: { readonly [state: string]: Shown } = {
 const MAX_AGENTS = 50;
 
 const endOf = (window: MaintenanceWindowObject): Action => {
-  const target = { kind: 'MaintenanceWindow', name: window.metadata.name } as const;
+  const target = targetOf('MaintenanceWindow', window);
   return {
     name: 'end',
     title: 'End window',
@@ -43,7 +43,7 @@ const endOf = (window: MaintenanceWindowObject): Action => {
       warnings: [],
       ...deleted(target),
       done: `${target.name} has ended`,
-      undo: { kind: 'none', why: 'create another window instead' },
+      noUndo: 'create another window instead',
     }),
   };
 };

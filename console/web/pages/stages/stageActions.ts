@@ -7,11 +7,11 @@ import {
 import type { StageManifest } from '../../../../common/model/stages/types.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { remove } from '../../actions/jobActions.ts';
-import type { Action, Target } from '../../actions/plan.ts';
+import type { Action, StoredTarget } from '../../actions/plan.ts';
 import { patched, rightTo, targetOf } from '../../actions/writes.ts';
 import { zonedText } from '../../data/timeZone.ts';
 
-const extend = (stage: StageManifest, target: Target, nowMs: number): Action => ({
+const extend = (stage: StageManifest, target: StoredTarget, nowMs: number): Action => ({
   name: 'extend',
   title: 'Extend',
   right: rightTo('patch', target),
@@ -32,13 +32,13 @@ const extend = (stage: StageManifest, target: Target, nowMs: number): Action => 
       warnings: [],
       ...patched(target, { spec: { expiresAt: expiry.value ?? null } }),
       done: `${target.name} is extended`,
-      undo: { kind: 'none', why: 'the former expiry may have passed by then' },
+      noUndo: 'the former expiry may have passed by then',
     };
   },
 });
 
 export function stageActions(stage: StageManifest, nowMs: number): readonly Action[] {
-  const target = targetOf('Stage', stage as KubeObject);
+  const target = targetOf('Stage', stage as object as KubeObject);
   const deletion = remove(target, deletionEffect(stage));
   return [
     ...(stage.spec.expiresAt === undefined ? [] : [extend(stage, target, nowMs)]),
