@@ -3,8 +3,9 @@ import { isOwnerKey } from '../../../common/model/ownerKey.ts';
 import { guestsText, ownTasksOn } from '../../words/guests.ts';
 import { namesOf } from '../../words/namesOf.ts';
 import { countText } from '../../words/numbers.ts';
+import { agentShown } from '../../words/states.ts';
 import type { OwnTasks } from '../data/ownTasks.ts';
-import { type AgentRow, agentShown } from '../pages/agents/agentState.ts';
+import type { AgentRow } from '../pages/agents/agentState.ts';
 import type { Action, Field, Plan, Values } from './plan.ts';
 import { created, MESSAGE, rightTo } from './writes.ts';
 
