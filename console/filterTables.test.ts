@@ -41,6 +41,7 @@ const guests = { isAdmitted: true, sets: [] };
 
 const JOBS: { readonly [state: string]: FeedRows['jobs'] } = {
   'Update failed': job({ update: 'ERROR' }),
+  Stopped: job({ result: 'Failed', stopped: true }),
   Failed: job({ result: 'Failed' }),
   'Rolling back': job({ update: 'ROLLING_BACK' }),
   Skipped: job({ result: 'Failed', after: 'Skipped' }),

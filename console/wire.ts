@@ -344,9 +344,9 @@ export interface FileTail extends Pick<FilePart, 'kind' | 'path' | 'linkTarget' 
 }
 
 /**
- * `GET api/activity`: takes the parameters of the operator's `GET /api/journal`, plus
- * `only=trouble` for problems or `only=people` for changes by users. Returns 404 if there is no
- * journal. Entries omit task log lines; use `api/task` for those.
+ * `GET api/activity`: takes the parameters of the operator's `GET /api/journal`, plus `about`, a
+ * search, and `only=trouble` for problems or `only=people` for changes by users. Returns 404 if there
+ * is no journal. Entries omit task log lines; use `api/task` for those.
  */
 export interface Activity {
   /** Newest first. */

@@ -102,8 +102,13 @@ export const jobReason = (job: JobRow): string | undefined =>
 /** Job states, ordered by urgency. A row shows the first case that matches. */
 const JOB_CASES: readonly JobCase[] = [
   when('failed', 'Update failed', ({ update }) => update === 'FAILED' || update === 'ERROR'),
-  when('failed', 'Failed', ({ result, after }) => result === 'Failed' && after !== 'Skipped'),
+  when(
+    'failed',
+    'Failed',
+    (job) => job.result === 'Failed' && job.after !== 'Skipped' && !job.stopped,
+  ),
   when('failed', 'Rolling back', ({ update }) => update === 'ROLLING_BACK'),
+  when('stopping', 'Stopped', ({ stopped }) => stopped === true),
   when('stopping', 'Skipped', ({ after }) => after === 'Skipped'),
   when('failed', 'Stalled', ({ stalled }) => !!stalled && stalled.reason !== 'RolledBack'),
   when('failed', 'Pods refused', isRefused),

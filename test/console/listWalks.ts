@@ -88,6 +88,13 @@ export const LIST_WALKS: readonly Walk[] = [
       await page.waitForSelector('.note:text-matches("^Run huge-[0-9]+: .+")');
       await page.goto(`${url}jobs?q=state:run-waits`);
       await page.waitForSelector('tr:has-text("default/huge") .reason:has-text("run huge-")');
+      await page.click('main a:has-text("default/huge")');
+      await page.click('main table a:has-text("huge-")');
+      await page.click('button:text-is("Stop")');
+      await page.click('form button[type=submit]');
+      await page.waitForSelector('.facts :text-is("Stopped")');
+      await page.goto(`${url}jobs?q=state:stopped`);
+      await page.waitForSelector('tr:has-text("default/huge-")');
       await write(page, 'PATCH', 'cronjobs/huge', { spec: { suspend: true } });
       await page.goto(`${url}jobs?q=state:suspended`);
       await page.waitForSelector('tr:has-text("default/huge")');

@@ -96,7 +96,7 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow, ReportingRow {
   readonly gang?: GangCell | undefined;
   /** The first 32 labels of the job, as `key=value`. */
   readonly labels?: readonly string[] | undefined;
-  /** Instance counts by state, as in the job's status. */
+  /** Instance counts by state, as in the job's status. A CronJob counts its runs. */
   readonly counts?: { readonly [state: string]: number | undefined } | undefined;
   /** State of the job's last update. */
   readonly update?: string | undefined;
@@ -114,6 +114,8 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow, ReportingRow {
   readonly why?: string | undefined;
   /** Result of a job that has ended. */
   readonly result?: 'Succeeded' | 'Failed' | undefined;
+  /** Set for an AdhocJob that was stopped on request. Its result is `Failed`. */
+  readonly stopped?: boolean | undefined;
   /** Time of the next scheduled run. */
   readonly next?: number | undefined;
   /** What starts the runs of a CronJob. */
@@ -295,6 +297,7 @@ export const FEED_COLUMNS = {
     'lastSuccess',
     'updateHeld',
     'problems',
+    'stopped',
   ],
   agents: [
     'agent',

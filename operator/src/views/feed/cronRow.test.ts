@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { cronJobRow } from './decideRows.ts';
+import { adhocJobRow, cronJobRow } from './decideRows.ts';
 
 const SUMS = { tasks: 0, allocated: {}, revocable: {}, offered: {} };
 const CRON = {
@@ -37,4 +37,12 @@ test.each([
   ['has just ended', { result: 'Failed', counts: { pending: 1 }, ...saying('Forbidden', 'no') }],
 ])('a run that %s does not wait', (_how, status) => {
   expect(shownWith(status)).toEqual([1, 0, undefined]);
+});
+
+test.each([
+  ['Stopped', true],
+  ['RanTooLong', undefined],
+])('a run that ended with the reason %s has the cell stopped: %s', (reason, stopped) => {
+  const run = { ...CRON, spec: {}, status: { result: 'Failed', ...saying(reason, '') } };
+  expect(adhocJobRow(run as object as AdhocJobObject, SUMS).stopped).toBe(stopped);
 });

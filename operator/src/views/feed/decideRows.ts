@@ -5,6 +5,7 @@ import {
   mainCondition,
 } from '../../../../common/model/dependencies/linkedJob.ts';
 import { cronOfRun, roundOf } from '../../../../common/model/dependencies/round.ts';
+import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import { frameworkNameOf } from '../../../../common/model/frameworkName.ts';
 import { problemOf, problemsIn } from '../../../../common/model/problems/problemOf.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
@@ -201,6 +202,7 @@ export const adhocJobRow = (
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary,
   result: status?.result,
+  stopped: mainCondition({ status })?.reason === STOPPED || undefined,
   problems: problemsCell(problemsIn('AdhocJob', status?.conditions)),
   receiverFault: receiverFaultCell(status?.receivers),
   run: runCell(metadata),
