@@ -1,6 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
-import { decideTasksPage } from './decideTasksPage.ts';
+import { decideTaskList, pageOf } from './decideTasksPage.ts';
+
+const decideTasksPage = (
+  all: Iterable<FeedRows['tasks']>,
+  asked: { after?: string | undefined; matches: (task: FeedRows['tasks']) => boolean },
+) => pageOf(decideTaskList(all, asked.matches), asked.after);
 
 const task = (index: number): FeedRows['tasks'] => ({
   task: `shop/web-${index}`,

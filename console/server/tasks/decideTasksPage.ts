@@ -15,19 +15,7 @@ const PAGE_ROWS = 5_000;
 /** Maximum length of the list. A longer list is not usable, so users must narrow the filter. */
 const MAX_ROWS = 100_000;
 
-export interface TasksRequest {
-  /** Position at which the previous page ended. */
-  readonly after?: string | undefined;
-  /** Whether a task is visible to the user and matches the filter. */
-  readonly matches: (task: Task) => boolean;
-}
-
-/** Returns one page of matching tasks, newest first, with totals for all matching tasks. */
-export const decideTasksPage = (
-  all: Iterable<Task>,
-  { after, matches }: TasksRequest,
-): Omit<TasksPage, 'position' | 'missing'> => pageOf(decideTaskList(all, matches), after);
-
+/** Returns the matching tasks, newest first, with their totals. */
 export function decideTaskList(all: Iterable<Task>, matches: (task: Task) => boolean): TaskList {
   const byState: { [state: string]: number } = {};
   const found: Task[] = [];

@@ -1,19 +1,6 @@
 import { mezzoNameOf } from '../../../../common/schema/quantity.ts';
+import { AGENT_STATE_NAMES } from '../../../words/states.ts';
 
-/**
- * Checks that exclude an agent for all tasks. The agent's row shows the check's name as its state.
- */
-const CLOSED: ReadonlySet<string> = new Set([
-  'NodeNotReady',
-  'AgentSuspect',
-  'AwaitingDaemonSets',
-  'NodeDeleting',
-  'NodeCordoned',
-  'NodeTainted',
-  'AgentFrozen',
-  'InMaintenance',
-  'PodLimitReached',
-]);
 const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem', 'gpus', 'disk']);
 
 export type Needs = { readonly [resource: string]: string | number };
@@ -24,7 +11,8 @@ export type Needs = { readonly [resource: string]: string | number };
  */
 export function filterFor(check: string, needs: Needs): string | undefined {
   const [kind = '', resource = ''] = check.split(':', 2);
-  if (CLOSED.has(kind)) return `state:${kind}`;
+  // A check that excludes an agent for all tasks is also the state of that agent.
+  if (AGENT_STATE_NAMES.codes.includes(kind)) return `state:${kind}`;
   const amount = Object.entries(needs).find(([name]) => mezzoNameOf(name) === resource)?.[1];
   return kind === 'Insufficient' && MEASURED.has(resource) && amount !== undefined
     ? `state:open -${resource}:${amount}`
