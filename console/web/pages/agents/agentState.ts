@@ -2,8 +2,6 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { measuredOf, usedOf } from '../../../resources.ts';
 import { agentShown } from '../../../words/states.ts';
 
-export { agentShown };
-
 export type AgentRow = FeedRows['agents'];
 
 const RANKS = ['lost', 'pending', 'stopping', 'running'];
