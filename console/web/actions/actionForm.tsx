@@ -9,10 +9,12 @@ import { WriteFault } from './writeFault.tsx';
 import { MESSAGE, NONCE } from './writes.ts';
 
 interface FieldProps {
-  readonly field: Field;
+  readonly field: Omit<Field, 'name' | 'value'>;
   readonly value: string;
   readonly change: (value: string) => void;
 }
+
+export const REASON = { label: 'Reason of the change' };
 
 export const FieldView = ({ field, value, change }: FieldProps) => (
   <label>
@@ -49,14 +51,21 @@ export const FieldView = ({ field, value, change }: FieldProps) => (
   </label>
 );
 
-const Command = ({ title, text }: { readonly title: string; readonly text: string | undefined }) =>
-  text === undefined ? null : (
-    <details>
-      <summary>{title}</summary>
-      <pre>{text}</pre>
-      <CopyButton plain text={text} />
-    </details>
-  );
+export const Command = ({ title, text }: { readonly title: string; readonly text: string }) => (
+  <details>
+    <summary>{title}</summary>
+    <pre>{text}</pre>
+    <CopyButton plain text={text} />
+  </details>
+);
+
+export const PlanWarnings = ({ of }: { readonly of: readonly string[] }) =>
+  of.map((text) => (
+    <p key={text} class="warning">
+      <Mark name="pending" />
+      {text}
+    </p>
+  ));
 
 const PlanView = ({ plan }: { readonly plan: Plan }) => (
   <>
@@ -72,14 +81,9 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
       ))}
     </dl>
     {plan.templates === undefined ? null : <RevisionDiff {...plan.templates} />}
-    {plan.warnings.map((text) => (
-      <p key={text} class="warning">
-        <Mark name="pending" />
-        {text}
-      </p>
-    ))}
+    <PlanWarnings of={plan.warnings} />
     {plan.noUndo ? <p class="muted">No undo: {plan.noUndo}.</p> : null}
-    <Command title="Command that names the evicted Pods" text={plan.whatIf} />
+    {plan.whatIf && <Command title="Command that names the evicted Pods" text={plan.whatIf} />}
     <Command title="Equivalent kubectl command" text={plan.kubectl} />
   </>
 );
@@ -137,15 +141,11 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
       ))}
       {typeof decided === 'string' ? <p class="muted">{decided}</p> : <PlanView plan={decided} />}
       {action.takesMessage ? (
-        <FieldView
-          field={{ name: MESSAGE, label: 'Reason of the change', value: '' }}
-          value={values[MESSAGE] ?? ''}
-          change={set(MESSAGE)}
-        />
+        <FieldView field={REASON} value={values[MESSAGE] ?? ''} change={set(MESSAGE)} />
       ) : null}
       {typeof decided === 'string' || decided.typed === undefined ? null : (
         <FieldView
-          field={{ name: 'typed', label: `Type ${decided.typed} to continue`, value: '' }}
+          field={{ label: `Type ${decided.typed} to continue` }}
           value={typed}
           change={setTyped}
         />

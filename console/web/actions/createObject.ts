@@ -1,14 +1,7 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { callKube } from '../data/api.ts';
 import { KINDS, type Kind, kubePath } from '../data/kinds.ts';
-import { signed } from './signed.ts';
-
-/**
- * Returns the query string of a write. A trial is a dry run: the API server validates the object,
- * rejects unknown fields, and stores nothing.
- */
-const queryOf = (isTrial: boolean): string =>
-  `fieldValidation=Strict${isTrial ? '&dryRun=All' : ''}`;
+import { strict } from './signed.ts';
 
 const isKind = (kind: string | undefined): kind is Kind =>
   kind !== undefined && Object.hasOwn(KINDS, kind);
@@ -21,7 +14,7 @@ export async function createObject(content: object, isTrial: boolean): Promise<K
   if (!isKind(kind)) throw new Error(`kind must be one of ${Object.keys(KINDS).join(', ')}`);
   if (metadata?.name === undefined) throw new Error('metadata.name is missing');
   const namespace = KINDS[kind].namespaced ? (metadata.namespace ?? 'default') : undefined;
-  return callKube(signed(`${kubePath({ kind, namespace })}?${queryOf(isTrial)}`), {
+  return callKube(strict(kubePath({ kind, namespace }), isTrial), {
     method: 'POST',
     body: content,
   });

@@ -15,6 +15,10 @@ export function signed(path: string): string {
   return `${path}${path.includes('?') ? '&' : '?'}fieldManager=${name}`;
 }
 
+/** Signs a write, and has unknown fields rejected. A trial is validated, but not stored. */
+export const strict = (path: string, isTrial: boolean): string =>
+  signed(`${path}?fieldValidation=Strict${isTrial ? '&dryRun=All' : ''}`);
+
 interface AnnotatedBody {
   readonly metadata?: { readonly annotations?: { readonly [name: string]: string | null } };
 }

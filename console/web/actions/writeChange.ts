@@ -3,7 +3,7 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { ApiError, callKube } from '../data/api.ts';
 import { withoutCause } from '../parts/yaml/cause.ts';
 import { type FieldChange, mergeChange, patchBetween } from './mergeChange.ts';
-import { dated, signed } from './signed.ts';
+import { dated, strict } from './signed.ts';
 import { causeOf } from './writes.ts';
 
 /**
@@ -48,9 +48,9 @@ export async function readAgain(path: string, { metadata }: KubeObject): Promise
   throw new Error(`${metadata.name} was deleted and created again; close this form and review it`);
 }
 
-/** Sends a merge patch. In a trial, the API server validates the result and stores nothing. */
+/** Sends a merge patch. */
 export const sendPatch = (path: string, body: object, isTrial = false): Promise<KubeObject> =>
-  callKube(signed(`${path}?fieldValidation=Strict${isTrial ? '&dryRun=All' : ''}`), {
+  callKube(strict(path, isTrial), {
     method: 'PATCH',
     body: dated(body, Date.now()),
     contentType: 'application/merge-patch+json',

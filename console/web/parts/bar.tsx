@@ -34,7 +34,7 @@ export const PartBar = (props: {
   </div>
 );
 
-const OF_BAR = new Set(['offered', 'plain', 'unavailable']);
+const OF_BAR = new Set(['used', 'held', 'unmeasured', 'plain', 'offered', 'unavailable']);
 const Swatch = (props: { readonly kind: string; readonly text: string }) => (
   <span>
     <span class={OF_BAR.has(props.kind) ? 'bar swatch' : `swatch ${props.kind}`}>
@@ -46,8 +46,8 @@ const Swatch = (props: { readonly kind: string; readonly text: string }) => (
 
 export const BarLegend = ({ marks = false }: { readonly marks?: boolean }) => (
   <div class="legend" aria-hidden="true">
-    <Swatch kind="new" text="used" />
-    <Swatch kind="old" text="allocated, not used" />
+    <Swatch kind="used" text="used" />
+    <Swatch kind="held" text="allocated, not used" />
     <Swatch kind="unmeasured" text="allocated, use not measured" />
     {marks ? null : <Swatch kind="plain" text="requested outside roles" />}
     <Swatch kind="offered" text="offered" />

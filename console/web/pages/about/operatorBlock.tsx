@@ -5,6 +5,7 @@ import { durationText } from '../../../words/times.ts';
 import { Block, Fact, Facts } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Empty } from '../../parts/states.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
 import { watchRows } from './watchRows.ts';
 
@@ -30,15 +31,7 @@ const Unreadable = ({ of }: { readonly of: OperatorHealth['unreadable'] }) => {
 
 const Watches = ({ of }: { readonly of: OperatorHealth['watches'] }) => (
   <table class="why">
-    <thead>
-      <tr>
-        <th scope="col">Watched kind</th>
-        <th scope="col">State</th>
-        <th scope="col" class="right">
-          Last update from the API server
-        </th>
-      </tr>
-    </thead>
+    <TableHead of={{ 'Watched kind': '', State: '', 'Last update from the API server': 'right' }} />
     <tbody>
       {watchRows(of).map(({ kind, ageMs, shown }) => (
         <tr key={kind}>

@@ -116,7 +116,7 @@ const MapLegend = ({ colour }: { readonly colour: Colour }) => (
     <span>
       0 %&nbsp;
       {[0, 1, 2, 3, 4, 5].map((heat) => (
-        <i key={heat} class={`heat h${heat}`} />
+        <i key={heat} class="heat" style={{ background: `var(--heat${heat})` }} />
       ))}
       &nbsp;100 %
     </span>

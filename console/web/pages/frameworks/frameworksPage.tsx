@@ -10,6 +10,7 @@ import { State } from '../../parts/mark.tsx';
 import { Partly } from '../../parts/partly.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { inQuery } from '../../route/navigation.ts';
 import { hrefOf } from '../../route/route.ts';
 import { OutcomeLegend, Outcomes } from './outcomes.tsx';
@@ -67,30 +68,18 @@ export function FrameworksPage() {
       ) : (
         <section>
           <table>
-            <thead>
-              <tr>
-                <th scope="col">Framework</th>
-                <th scope="col">State</th>
-                <th scope="col" class="at-900">
-                  Roles
-                </th>
-                <th scope="col" class="right">
-                  Tasks
-                </th>
-                <th scope="col" class="right">
-                  Waiting
-                </th>
-                <th scope="col" class="right at-600">
-                  CPU
-                </th>
-                <th scope="col" class="right at-900">
-                  Memory
-                </th>
-                <th scope="col" class="at-600">
-                  Offer outcomes
-                </th>
-              </tr>
-            </thead>
+            <TableHead
+              of={{
+                Framework: '',
+                State: '',
+                Roles: 'at-900',
+                Tasks: 'right',
+                Waiting: 'right',
+                CPU: 'right at-600',
+                Memory: 'right at-900',
+                'Offer outcomes': 'at-600',
+              }}
+            />
             <tbody>
               {rows
                 .toSorted(

@@ -42,7 +42,7 @@ export const OutcomeLegend = () => (
     {OUTCOMES.map(([outcome, kind]) => (
       <span key={outcome}>
         <span class="bar swatch">
-          <i class={`${kind} whole`} />
+          <i class={kind} style={{ width: '100%' }} />
         </span>
         {WORDS[outcome]}
       </span>

@@ -20,6 +20,7 @@ import { programOfJob } from '../../parts/programOf.ts';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
 import { suggestReload } from '../../parts/suggestReload.ts';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { WarningList } from '../../parts/warningList.tsx';
@@ -83,16 +84,7 @@ function Runs({ job, timeZone }: { readonly job: string; readonly timeZone: stri
           The newest {MAX_RUNS} of {numberText(runs.length)} runs
         </caption>
       ) : null}
-      <thead>
-        <tr>
-          <th scope="col">Run</th>
-          <th scope="col">State</th>
-          <th scope="col">Created</th>
-          <th scope="col" class="at-600">
-            Scheduled for
-          </th>
-        </tr>
-      </thead>
+      <TableHead of={{ Run: '', State: '', Created: '', 'Scheduled for': 'at-600' }} />
       <tbody>
         {runs.slice(0, MAX_RUNS).map((row) => (
           <tr key={row.job}>

@@ -4,6 +4,7 @@ import { timeOf } from '../../../words/times.ts';
 import { useLoaded } from '../../data/loaded.ts';
 import { State } from '../../parts/mark.tsx';
 import { Empty } from '../../parts/states.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { Clock } from '../../parts/time.tsx';
 import {
   type KeptRevision,
@@ -38,22 +39,9 @@ export function Revisions({ metadata, status }: ServiceJobObject) {
     return <Empty title="No revision yet">The operator creates one when it sees the job.</Empty>;
   return (
     <table>
-      <thead>
-        <tr>
-          <th scope="col" class="right">
-            Revision
-          </th>
-          <th scope="col">Image</th>
-          <th scope="col">Created</th>
-          <th scope="col" class="at-600">
-            Author
-          </th>
-          <th scope="col" class="at-600">
-            Why
-          </th>
-          <td />
-        </tr>
-      </thead>
+      <TableHead
+        of={{ Revision: 'right', Image: '', Created: '', Author: 'at-600', Why: 'at-600', '': '' }}
+      />
       <tbody>
         {revisions.map(({ revision, image, cause, good, worked, hash }) => (
           <tr

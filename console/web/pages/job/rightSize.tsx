@@ -4,6 +4,7 @@ import { amountText, orderedResources, resourceName } from '../../../words/amoun
 import { durationText } from '../../../words/times.ts';
 import { Block } from '../../parts/layout.tsx';
 import { Empty } from '../../parts/states.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 
 type Sizing = NonNullable<NonNullable<ServiceJobObject['status']>['sizing']>;
 
@@ -51,24 +52,16 @@ export function RightSize({ sizing }: { readonly sizing: Sizing | undefined }) {
   return (
     <Block title={`One instance, measured for ${durationText(sizing.measuredSeconds * 1_000)}`}>
       <table class="sizes">
-        <thead>
-          <tr>
-            <td />
-            <th scope="col" class="right">
-              Request
-            </th>
-            <th scope="col" class="right at-600">
-              95th percentile use
-            </th>
-            <th scope="col" class="right">
-              Suggested
-            </th>
-            <th scope="col" class="right at-600">
-              Total savings
-            </th>
-            <th scope="col">Daily peak use</th>
-          </tr>
-        </thead>
+        <TableHead
+          of={{
+            '': '',
+            Request: 'right',
+            '95th percentile use': 'right at-600',
+            Suggested: 'right',
+            'Total savings': 'right at-600',
+            'Daily peak use': '',
+          }}
+        />
         <tbody>
           {names.map((name) => (
             <tr key={name}>

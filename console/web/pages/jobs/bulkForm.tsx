@@ -4,7 +4,7 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { countText } from '../../../words/numbers.ts';
-import { FieldView } from '../../actions/actionForm.tsx';
+import { FieldView, REASON } from '../../actions/actionForm.tsx';
 import { objectionTo } from '../../actions/announce.ts';
 import { send } from '../../actions/perform.ts';
 import type { Plan } from '../../actions/plan.ts';
@@ -74,13 +74,7 @@ const JobLine = (
   );
 };
 
-const ACTION = {
-  name: 'action',
-  label: 'Action',
-  value: '',
-  options: BULK_ACTIONS.map((title) => [title, title] as const),
-};
-const textField = (label: string) => ({ name: label, label, value: '' });
+const ACTION = { label: 'Action', options: BULK_ACTIONS.map((title) => [title, title] as const) };
 
 /**
  * Applies one action to several jobs. No job joins the list after the form has opened, and a job
@@ -117,11 +111,11 @@ export function BulkForm(props: { readonly keys: readonly string[]; readonly clo
         />
       ))}
       {results || title === 'Delete' ? null : (
-        <FieldView field={textField('Reason of the change')} value={message} change={setMessage} />
+        <FieldView field={REASON} value={message} change={setMessage} />
       )}
       {results || chosen.length === 0 ? null : (
         <FieldView
-          field={textField(`There is no undo. Type “${phrase}” to continue`)}
+          field={{ label: `There is no undo. Type “${phrase}” to continue` }}
           value={typed}
           change={setTyped}
         />

@@ -38,6 +38,7 @@ import { State } from '../../parts/mark.tsx';
 import { OwnerKind } from '../../parts/ownerKind.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty, Loading } from '../../parts/states.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
@@ -52,38 +53,18 @@ type RoleRow = FeedRows['roles'];
 const limitsOf = ({ bounds }: RoleRow) =>
   Object.fromEntries(Object.entries(bounds).map(([name, { limit }]) => [name, limit.amount]));
 
-const AmountsHead = () => (
-  <thead>
-    <tr>
-      <td />
-      <th scope="col" class="right at-900">
-        Used
-      </th>
-      <th scope="col" class="right">
-        Allocated
-      </th>
-      <th scope="col" class="right at-600">
-        Fair share
-      </th>
-      <th scope="col" class="right at-600">
-        Borrowed
-      </th>
-      <th scope="col" class="right at-900">
-        Reserved
-      </th>
-      <th scope="col" class="right at-600">
-        Guaranteed
-      </th>
-      <th scope="col" class="right at-600">
-        Limit
-      </th>
-      <th scope="col" class="right at-900">
-        Headroom
-      </th>
-      <th scope="col">Share of limit or cluster</th>
-    </tr>
-  </thead>
-);
+const AMOUNT_COLUMNS = {
+  '': '',
+  Used: 'right at-900',
+  Allocated: 'right',
+  'Fair share': 'right at-600',
+  Borrowed: 'right at-600',
+  Reserved: 'right at-900',
+  Guaranteed: 'right at-600',
+  Limit: 'right at-600',
+  Headroom: 'right at-900',
+  'Share of limit or cluster': '',
+};
 
 /**
  * Shows the role's amount of each resource, relative to its limit. A resource without a limit is
@@ -98,7 +79,7 @@ const Amounts = ({
 }) => (
   <Block title="Resources">
     <table>
-      <AmountsHead />
+      <TableHead of={AMOUNT_COLUMNS} />
       <tbody>
         {orderedResources(
           row.allocated,

@@ -11,11 +11,9 @@ import {
 } from '../../../../common/model/stages/planStage.ts';
 import type { StageManifest, Texts } from '../../../../common/model/stages/types.ts';
 import { countText } from '../../../words/numbers.ts';
-import { FieldView } from '../../actions/actionForm.tsx';
+import { Command, FieldView, PlanWarnings } from '../../actions/actionForm.tsx';
 import { showToast } from '../../actions/showToast.ts';
 import { session } from '../../data/api.ts';
-import { CopyButton } from '../../parts/copyButton.tsx';
-import { Mark } from '../../parts/mark.tsx';
 import { Fault, Loading } from '../../parts/states.tsx';
 import { consoleStageApi } from './consoleStageApi.ts';
 import { commandFor, filled, imagesIn, proposedName } from './stageRequest.ts';
@@ -36,7 +34,7 @@ const TextFields = (props: {
     {Object.entries(props.values).map(([name, value]) => (
       <FieldView
         key={name}
-        field={{ name, value, label: props.label(name) }}
+        field={{ label: props.label(name) }}
         value={value}
         change={(text) => props.change((former) => ({ ...former, [name]: text }))}
       />
@@ -56,7 +54,7 @@ function Choice(props: {
     .toSorted()
     .map((name) => [name, name || 'Choose …'] as const);
   return names.length === 0 ? null : (
-    <FieldView field={{ name: label, label, value, options }} value={value} change={change} />
+    <FieldView field={{ label, options }} value={value} change={change} />
   );
 }
 
@@ -66,22 +64,13 @@ const PlanView = ({ plan, command }: { readonly plan: StagePlan; readonly comman
       {plan.stage.metadata.name} gets {countText(plan.jobs.length, 'job')} of its own. Other names
       lead to {plan.stage.spec.base}.
     </p>
-    {[
-      ...plan.withheld.map(
+    <PlanWarnings
+      of={plan.withheld.map(
         ({ name }) => `Secret ${name} is not copied; the command copies it with --secret ${name}`,
-      ),
-      ...plan.notes,
-    ].map((text) => (
-      <p key={text} class="warning">
-        <Mark name="pending" />
-        {text}
-      </p>
-    ))}
-    <details>
-      <summary>Equivalent command</summary>
-      <pre>{command}</pre>
-      <CopyButton plain text={command} />
-    </details>
+      )}
+    />
+    <PlanWarnings of={plan.notes} />
+    <Command title="Equivalent command" text={command} />
   </>
 );
 

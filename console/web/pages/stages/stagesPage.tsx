@@ -10,6 +10,7 @@ import { Block, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { PanelButton } from '../../parts/panelButton.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { stageActions } from './stageActions.ts';
@@ -56,6 +57,7 @@ const COLUMNS = {
   Owner: 'at-900',
   Role: 'at-900',
   Expires: 'at-600',
+  '': '',
 };
 
 function Stages({ stages }: { readonly stages: readonly StageManifest[] }) {
@@ -70,16 +72,7 @@ function Stages({ stages }: { readonly stages: readonly StageManifest[] }) {
   return (
     <>
       <table>
-        <thead>
-          <tr>
-            {Object.entries(COLUMNS).map(([title, width]) => (
-              <th key={title} scope="col" class={width}>
-                {title}
-              </th>
-            ))}
-            <td />
-          </tr>
-        </thead>
+        <TableHead of={COLUMNS} />
         <tbody>
           {stages.map((stage) => (
             <Row key={stage.metadata.name} stage={stage} />

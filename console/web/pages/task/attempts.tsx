@@ -3,6 +3,7 @@ import { withRuleTexts } from '../../../words/reasons.ts';
 import { taskShown } from '../../../words/states.ts';
 import { Mark, State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { messageText } from '../../parts/text/messageText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
@@ -15,17 +16,7 @@ export const Attempts = ({
   readonly task: string;
 }) => (
   <table>
-    <thead>
-      <tr>
-        <th scope="col">Attempt</th>
-        <th scope="col">State</th>
-        <th scope="col">At</th>
-        <th scope="col" class="at-600">
-          Node
-        </th>
-        <th scope="col">Message</th>
-      </tr>
-    </thead>
+    <TableHead of={{ Attempt: '', State: '', At: '', Node: 'at-600', Message: '' }} />
     <tbody>
       {of.map((attempt) => (
         <tr key={`${attempt.task} ${attempt.time}`} aria-selected={attempt.task === task}>

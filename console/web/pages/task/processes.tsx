@@ -16,6 +16,7 @@ import type { Shown } from '../../../words/states.ts';
 import { type Loaded, useLoaded } from '../../data/loaded.ts';
 import { Block } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
 import { Clock } from '../../parts/time.tsx';
 import { inQuery } from '../../route/navigation.ts';
@@ -32,17 +33,17 @@ const MARKS = {
   Lost: 'lost',
 } as const satisfies Record<Row['state'], Shown['mark']>;
 
-const TITLES = [
-  'Process',
-  'Run',
-  'State',
-  'CPU',
-  'Memory',
-  'Started',
-  'Ended',
-  'Exit code',
-  'Note',
-];
+const COLUMNS = {
+  Process: '',
+  Run: '',
+  State: '',
+  CPU: '',
+  Memory: '',
+  Started: 'at-600',
+  Ended: 'at-600',
+  'Exit code': '',
+  Note: '',
+};
 
 /** A link that narrows the page's log to a process or a run. */
 const LogLink = ({ source, text }: { readonly source: string; readonly text: string }) => (
@@ -89,19 +90,7 @@ function RunRow({ row, hasLog, usage }: Extras & { readonly row: Row }) {
 
 const Table = ({ rows, ...extras }: Extras & { readonly rows: readonly Row[] }) => (
   <table>
-    <thead>
-      <tr>
-        {TITLES.map((title) => (
-          <th
-            key={title}
-            scope="col"
-            class={title === 'Started' || title === 'Ended' ? 'at-600' : ''}
-          >
-            {title}
-          </th>
-        ))}
-      </tr>
-    </thead>
+    <TableHead of={COLUMNS} />
     <tbody>
       {rows.map((row) => (
         <RunRow key={`${row.name}/${row.run}`} row={row} {...extras} />

@@ -4,6 +4,7 @@ import type { WasteRow } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { percentText } from '../../../words/numbers.ts';
 import { Bar } from '../../parts/bar.tsx';
+import { TableHead } from '../../parts/tableHead.tsx';
 
 /**
  * Table of unused resources. All bars use the same scale, so the longest bar marks the largest
@@ -19,18 +20,14 @@ export function WasteTable(props: {
   const scale = Math.max(1, ...rows.map(({ allocated }) => allocated));
   return (
     <table>
-      <thead>
-        <tr>
-          <th scope="col">{title}</th>
-          <th scope="col" class="right">
-            Not used
-          </th>
-          <th scope="col" class="right at-600">
-            Unused %
-          </th>
-          <th scope="col">Used and allocated, same scale</th>
-        </tr>
-      </thead>
+      <TableHead
+        of={{
+          [title]: '',
+          'Not used': 'right',
+          'Unused %': 'right at-600',
+          'Used and allocated, same scale': '',
+        }}
+      />
       <tbody>
         {rows.map((row) => (
           <tr key={row.name}>

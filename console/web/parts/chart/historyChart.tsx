@@ -12,6 +12,7 @@ import { Chip } from '../filterBar.tsx';
 import { Block } from '../layout.tsx';
 import { Answer, Empty } from '../states.tsx';
 import { suggestReload } from '../suggestReload.ts';
+import { TableHead } from '../tableHead.tsx';
 import { Clock } from '../time.tsx';
 import { figuresOf } from './figuresOf.ts';
 import { knownFrom } from './knownFrom.ts';
@@ -152,17 +153,7 @@ const Figures = (props: { readonly history: History; readonly resource: string }
     <details>
       <summary>Figures</summary>
       <table>
-        <thead>
-          <tr>
-            <th scope="col">From</th>
-            <th scope="col" class="right">
-              Used
-            </th>
-            <th scope="col" class="right">
-              Allocated
-            </th>
-          </tr>
-        </thead>
+        <TableHead of={{ From: '', Used: 'right', Allocated: 'right' }} />
         <tbody>
           {figuresOf(props.history, props.resource).map(({ fromMs, used, allocated }) => (
             <tr key={fromMs}>

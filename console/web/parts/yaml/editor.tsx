@@ -2,6 +2,7 @@ import type { ComponentType } from 'preact';
 import { useState } from 'preact/hooks';
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { FieldView, REASON } from '../../actions/actionForm.tsx';
 import { mergeChange } from '../../actions/mergeChange.ts';
 import { showDone } from '../../actions/perform.ts';
 import { managerText } from '../../actions/withManagerWarning.ts';
@@ -112,15 +113,7 @@ export function Editor(props: EditProps & { readonly close: () => void }) {
   return (
     <>
       <YamlField label={`YAML of ${object.metadata.name}`} text={text} change={setTyped} />
-      <label>
-        Reason of the change
-        <input
-          class="field"
-          autocomplete="off"
-          value={message}
-          onInput={({ currentTarget }) => setMessage(currentTarget.value)}
-        />
-      </label>
+      <FieldView field={REASON} value={message} change={setMessage} />
       {managerWarning === undefined ? null : <p class="warning">{managerWarning}.</p>}
       <WriteFault error={fault} goOn={(now) => void check(now)} />
       {isChecked ? <DryRunView {...checked} /> : null}

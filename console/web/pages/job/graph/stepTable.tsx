@@ -1,4 +1,5 @@
 import { State } from '../../../parts/mark.tsx';
+import { TableHead } from '../../../parts/tableHead.tsx';
 import { messageText } from '../../../parts/text/messageText.tsx';
 import type { StepsProps } from './drawing.tsx';
 import { parentsText, STEP_STATES } from './stepWords.ts';
@@ -14,16 +15,7 @@ export const StepTable = ({ nodes, selected, select }: StepsProps) => (
           The first {MAX_ROWS} jobs; <code>mezzo job graph</code> prints all.
         </caption>
       ) : null}
-      <thead>
-        <tr>
-          <th scope="col">Job</th>
-          <th scope="col">State</th>
-          <th scope="col" class="at-600">
-            After
-          </th>
-          <th scope="col">Reason</th>
-        </tr>
-      </thead>
+      <TableHead of={{ Job: '', State: '', After: 'at-600', Reason: '' }} />
       <tbody>
         {nodes.slice(0, MAX_ROWS).map((node) => (
           <tr key={node.id}>

@@ -3,6 +3,7 @@ import type { Directory, FileEntry } from '../../../../../common/model/inspect/o
 import type { FileTail } from '../../../../wire.ts';
 import { amountText } from '../../../../words/amounts.ts';
 import { countText } from '../../../../words/numbers.ts';
+import { TableHead } from '../../../parts/tableHead.tsx';
 import { drawnText } from '../../../parts/text/drawnText.tsx';
 import { Clock } from '../../../parts/time.tsx';
 import { withQuery } from '../../../route/route.ts';
@@ -62,18 +63,7 @@ export function Entries({ path, entries, isPartial }: Directory) {
         </p>
       ) : null}
       <table aria-label="Files">
-        <thead>
-          <tr>
-            <th scope="col">Name</th>
-            <th scope="col">Type</th>
-            <th scope="col" class="right">
-              Size
-            </th>
-            <th scope="col" class="right at-600">
-              Modified
-            </th>
-          </tr>
-        </thead>
+        <TableHead of={{ Name: '', Type: '', Size: 'right', Modified: 'right at-600' }} />
         <tbody>
           {entries.map((entry) => (
             <EntryRow key={entry.name} entry={entry} parent={path} />
