@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { CancelButton } from '../parts/cancelButton.tsx';
 import { CopyButton } from '../parts/copyButton.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { RevisionDiff } from '../parts/yaml/templateDiff.tsx';
@@ -159,9 +160,7 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
         >
           {action.title}
         </button>
-        <button type="button" class="button" onClick={close}>
-          Cancel
-        </button>
+        <CancelButton close={close} />
       </div>
     </form>
   );

@@ -132,9 +132,7 @@ export function CronJobView({ job, object, row }: JobViewProps<CronJobObject>) {
       </JobFacts>
       <ProgramFacts {...programOfJob(spec.jobTemplate.spec)} />
       <WarningList warnings={[...notReady, ...jobWarnings(status.conditions)]} />
-      {row && jobShown(row).label === 'Run waits' ? (
-        <p class="note">{messageText(capital(row.why ?? ''))}</p>
-      ) : null}
+      {row?.why ? <p class="note">{messageText(capital(row.why))}</p> : null}
       <Dependencies job={job} />
       {row?.stalled === undefined ? <NextStarts spec={spec} /> : null}
       <JobTabs

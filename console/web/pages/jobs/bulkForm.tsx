@@ -10,6 +10,7 @@ import { send } from '../../actions/perform.ts';
 import type { Plan } from '../../actions/plan.ts';
 import { callKube } from '../../data/api.ts';
 import { type Kind, kubePath } from '../../data/kinds.ts';
+import { CancelButton } from '../../parts/cancelButton.tsx';
 import { Loading } from '../../parts/states.tsx';
 import { BULK_ACTIONS, bulkPlan, planText } from './bulkPlan.ts';
 
@@ -131,9 +132,7 @@ export function BulkForm(props: { readonly keys: readonly string[]; readonly clo
             {title}: {countText(chosen.length, 'job')}
           </button>
         )}
-        <button type="button" class="button" onClick={props.close}>
-          {results ? 'Close' : 'Cancel'}
-        </button>
+        <CancelButton close={props.close} title={results ? 'Close' : 'Cancel'} />
       </div>
     </>
   );

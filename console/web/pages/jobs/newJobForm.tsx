@@ -8,12 +8,12 @@ import { createObject } from '../../actions/createObject.ts';
 import type { Values } from '../../actions/plan.ts';
 import { type Kind, kubePath } from '../../data/kinds.ts';
 import { useRows } from '../../data/live.ts';
+import { CancelButton } from '../../parts/cancelButton.tsx';
 import { Fault, Loading } from '../../parts/states.tsx';
 import { WhatIf } from '../../parts/yaml/whatIf.tsx';
 import { YamlField } from '../../parts/yaml/yamlField.tsx';
 import { useYaml } from '../../parts/yaml/yamlView.tsx';
 import { openPage } from '../../route/navigation.ts';
-import { mayDiscard } from '../../route/typedWork.ts';
 import { copyOf, newJob, newJobFields } from './newJob.ts';
 
 /** The keys of the visible jobs, and the visible roles, those in use first. */
@@ -92,9 +92,7 @@ export function NewJobForm(props: {
             Discard YAML edits
           </button>
         )}
-        <button type="button" class="button" onClick={() => mayDiscard() && close()}>
-          Cancel
-        </button>
+        <CancelButton close={close} />
       </div>
     </>
   );

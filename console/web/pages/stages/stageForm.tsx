@@ -14,6 +14,7 @@ import { countText } from '../../../words/numbers.ts';
 import { Command, FieldView, PlanWarnings } from '../../actions/actionForm.tsx';
 import { showToast } from '../../actions/showToast.ts';
 import { session } from '../../data/api.ts';
+import { CancelButton } from '../../parts/cancelButton.tsx';
 import { Fault, Loading } from '../../parts/states.tsx';
 import { consoleStageApi } from './consoleStageApi.ts';
 import { commandFor, filled, imagesIn, proposedName } from './stageRequest.ts';
@@ -142,9 +143,7 @@ function Overrides({ base, stages, close }: Props & { readonly base: Base }) {
         <button type="submit" class="button main" disabled={!plan.ok || isBusy}>
           {existing === undefined ? 'Create environment' : 'Update environment'}
         </button>
-        <button type="button" class="button" onClick={close}>
-          Cancel
-        </button>
+        <CancelButton close={close} />
       </div>
     </form>
   );

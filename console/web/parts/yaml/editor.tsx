@@ -9,7 +9,7 @@ import { managerText } from '../../actions/withManagerWarning.ts';
 import { writeChange } from '../../actions/writeChange.ts';
 import { WriteFault } from '../../actions/writeFault.tsx';
 import { type Kind, kubePath } from '../../data/kinds.ts';
-import { mayDiscard } from '../../route/typedWork.ts';
+import { CancelButton } from '../cancelButton.tsx';
 import { Loading } from '../states.tsx';
 import { withCause, withoutCause } from './cause.ts';
 import { Diff } from './diff.tsx';
@@ -127,9 +127,7 @@ export function Editor(props: EditProps & { readonly close: () => void }) {
         >
           {isReady ? 'Apply' : 'Show changes'}
         </button>
-        <button type="button" class="button" onClick={() => mayDiscard() && close()}>
-          Cancel
-        </button>
+        <CancelButton close={close} />
       </div>
     </>
   );
