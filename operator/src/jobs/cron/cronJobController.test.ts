@@ -307,6 +307,31 @@ describe('a run that is due while another is active', () => {
   });
 });
 
+test('a run that got its Pod late has the usual time to create its container', async () => {
+  make();
+  await clock.advance(300_000);
+  await reconcile();
+  await clock.advance(120_000);
+  const jobUid = runOf('tick-29453765').metadata.uid ?? '';
+  const pod = taskPod({
+    job: 'tick-29453765',
+    jobUid,
+    kind: 'AdhocJob',
+    status: { phase: 'Pending' },
+  });
+  all.pod({ ...pod, metadata: { ...pod.metadata, creationTimestamp: '2026-01-01T00:07:00Z' } });
+  const condition = { type: 'Succeeded', status: 'Unknown', lastTransitionTime: 'now' } as const;
+  setRunStatus('tick-29453765', {
+    conditions: [{ ...condition, reason: 'InstancesStarting', message: 'ContainerCreating' }],
+  });
+  await clock.advance(2_000);
+  await reconcile();
+  expect(ready()).toMatchObject({ status: 'True' });
+  await clock.advance(60_000);
+  await reconcile();
+  expect(ready()).toMatchObject({ status: 'False', reason: 'RunCannotStart' });
+});
+
 const PULL_ERROR = 'instance 0 on node-1: ImagePullBackOff: Back-off pulling image "app:1"';
 
 describe('a run that cannot start', () => {

@@ -219,8 +219,11 @@ function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   }
   if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
   if (end === undefined || end.reason === WAITING) return undefined;
+  // A run that was created or placed late needs as long for its next step as any other.
   const dueMs = Math.max(
     run.scheduledMs,
+    run.createdMs,
+    run.placedMs,
     timeOf(status?.after?.since) ?? 0,
     timeOf(status?.retry?.at) ?? 0,
   );

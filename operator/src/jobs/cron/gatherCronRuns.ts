@@ -27,6 +27,8 @@ export interface RunView extends CronRun {
   readonly isOfTemplate: boolean;
   readonly hasStarted: boolean;
   readonly createdMs: number;
+  /** When its first Pod was created, or 0. */
+  readonly placedMs: number;
   /** When its result was recorded. */
   readonly finishedMs: number | undefined;
 }
@@ -83,6 +85,7 @@ function runViewOf(
     isOfTemplate,
     hasStarted,
     createdMs: timeOf(object.metadata.creationTimestamp) ?? 0,
+    placedMs: tasks.map((task) => task.createdAtMs).toSorted((left, right) => left - right)[0] ?? 0,
     finishedMs: timeOf(resultRecordedAt(object.status ?? {})),
   };
 }
