@@ -189,7 +189,7 @@ describe('maintenance', () => {
       type: 'Ready',
       reason: 'Frozen',
     });
-    expect(condition.message).toBe('1 agent(s) accept no new tasks; 1 task(s) keep running');
+    expect(condition.message).toBe('1 agent(s) accept no new tasks; the Pods there keep running');
     await job('late', { template: template('100m'), ...on('mezzo-fake-1') });
     await all.pending('late', /1 agent is in a maintenance window/);
     expect((await all.running('stay', 1))[0]?.metadata.uid).toBe(before?.metadata.uid);

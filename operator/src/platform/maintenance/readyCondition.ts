@@ -57,7 +57,7 @@ export function readyCondition(
   if (agents.length === 0) return ready('False', 'NoAgents', 'spec.selector matches no agent');
   if (phase === 'Scheduled') return ready('False', 'Scheduled', `starts at ${spec.start}`);
   if (!isDrain)
-    return ready('True', 'Frozen', `${count} accept no new tasks; ${left} task(s) keep running`);
+    return ready('True', 'Frozen', `${count} accept no new tasks; the Pods there keep running`);
   if (left === 0) {
     const rest = `; ${others.length} other Pod(s) still run there: ${formatNames(others)}; kubectl drain moves them`;
     return ready(
