@@ -9,6 +9,9 @@ export interface NodeRow {
   readonly offered?: Amounts;
 }
 
+const REQUEST_NOTE =
+  'CPU REQUEST and MEM REQUEST count only Pods of roles; REQUESTED counts all Pods';
+
 /** Formats the figures of all nodes together, which the console's overview shows too. */
 export function formatNodeSums(nodes: readonly NodeRow[], style?: TableStyle): readonly string[] {
   const { total, requested, outside, unavailable, idle } = sumFigures(
@@ -30,7 +33,7 @@ export function formatNodeSums(nodes: readonly NodeRow[], style?: TableStyle): r
   const names = Object.keys({ ...total, ...requested }).toSorted();
   return names.length === 0 || style?.hasHeaders === false
     ? []
-    : [formatTable(columns, names, style)];
+    : [formatTable(columns, names, style), REQUEST_NOTE];
 }
 
 export const idleText = ({ figures }: NodeRow, name: string): string | undefined =>

@@ -99,10 +99,13 @@ const percentOf = (part: number, whole: number): number | undefined =>
 
 const MIB = 2 ** 20;
 
-/** Rounds memory up to whole MiB. */
+/** Rounds memory and disk up to whole MiB. */
 export function textOf(name: string, amounts: Resources): string {
   const amount = amountOf(amounts, name);
-  return formatQuantity(name, name === 'mem' ? Math.ceil(amount / MIB) * MIB : amount);
+  return formatQuantity(
+    name,
+    name === 'mem' || name === 'disk' ? Math.ceil(amount / MIB) * MIB : amount,
+  );
 }
 
 /** Formats the usage table. `columns` are the leading columns that identify each row. */
