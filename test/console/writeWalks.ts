@@ -52,10 +52,47 @@ export const WRITE_WALKS: readonly Walk[] = [
       assert.match(shown, /spec.priority\s+theirs: 7\s+yours:\s+2/);
       assert.equal(await page.inputValue('textarea.edit'), typed);
       await page.click('button:text-is("Overwrite with my values")');
-      assert.match(await page.innerText('pre.diff'), /− +priority: 7\n\+ +priority: 2/);
-      await page.click('.panel button:text-is("Apply")');
       await page.waitForSelector('.toast:has-text("contested is changed")');
       assert.match(await kube(page, `${JOBS}/contested`), /"added":"yes".*"priority":2/);
+    },
+  },
+  {
+    name: 'writes: typed text outlives the deletion of its job',
+    go: async (page, { url }) => {
+      const typed = await editNewJob(page, url, 'doomed');
+      // The page follows a job through its row in the feed.
+      await page.waitForSelector('text=Tier, priority');
+      await kube(page, `${JOBS}/doomed`, 'DELETE', {});
+      await page.waitForSelector('.panel', { state: 'detached' });
+      assert.equal(await page.inputValue('.toast textarea'), typed);
+      page.once('dialog', (dialog) => void dialog.accept());
+      await page.click('.toast button:text-is("Discard")');
+      await page.waitForSelector('.toast textarea', { state: 'detached' });
+    },
+  },
+  {
+    name: 'writes: an edit after a rollback shows the change that returns',
+    go: async (page, { url }) => {
+      await editNewJob(page, url, 'returning');
+      const path = `${JOBS}/returning`;
+      const change = async (spec: object, awaited: RegExp) => {
+        await kube(page, path, 'PATCH', { spec });
+        for (let tries = 0; !awaited.test(await kube(page, path)); tries++) {
+          assert.ok(tries < 100, `the job never matched ${awaited}`);
+          await page.waitForTimeout(100);
+        }
+      };
+      await change({}, /"revision":1/);
+      await change({ template: { resources: { cpus: '900m' } } }, /"revision":2/);
+      await change({ update: { revision: 1 } }, /"rollback":/);
+      page.on('dialog', (dialog) => void dialog.accept());
+      await page.reload();
+      await page.click('[data-key=edit]');
+      const before = await page.inputValue('textarea.edit');
+      await page.fill('textarea.edit', before.replace('32Mi', '64Mi'));
+      await page.click('button:text-is("Show changes")');
+      await page.waitForSelector('.panel .warning:has-text("what was rolled back returns")');
+      assert.match(await page.innerText('.panel pre.diff >> nth=1'), /\+ +cpus: 900m/);
     },
   },
   {

@@ -61,6 +61,10 @@ export interface UpdatedJob {
 /** The fields that form a job's template. The operator hashes the same (`templateHashOf`). */
 const TEMPLATE = ['template', 'podTemplate', 'tier', 'constraints'] as const;
 
+/** Returns the template of a job as a revision stores it. */
+export const templateOf = ({ spec }: UpdatedJob): object =>
+  Object.fromEntries(TEMPLATE.flatMap((field) => (spec[field] ? [[field, spec[field]]] : [])));
+
 /** True if a change of a job has changed its template. */
 export const hasNewTemplate = (before: UpdatedJob, after: UpdatedJob): boolean =>
   TEMPLATE.some((field) => !equalJson(before.spec[field], after.spec[field]));

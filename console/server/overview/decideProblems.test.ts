@@ -133,6 +133,12 @@ test.each([
   expect(problems({ jobs })).toMatchObject([{ title }]);
 });
 
+test('gives the fault of a stalled job the name that its page gives it', () => {
+  const stalled = { reason: 'QuotaExceeded', message: 'why' };
+  const jobs = [job('web', { stalled, problems: [{ name: 'WorkRefused', message: 'why' }] })];
+  expect(problems({ jobs })).toMatchObject([{ title: 'Refused', text: 'why' }]);
+});
+
 test('reports all unresponsive agents as one problem', () => {
   expect(shown({ agents: [agent('a', 'NodeNotReady', 1)] })).toEqual([
     ['Node silent', 'a', '1 task there may be lost', 'agents/a'],

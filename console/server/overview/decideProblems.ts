@@ -12,6 +12,7 @@ import { amountText, orderedResources, resourceName } from '../../words/amounts.
 import { jobName } from '../../words/jobKey.ts';
 import { namesOf } from '../../words/namesOf.ts';
 import { countText } from '../../words/numbers.ts';
+import { problemTitle } from '../../words/problems.ts';
 import { isRefused } from '../../words/states.ts';
 import { silentText } from './silentText.ts';
 import {
@@ -82,10 +83,16 @@ const UPDATE_FAULTS: { readonly [state: string]: readonly [title: string, text: 
 const isStalledOtherwise = ({ stalled }: FeedRows['jobs']): boolean =>
   stalled !== undefined && stalled.reason !== 'UpdateFailed' && stalled.reason !== 'RolledBack';
 
+/** Returns the name under which the job's page shows the same message. The row shortens it. */
+function stalledTitle({ problems = [], stalled }: FeedRows['jobs']): string {
+  const same = stalled && problems.find(({ message }) => message.startsWith(stalled.message));
+  return same ? problemTitle(same.name) : 'Stalled';
+}
+
 const stalledJobs: Rule = ({ jobs }) =>
   jobs.filter(isStalledOtherwise).map((job) => ({
     mark: 'failed',
-    title: 'Stalled',
+    title: stalledTitle(job),
     about: nameOf(job),
     text: job.stalled?.message ?? '',
     since: null,

@@ -83,7 +83,7 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
     </dl>
     {plan.templates === undefined ? null : <RevisionDiff {...plan.templates} />}
     <PlanWarnings of={plan.warnings} />
-    {plan.noUndo ? <p class="muted">No undo: {plan.noUndo}.</p> : null}
+    {plan.noUndo ? <p class="muted">There is no Undo button: {plan.noUndo}.</p> : null}
     {plan.whatIf && <Command title="Command that names the evicted Pods" text={plan.whatIf} />}
     <Command title="Equivalent kubectl command" text={plan.kubectl} />
   </>
@@ -127,6 +127,7 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
   return (
     <form
       class="panel-form"
+      aria-busy={isBusy}
       onSubmit={(event) => {
         event.preventDefault();
         void send();

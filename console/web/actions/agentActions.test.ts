@@ -41,7 +41,7 @@ test('a drain names the Pods that go and those that stay, and counts those that 
 
 test('a drain of a node without tasks does not promise an empty node', () => {
   expect(planOf('drain', { tasks: 0, guests: 0, closed: 'InMaintenance' }).warnings).toEqual([
-    expect.stringContaining('closed already'),
+    expect.stringContaining('already closed'),
     'it has no task to evict',
     expect.stringContaining('Pods outside every role stay'),
   ]);
@@ -49,10 +49,10 @@ test('a drain of a node without tasks does not promise an empty node', () => {
 
 test.each([
   [{}, 'Takes tasks', []],
-  [{ closed: 'NodeCordoned' }, 'Cordoned', ['closed already']],
-  [{ closed: 'AgentFrozen' }, 'Frozen', ['closed already']],
-  [{ closed: 'InMaintenance' }, 'In maintenance', ['closed already']],
-  [{ closed: 'NodeNotReady', lostAt: 9 }, 'Does not answer', ['closed already', 'declared lost']],
+  [{ closed: 'NodeCordoned' }, 'Cordoned', ['already closed']],
+  [{ closed: 'AgentFrozen' }, 'Frozen', ['already closed']],
+  [{ closed: 'InMaintenance' }, 'In maintenance', ['already closed']],
+  [{ closed: 'NodeNotReady', lostAt: 9 }, 'Does not answer', ['already closed', 'declared lost']],
 ])('a freeze of a node with %j begins at "%s"', (cells, before, notes) => {
   expect(planOf('freeze', cells)).toMatchObject({
     changes: [{ before, after: 'Frozen for 2 hours' }],

@@ -53,7 +53,8 @@ function drainWarnings(of: Node): readonly (string | false)[] {
 
 const warningsOf = (mode: Mode, of: Node): readonly string[] =>
   [
-    of.closed !== undefined && 'it is closed already; this window ends no other closure',
+    of.closed !== undefined &&
+      'it is already closed to new Pods, and may stay so after this window',
     of.lostAt !== undefined && 'unless the node answers again, its tasks are declared lost',
     ...(mode === 'Drain' ? drainWarnings(of) : ['the freeze itself evicts no Pod']),
   ].filter((text) => text !== false);

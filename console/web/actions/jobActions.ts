@@ -59,7 +59,7 @@ export function remove(target: StoredTarget, what: string): Action {
       typed: target.name,
       ...deleted(target),
       done: `${target.name} is deleted`,
-      noUndo: 'this cannot be undone; keep its YAML if you may need it again',
+      noUndo: 'a deletion cannot be undone; keep its YAML if you may need it again',
     }),
   };
 }

@@ -50,3 +50,17 @@ test('formats a missing permission the same way as the operator', () => {
     'patch servicejobs/scale.mezzo.dev "web" in namespace "shop"',
   );
 });
+
+test.each([
+  ['QuotaExceeded', ['the run may not start: why']],
+  ['NeverFires', []],
+])('a run of a CronJob that is not ready for %s promises no start', (reason, warnings) => {
+  const job = {
+    metadata: { name: 'nightly', namespace: 'data' },
+    spec: { schedule: '@daily', jobTemplate: { spec: { role: 'data' } } },
+    status: { conditions: [{ type: 'Ready', status: 'False', reason, message: 'why' }] },
+  } as unknown as CronJobObject;
+  const run = cronJobActions(job).shown.find(({ name }) => name === 'run');
+  const summary = 'One run of nightly is created.';
+  expect(planOf(run, { nonce: '0.5' })).toMatchObject({ summary, warnings });
+});

@@ -75,9 +75,11 @@ describe('limits', () => {
   test('warn of consumption above them, and of evictions in either direction', () => {
     expect(planOf(LIMITED, { cpus: '80' }).warnings).toEqual([
       expect.stringContaining('Mezzo refuses it'),
+    ]);
+    expect(planOf({ ...LIMITED, force: true }, { cpus: '80' }).warnings).toEqual([
+      'the role holds more cpus than that',
       expect.stringMatching(/Pods of org\/ml; .* may preempt/),
     ]);
-    expect(planOf({ ...LIMITED, force: true }, { cpus: '80' }).warnings[0]).not.toMatch(/refuses/);
     const raised = planOf(LIMITED, { cpus: '200' });
     expect(raised.warnings).toEqual([expect.stringMatching(/Pods of org\/data; .* may preempt/)]);
     expect(raised.whatIf).toContain(

@@ -118,18 +118,17 @@ export function limitAction({ row, quota, roles, total }: LimitFacts): Action {
     const isLowered = changed.some(
       (name) => (after(name) ?? Infinity) < (limits[name] ?? Infinity),
     );
+    const evictions = `${reclaimText(roles, role, isLowered)}; a waiting Pod may preempt Pods of a lower tier or priority`;
     return {
       changes: changed.map((name) => ({
         what: resourceName(name),
         before: shown(name, limits[name]),
         after: shown(name, after(name)),
       })),
-      warnings: [
-        ...(low
-          ? [quota?.spec.force ? low : `${low}; Mezzo refuses it unless spec.force is set`]
-          : []),
-        `${reclaimText(roles, role, isLowered)}; a waiting Pod may preempt Pods of a lower tier or priority`,
-      ],
+      warnings:
+        low && !quota?.spec.force
+          ? [`${low}; Mezzo refuses it unless spec.force is set`]
+          : [...(low ? [low] : []), evictions],
       // An applied manifest cannot remove a limit that another program wrote.
       ...(next && !Object.values(next).includes(null) && { whatIf: whatIfCommand(target, spec) }),
       ...(stored

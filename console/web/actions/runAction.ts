@@ -19,6 +19,10 @@ const parameterField = ({ name, description, default: value }: DeclaredParameter
 export function runAction(job: CronJobObject): Action {
   const { name: cron, namespace } = job.metadata;
   const parameters = declaredParameters(job.spec);
+  const { status, reason, message } =
+    job.status?.conditions?.find(({ type }) => type === 'Ready') ?? {};
+  // A manual run needs no schedule.
+  const isFaulty = status === 'False' && reason !== 'NeverFires';
   return {
     name: 'run',
     title: 'Run now',
@@ -37,9 +41,12 @@ export function runAction(job: CronJobObject): Action {
       if (!run.ok) return run.refusal;
       const { name } = run.value.metadata;
       return {
-        summary: `One run of ${cron} is created, and starts once it has capacity.`,
+        summary: `One run of ${cron} is created.`,
         changes: [],
-        warnings: insists ? [`${overlap}; both would run at the same time`] : [],
+        warnings: [
+          ...(isFaulty ? [`the run may not start: ${message}`] : []),
+          ...(insists ? [`${overlap}; both would run at the same time`] : []),
+        ],
         ...(insists && { typed: cron }),
         ...created({ kind: 'AdhocJob', namespace, name }, run.value, values[MESSAGE]),
         done: `${name} has been created`,

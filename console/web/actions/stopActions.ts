@@ -22,7 +22,7 @@ export function stopActions(job: AdhocJobObject): readonly Action[] {
           warnings: running > 0 ? [stopsText(running)] : [],
           ...patched(target, patch.value, message),
           done: stopEffect(job),
-          noUndo: 'you can run it again afterwards, or mark it as succeeded',
+          noUndo: 'stopped work is lost, but you can run the job again, or mark it as succeeded',
         };
   return [
     {

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { revisionLeft } from '../../../common/model/update/afterEdit.ts';
 import type { Situation } from '../../../common/model/update/situation.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { jobIn } from '../../../test/support/updateSituations.ts';
@@ -53,7 +54,8 @@ test('a rollback also ends an abort', () => {
 
 test.each<[Situation, string, readonly string[]]>([
   ['idle', 'web:4', []],
-  ['rolledBackByHand', 'web:4', ['the rollback to revision 2 ends']],
+  ['rolledBackByHand', 'web:4', ['what was rolled back returns']],
+  ['rolledBack', 'web:4', ['what was rolled back returns']],
   ['rolledBackByHand', 'web:3', ['keeps revision 2']],
   ['paused', 'web:4', ['until “Resume update”']],
   ['rolling', 'web:4', ['steps that need approval wait']],
@@ -71,4 +73,20 @@ test.each([
 ])('with the revision "%s" selected, a rollback suggests %s', (chosen, suggested) => {
   const { shown } = updateActions(objectIn('rolledBack'), 0, chosen);
   expect(shown.find(({ name }) => name === 'rollback')?.fields?.[0]?.value).toBe(suggested);
+});
+
+test('an edit leaves the revision of a rollback, unless an applied manifest names it', () => {
+  const before = objectIn('rolledBackByHand');
+  const editedAfter = (operation: string) => {
+    const fieldsV1 = { 'f:spec': { 'f:role': {}, 'f:update': { 'f:revision': {} } } };
+    const metadata = { ...before.metadata, managedFields: [{ operation, fieldsV1 }] };
+    const spec = { ...before.spec, template: { image: 'web:4' } };
+    return { ...before, metadata, spec } as unknown as ServiceJobObject;
+  };
+  expect(editNotes(before, editedAfter('Apply'))).toEqual([
+    expect.stringContaining('the new template does not run'),
+  ]);
+  expect(revisionLeft(before, editedAfter('Apply'))).toBeUndefined();
+  expect(revisionLeft(before, editedAfter('Update'))).toBe(2);
+  expect(revisionLeft(before, before)).toBeUndefined();
 });

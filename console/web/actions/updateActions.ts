@@ -1,5 +1,6 @@
 import { hasWorked } from '../../../common/model/revisions.ts';
 import { decideUpdateAction } from '../../../common/model/update/actions.ts';
+import { revisionLeft, staysPinned } from '../../../common/model/update/afterEdit.ts';
 import type { ActionRequest, UpdateAction } from '../../../common/model/update/outcome.ts';
 import { defaultRollbackTarget, delaysOfChange } from '../../../common/model/update/rules.ts';
 import {
@@ -157,11 +158,14 @@ export function editNotes(before: ServiceJobObject, after: ServiceJobObject): re
           `the job keeps revision ${revision} until its template changes, or until ${nameOf('follow')}`,
         ]
       : [];
-  if (revision !== undefined && !isKept)
+  if (staysPinned(before, after))
     return [`spec.update.revision asks for revision ${revision}, so the new template does not run`];
+  const left = revisionLeft(before, after);
   return [
-    ...(isKept
-      ? [`the rollback to revision ${revision} ends, unless an applied manifest names it`]
+    ...(left
+      ? [
+          `the rollback to revision ${left} ends: what was rolled back returns too, unless you changed it`,
+        ]
       : []),
     ...delaysOfChange(after, nameOf),
   ];

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { hasTyped, mayDiscard } from '../route/typedWork.ts';
+import { hasTyped, mayDiscard, rescueTyped } from '../route/typedWork.ts';
 
 export type PanelSize = 'wide' | 'menu';
 
@@ -33,6 +33,7 @@ export function Panel(props: {
   const panel = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (panel.current !== null) moveInside(panel.current);
+    return rescueTyped;
   }, []);
   useEffect(() => {
     const before = document.activeElement;

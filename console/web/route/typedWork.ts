@@ -1,10 +1,26 @@
+import { signal } from '@preact/signals';
+
 /** The fields of open panels in which the user has typed, with their texts before that. */
 const typed = new Map<HTMLInputElement, string>();
 
-export const hasTyped = (): boolean =>
-  [...typed].some(([field, before]) => field.isConnected && field.value !== before);
+/** What was typed into a form that has vanished, for example because its object was deleted. */
+export const rescued = signal('');
 
-export const forgetTyped = (): void => typed.clear();
+const changedFields = (): readonly HTMLInputElement[] =>
+  [...typed.keys()].filter((field) => field.isConnected && field.value !== typed.get(field));
+
+export const hasTyped = (): boolean => rescued.value !== '' || changedFields().length > 0;
+
+export function forgetTyped(): void {
+  typed.clear();
+  rescued.value = '';
+}
+
+/** Keeps the text of a panel that is being removed. A busy form has already sent its text. */
+export function rescueTyped(): void {
+  const unsent = changedFields().filter((field) => !field.closest('[aria-busy=true]'));
+  rescued.value ||= unsent.map(({ value }) => value).join('\n');
+}
 
 /** Asks the user, if there is typed work to lose. Call it before anything that closes a form. */
 export function mayDiscard(): boolean {

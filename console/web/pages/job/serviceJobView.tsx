@@ -1,5 +1,6 @@
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { reportedRoleOf } from '../../../../common/model/reportedRole.ts';
+import { revisionLeft } from '../../../../common/model/update/afterEdit.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { serviceJobActions } from '../../actions/jobActions.ts';
 import { editNotes } from '../../actions/updateActions.ts';
@@ -37,6 +38,7 @@ export function ServiceJobView({ job, object, row }: JobViewProps<ServiceJobObje
           object={object}
           kind="ServiceJob"
           notesOf={(edited) => editNotes(object, edited as ServiceJobObject)}
+          leaves={(edited) => revisionLeft(object, edited as ServiceJobObject)}
         />
       </JobHead>
       <JobFacts row={row} role={reportedRoleOf(object)} wanted={desiredInstances(object)} />

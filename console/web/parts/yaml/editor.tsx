@@ -1,6 +1,7 @@
 import type { ComponentType } from 'preact';
 import { useState } from 'preact/hooks';
 import { equalJson } from '../../../../common/model/hash.ts';
+import { templateOf, type UpdatedJob } from '../../../../common/model/update/situation.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { FieldView, REASON } from '../../actions/actionForm.tsx';
 import { mergeChange } from '../../actions/mergeChange.ts';
@@ -14,6 +15,7 @@ import { Loading } from '../states.tsx';
 import { withCause, withoutCause } from './cause.ts';
 import { Diff } from './diff.tsx';
 import { aroundChanges, type DiffLine, lineDiff } from './lineDiff.ts';
+import { RevisionDiff } from './templateDiff.tsx';
 import { YamlField } from './yamlField.tsx';
 import { useYaml } from './yamlView.tsx';
 
@@ -22,6 +24,8 @@ export interface EditProps {
   readonly kind: Kind;
   /** Returns the effects to warn about, given the object as it would be stored. */
   readonly notesOf?: ((edited: KubeObject) => readonly string[]) | undefined;
+  /** Returns the revision that the job was rolled back to, if the edit ends that rollback. */
+  readonly leaves?: (edited: KubeObject) => number | undefined;
   /** Shows what the scheduler would do with an edited job. */
   readonly WhatIf?: ComponentType<{ readonly job: KubeObject }> | undefined;
 }
@@ -68,11 +72,10 @@ function changesIn(yaml: Yaml, ...objects: [stored: KubeObject, edited: KubeObje
  * Edits an object as YAML: the API server validates it, the changes are shown, then it is written.
  */
 export function Editor(props: EditProps & { readonly close: () => void }) {
-  const { object: newest, kind, notesOf, WhatIf, close } = props;
+  const { object: newest, kind, notesOf, leaves, WhatIf, close } = props;
   const yaml = useYaml();
   // Pin the version being edited, because the page keeps receiving updates.
   const [object] = useState(newest);
-  const [seen, setSeen] = useState(newest);
   const [typed, setTyped] = useState<string>();
   const [checked, setChecked] = useState<DryRunResult>();
   const [message, setMessage] = useState('');
@@ -82,8 +85,8 @@ export function Editor(props: EditProps & { readonly close: () => void }) {
   const before = yaml.toYaml(from);
   const text = typed ?? before;
   const path = kubePath({ kind, ...object.metadata });
-  const send = (isTrial: boolean, known = seen) =>
-    writeChange({ path, from, to: withCause(typedIn(yaml, text), message), seen: known }, isTrial);
+  const send = (isTrial: boolean, seen = object) =>
+    writeChange({ path, from, to: withCause(typedIn(yaml, text), message), seen }, isTrial);
   const managerWarning = managerText(object);
   const run = async (step: () => Promise<void>): Promise<void> => {
     setFault(undefined);
@@ -92,31 +95,45 @@ export function Editor(props: EditProps & { readonly close: () => void }) {
       setChecked(undefined);
     });
   };
-  const check = (known = seen) =>
+  const check = () =>
     run(async () => {
-      setSeen(known);
-      const { before: stored, after: edited } = await send(true, known);
-      setChecked({
-        text,
-        edited,
-        ...changesIn(yaml, stored, edited),
-        notes: notesOf?.(edited) ?? [],
-      });
+      const { before: stored, after: edited } = await send(true);
+      const notes = notesOf?.(edited) ?? [];
+      setChecked({ text, edited, ...changesIn(yaml, stored, edited), notes });
     });
-  const write = () =>
+  const write = (seen?: KubeObject) =>
     run(async () => {
-      showDone(await send(false), `${object.metadata.name} is changed`);
+      showDone(await send(false, seen), `${object.metadata.name} is changed`);
       close();
     });
   const isChecked = checked?.text === text;
   const isReady = isChecked && checked.lines.length > 0;
+  const left = isChecked && leaves?.(checked.edited);
+  const { uid = '', namespace = '' } = object.metadata;
   return (
     <>
-      <YamlField label={`YAML of ${object.metadata.name}`} text={text} change={setTyped} />
+      <YamlField
+        label={`YAML of ${object.metadata.name}`}
+        text={text}
+        change={(next) => {
+          setTyped(next);
+          setFault(undefined);
+        }}
+      />
       <FieldView field={REASON} value={message} change={setMessage} />
       {managerWarning === undefined ? null : <p class="warning">{managerWarning}.</p>}
-      <WriteFault error={fault} goOn={(now) => void check(now)} />
+      <WriteFault error={fault} goOn={(now) => void write(now)} />
       {isChecked ? <DryRunView {...checked} /> : null}
+      {left ? (
+        <>
+          <p class="strong">All changes from revision {left}:</p>
+          <RevisionDiff
+            {...{ uid, namespace }}
+            before={left}
+            after={templateOf(checked.edited as UpdatedJob)}
+          />
+        </>
+      ) : null}
       <div class="actions in-view">
         {isChecked && WhatIf ? <WhatIf job={checked.edited} /> : null}
         <button

@@ -15,12 +15,12 @@ export function TemplateDiff(props: { readonly before: object; readonly after: o
   return <Diff lines={aroundChanges(lineDiff(before, after))} />;
 }
 
-/** Shows the difference between two revisions of a job. */
+/** Shows the difference between a revision of a job and another revision, or a template. */
 export function RevisionDiff(props: {
   readonly uid: string;
   readonly namespace: string;
   readonly before: number;
-  readonly after: number;
+  readonly after: number | object;
 }) {
   const { uid, namespace, before, after } = props;
   const answer = useLoaded<KeptRevisions>(templatesPath(uid, namespace));
@@ -29,7 +29,8 @@ export function RevisionDiff(props: {
       {({ items }) => {
         const dataOf = (revision: number): object | undefined =>
           items.find((stored) => stored.revision === revision)?.data;
-        const [former, next] = [dataOf(before), dataOf(after)];
+        const former = dataOf(before);
+        const next = typeof after === 'number' ? dataOf(after) : after;
         return former === undefined || next === undefined ? (
           <p class="muted">
             The templates cannot be compared: Mezzo stores templates for only ten revisions.

@@ -21,8 +21,13 @@ async function predict(object: KubeObject): Promise<Prediction> {
   const body = isCron ? scheduledRunOf(object as CronJobObject, Date.now()) : object;
   const answer = await call<WhatIfAnswer>('api/what-if', { method: 'POST', body });
   const text = describeAnswer(isCron ? `a run of ${name}` : name, answer, 'you');
-  const omitted = '\n  not evaluated: capacity for replacements of the running instances';
-  return { text: answer.running === 0 ? text : text + omitted, warns: answer.why !== undefined };
+  const warns = answer.why !== undefined;
+  if (answer.running === 0) return { text, warns };
+  const first = answer.asked === 0 && !warns ? 'No instance is added.' : text;
+  return {
+    text: `${first}\nAn update may have to wait or evict Pods; that is not computed.`,
+    warns,
+  };
 }
 
 /** Shows the answer of `mezzo what-if` for a job that has passed a dry run. */
