@@ -468,8 +468,10 @@ prometheusRule:
   enabled: false
   labels: {}
   annotations: {}
-  # Every alert names its file in the annotation `runbook`. If you publish docs/runbooks, put that address here, with its
-  # final slash: alerts then also get `runbook_url`, <runbookUrlBase><alert>.md.
+  # Every alert names its section of the manual in the annotation `runbook`. If you publish the folder docs, put its address
+  # here: alerts then also get `runbook_url`, such as <manualUrl>/guide/alerts.md#mezzonoleader.
+  manualUrl: ""
+  # For runbooks of your own, with one file for each alert: `runbook_url` is <runbookUrlBase><alert>.md, unless manualUrl is set.
   runbookUrlBase: ""
   # Changes to single alerts, by name: `enabled: false` removes the alert, every other field replaces that of the rule.
   # alerts: {AllocatedCpuUnused: {for: 12h, labels: {severity: warning}}}

@@ -137,7 +137,7 @@ groups:
             Of the CPU that role {{ $labels.role }} usually holds in tasks and Reservations, only {{ $value | humanizePercentage }} was
             used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
             To see which jobs leave it unused, run: mezzo usage --by job --role '{{ $labels.role }}' --from 1d
-          runbook: docs/runbooks/AllocatedCpuUnused.md
+          runbook: docs/guide/alerts.md#allocatedcpuunused
       - alert: AllocatedMemoryUnused
         expr: >-
           role:mezzo_memory_used_per_allocated:ratio < 0.5
@@ -151,7 +151,7 @@ groups:
           description: >-
             Of the memory that role {{ $labels.role }} usually holds in tasks and Reservations, only {{ $value | humanizePercentage }} was
             used at the peak of a day, and more than 4 GiB are idle.
-          runbook: docs/runbooks/AllocatedMemoryUnused.md
+          runbook: docs/guide/alerts.md#allocatedmemoryunused
       - alert: RoleNearLimit
         expr: role_resource:mezzo_consumed:max / (role_resource:mezzo_limit:max > 0) > 0.9
         for: 15m
@@ -162,7 +162,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the {{ $labels.resource }} limit of role {{ $labels.role }} is consumed, sub-roles included. At
             the limit their jobs stay pending, however much the cluster has free.
-          runbook: docs/runbooks/RoleNearLimit.md
+          runbook: docs/guide/alerts.md#rolenearlimit
       - alert: MezzoLedgerDrift
         expr: sum without (instance, pod, container, endpoint) (increase(mezzo_ledger_drift_total[15m])) > 0
         labels:
@@ -172,7 +172,7 @@ groups:
           description: >-
             The allocations the operator kept in memory differed {{ printf "%.0f" $value }} times in 15 minutes from the sum
             over Pods and reservations. The operator corrected it, but this is a bug: quotas may have been wrong meanwhile.
-          runbook: docs/runbooks/MezzoLedgerDrift.md
+          runbook: docs/guide/alerts.md#mezzoledgerdrift
       - alert: MezzoWatchStale
         expr: mezzo_watch_staleness_seconds > 120
         for: 5m
@@ -183,7 +183,7 @@ groups:
           description: >-
             The watch of {{ $labels.kind }} received neither event nor bookmark for {{ $value | humanizeDuration }}: the operator
             on {{ $labels.instance }} decides on stale data.
-          runbook: docs/runbooks/MezzoWatchStale.md
+          runbook: docs/guide/alerts.md#mezzowatchstale
       - alert: MezzoJournalBehind
         expr: mezzo_journal_behind_seconds > 300
         labels:
@@ -193,7 +193,7 @@ groups:
           description: >-
             The operator on {{ $labels.instance }} keeps new entries in memory until the journal stores them. They are lost
             when the operator stops, or when too many wait.
-          runbook: docs/runbooks/MezzoJournalBehind.md
+          runbook: docs/guide/alerts.md#mezzojournalbehind
       - alert: MezzoJournalLostEntries
         expr: sum without (instance, pod, container, endpoint) (increase(mezzo_journal_lost_entries_total[1h])) > 0
         labels:
@@ -202,7 +202,7 @@ groups:
           summary: Mezzo's journal has lost entries.
           description: >-
             A part of the history is missing, and possibly usage for charging. The journal's entries of the kind gap give the cause.
-          runbook: docs/runbooks/MezzoJournalLostEntries.md
+          runbook: docs/guide/alerts.md#mezzojournallostentries
       - alert: MezzoGateFails
         expr: sum without (instance, pod, container, endpoint, result) (increase(mezzo_gate_probes_total{result="failed"}[5m])) >= 3
         labels:
@@ -212,7 +212,7 @@ groups:
           description: >-
             The operator's dry runs of a Pod in an admitted namespace come back without the gate, or are refused. New Pods there
             do not wait for their role's share or limit, or cannot be created.
-          runbook: docs/runbooks/MezzoGateFails.md
+          runbook: docs/guide/alerts.md#mezzogatefails
       - alert: MezzoCertificateExpires
         expr: min without (instance, pod, container, endpoint) (mezzo_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         labels:
@@ -222,7 +222,7 @@ groups:
           description: >-
             Clients refuse an expired certificate. Without the webhook, new Pods miss their gate; without the API, frameworks and
             node agents cannot connect.
-          runbook: docs/runbooks/MezzoCertificateExpires.md
+          runbook: docs/guide/alerts.md#mezzocertificateexpires
       - alert: MezzoNoLeader
         expr: absent(mezzo_leader == 1)
         for: 5m
@@ -233,7 +233,7 @@ groups:
           description: >-
             For 5 minutes no operator has reported that it leads: none is running, none gets the lease, or none is scraped.
             Running tasks continue; nothing is started, replaced or updated.
-          runbook: docs/runbooks/MezzoNoLeader.md
+          runbook: docs/guide/alerts.md#mezzonoleader
       - alert: JobOversized
         expr: >-
           max without (instance, pod, container, endpoint, service) (
@@ -251,7 +251,7 @@ groups:
             Measured for a whole week, {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.job }} never
             used half of what it requests. More than a core, or 4 GiB, would be free for others;
             mezzo top sizes shows the suggested request.
-          runbook: docs/runbooks/JobOversized.md
+          runbook: docs/guide/alerts.md#joboversized
       - alert: GuaranteesAboveCapacity
         expr: >-
           max without (instance, pod, container, endpoint, service, job, namespace) (
@@ -269,7 +269,7 @@ groups:
           description: >-
             The guarantees of all roles add up to more than the agents have: if all roles use theirs,
             some get less.
-          runbook: docs/runbooks/GuaranteesAboveCapacity.md
+          runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - alert: GuaranteeUnmet
         expr: max by (role) (mezzo_role_owed_tasks and on (instance) (mezzo_leader == 1)) > 0
         for: 10m
@@ -280,7 +280,7 @@ groups:
           description: >-
             For ten minutes {{ $value }} tasks of role {{ $labels.role }}, or of roles below it, have been
             pending although the guarantee of its quota has room for them.
-          runbook: docs/runbooks/GuaranteeUnmet.md
+          runbook: docs/guide/alerts.md#guaranteeunmet
       - alert: RoleStarved
         expr: >-
           (
@@ -295,7 +295,7 @@ groups:
           summary: Role {{ $labels.role }} has pending tasks and none that runs.
           description: >-
             For half an hour tasks of role {{ $labels.role }} have been pending and none runs.
-          runbook: docs/runbooks/RoleStarved.md
+          runbook: docs/guide/alerts.md#rolestarved
       - alert: RoleStarvedInPool
         expr: >-
           (
@@ -310,7 +310,7 @@ groups:
           summary: Role {{ $labels.role }} waits for pool {{ $labels.pool }}, and runs nothing there.
           description: >-
             For half an hour tasks of role {{ $labels.role }} that could run in pool {{ $labels.pool }} have been pending, and none runs there.
-          runbook: docs/runbooks/RoleStarvedInPool.md
+          runbook: docs/guide/alerts.md#rolestarved
       - alert: RoleNearPoolLimit
         expr: >-
           max by (role, pool, resource) (mezzo_pool_role_consumed_units / (mezzo_pool_role_limit_units > 0) and on (instance) (mezzo_leader == 1)) > 0.9
@@ -321,7 +321,7 @@ groups:
           summary: Role {{ $labels.role }} has consumed {{ $value | humanizePercentage }} of its limit of {{ $labels.resource }} in pool {{ $labels.pool }}.
           description: >-
             At the limit, tasks of role {{ $labels.role }} and its sub-roles start in another pool, or stay pending.
-          runbook: docs/runbooks/RoleNearPoolLimit.md
+          runbook: docs/guide/alerts.md#rolenearlimit
       - alert: PoolGuaranteeUnmet
         expr: >-
           max by (role, pool) (mezzo_pool_role_owed_tasks and on (instance) (mezzo_leader == 1)) > 0
@@ -332,7 +332,7 @@ groups:
           summary: Role {{ $labels.role }} waits for its guarantee in pool {{ $labels.pool }}.
           description: >-
             For ten minutes {{ $value }} tasks of the role, or of roles below it, have been pending although that guarantee has room for them.
-          runbook: docs/runbooks/PoolGuaranteeUnmet.md
+          runbook: docs/guide/alerts.md#guaranteeunmet
       - alert: PoolGuaranteesAboveCapacity
         expr: >-
           max by (pool, resource) (mezzo_pool_guaranteed_units > mezzo_pool_live_capacity_units and on (instance) (mezzo_leader == 1))
@@ -343,7 +343,7 @@ groups:
           summary: More {{ $labels.resource }} is guaranteed in pool {{ $labels.pool }} than its live agents have.
           description: >-
             If all roles use their guarantees in pool {{ $labels.pool }}, some get less.
-          runbook: docs/runbooks/PoolGuaranteesAboveCapacity.md
+          runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - alert: ProductionPending
         expr: >-
           max by (role) (mezzo_pending_tasks{tier="production"} and on (instance) (mezzo_leader == 1)) > 0
@@ -355,7 +355,7 @@ groups:
           description: >-
             For a quarter of an hour {{ $value }} tasks of tier production have been pending in role {{
             $labels.role }}.
-          runbook: docs/runbooks/ProductionPending.md
+          runbook: docs/guide/alerts.md#productionpending
       - alert: PodsRefused
         expr: max by (namespace, reason) (mezzo_refused_pods and on (instance) (mezzo_leader == 1)) > 0
         for: 10m
@@ -366,7 +366,7 @@ groups:
           description: >-
             For ten minutes a fault has kept Pods in namespace {{ $labels.namespace }} behind the scheduling gate of
             Mezzo. They do not start until it is corrected, however much the cluster has free.
-          runbook: docs/runbooks/PodsRefused.md
+          runbook: docs/guide/alerts.md#podsrefused
       - alert: QuotaNotReady
         expr: max by (quota, reason) (mezzo_unready_quota_objects and on (instance) (mezzo_leader == 1)) > 0
         for: 5m
@@ -377,7 +377,7 @@ groups:
           description: >-
             For five minutes Quota {{ $labels.quota }} has not been ready, so its role may have other limits and
             guarantees than you intend. The message of its condition Ready says what to correct.
-          runbook: docs/runbooks/QuotaNotReady.md
+          runbook: docs/guide/alerts.md#quotanotready
       - alert: SlowAssignment
         expr: >-
           histogram_quantile(0.5, sum by (le) (increase(mezzo_task_assigned_seconds_bucket{tier="production"}[1h]))) > 30
@@ -390,7 +390,7 @@ groups:
           description: >-
             Half of the production instances that started within an hour had waited {{ $value |
             humanizeDuration }} or longer for an agent. The objective is 30 seconds.
-          runbook: docs/runbooks/SlowAssignment.md
+          runbook: docs/guide/alerts.md#slowassignment
       - alert: SlowStart
         expr: >-
           histogram_quantile(0.5, sum by (le) (increase(mezzo_task_running_seconds_bucket{tier="production"}[1h]))) > 300
@@ -403,7 +403,7 @@ groups:
           description: >-
             Half of the production instances that started within an hour took {{ $value |
             humanizeDuration }} or longer until they were ready. The objective is 5 minutes.
-          runbook: docs/runbooks/SlowStart.md
+          runbook: docs/guide/alerts.md#slowstart
       - alert: OffersHoarded
         expr: >-
           sum by (framework, framework_name, namespace) (increase(mezzo_offers_total{event="expired"}[10m])) > 0
@@ -415,7 +415,7 @@ groups:
           description: >-
             For a quarter of an hour offers to the framework with the id {{ $labels.framework }} have ended without an
             answer. Other work may have waited for the resources in them.
-          runbook: docs/runbooks/OffersHoarded.md
+          runbook: docs/guide/alerts.md#offershoarded
       - alert: PreemptionStorm
         expr: >-
           sum(increase(mezzo_preemptions_total{phase="Completed"}[15m])) > 20
@@ -428,7 +428,7 @@ groups:
           description: >-
             In 15 minutes tasks were stopped {{ printf "%.0f" $value }} times to make room for others, more than
             once for every ten running tasks.
-          runbook: docs/runbooks/PreemptionStorm.md
+          runbook: docs/guide/alerts.md#preemptionstorm
       - alert: RevocableWithdrawn
         expr: >-
           sum(max by (role) (mezzo_role_revocable_cpu_cores and on (instance) (mezzo_leader == 1)))
@@ -441,7 +441,7 @@ groups:
           description: >-
             For ten minutes revocable tasks have held {{ printf "%.3g" $value }} cores more than the
             agents lend: the owners need them back. The tasks slow down, and no new ones start.
-          runbook: docs/runbooks/RevocableWithdrawn.md
+          runbook: docs/guide/alerts.md#revocablewithdrawn
       - alert: RevocableMemoryWithdrawn
         expr: >-
           sum(max by (role) (mezzo_role_revocable_memory_bytes and on (instance) (mezzo_leader == 1)))
@@ -454,7 +454,7 @@ groups:
           description: >-
             For ten minutes revocable tasks have held {{ $value | humanize1024 }}B of memory more than the
             agents lend: the owners need it back. Where a node runs short of memory these tasks are killed.
-          runbook: docs/runbooks/RevocableMemoryWithdrawn.md
+          runbook: docs/guide/alerts.md#revocablememorywithdrawn
       - alert: EstimateViolated
         expr: >-
           sum by (node) (increase(mezzo_agent_estimate_violations_total[1h]))
@@ -467,7 +467,7 @@ groups:
           description: >-
             In {{ $value | humanizePercentage }} of the samples of an hour the owners on node {{
             $labels.node }} used more CPU or memory than the estimates had kept for them.
-          runbook: docs/runbooks/EstimateViolated.md
+          runbook: docs/guide/alerts.md#estimateviolated
       - alert: CronRunsMissed
         expr: >-
           max by (namespace, cron_job) (mezzo_missed_run_age_seconds and on (instance) (mezzo_leader == 1)) < 3600
@@ -479,7 +479,7 @@ groups:
           description: >-
             CronJob {{ $labels.namespace }}/{{ $labels.cron_job }} has missed a run in the last hour,
             or a run has been due for an hour and has not started.
-          runbook: docs/runbooks/CronRunsMissed.md
+          runbook: docs/guide/alerts.md#cronrunsmissed
       - alert: TasksHeld
         expr: max(mezzo_held_tasks and on (instance) (mezzo_leader == 1)) > 0
         for: 15m
@@ -490,7 +490,7 @@ groups:
           description: >-
             {{ $value }} task Pods should have been removed ten minutes ago, but the finalizer of Mezzo blocks that.
             Their names cannot be reused, and their namespaces cannot be deleted.
-          runbook: docs/runbooks/TasksHeld.md
+          runbook: docs/guide/alerts.md#tasksheld
       - alert: NodeAgentSilent
         expr: max(mezzo_silent_agents and on (instance) (mezzo_leader == 1)) > 0
         for: 15m
@@ -501,7 +501,7 @@ groups:
           description: >-
             For a quarter of an hour the operator has received nothing, or no usage, from {{ $value }} node
             agents: what their nodes use is unknown.
-          runbook: docs/runbooks/NodeAgentSilent.md
+          runbook: docs/guide/alerts.md#nodeagentsilent
       - alert: NodeRejectsPods
         # The range spans the trial between two pauses.
         expr: max(max_over_time(mezzo_rejecting_agents[2m]) and on (instance) (mezzo_leader == 1)) > 0
@@ -513,7 +513,7 @@ groups:
           description: >-
             {{ $value }} nodes are Ready, but have rejected several Pods in a row. Their devices get no tasks
             until a trial succeeds.
-          runbook: docs/runbooks/NodeRejectsPods.md
+          runbook: docs/guide/alerts.md#noderejectspods
       - alert: MezzoUnreadableObjects
         expr: max by (kind) (mezzo_unreadable_objects) > 0
         for: 5m
@@ -524,7 +524,7 @@ groups:
           description: >-
             This version of Mezzo cannot read {{ $value }} objects of kind {{ $labels.kind }}. Their
             running tasks continue, but are neither replaced nor changed.
-          runbook: docs/runbooks/MezzoUnreadableObjects.md
+          runbook: docs/guide/alerts.md#mezzounreadableobjects
       - alert: MezzoReconcileErrors
         expr: >-
           sum by (controller) (increase(mezzo_reconcile_errors_total[15m]))
@@ -537,7 +537,7 @@ groups:
           description: >-
             For a quarter of an hour {{ $value | humanizePercentage }} of the reconciliations of
             controller {{ $labels.controller }} have failed.
-          runbook: docs/runbooks/MezzoReconcileErrors.md
+          runbook: docs/guide/alerts.md#mezzoreconcileerrors
       - alert: MezzoLeaderChanges
         expr: >-
           max(max_over_time(mezzo_leader_changes_total[1h])) - min(min_over_time(mezzo_leader_changes_total[1h])) > 3
@@ -548,7 +548,7 @@ groups:
           description: >-
             Another operator took over {{ $value }} times in an hour. Each time nothing is started or
             replaced for some seconds.
-          runbook: docs/runbooks/MezzoLeaderChanges.md
+          runbook: docs/guide/alerts.md#mezzoleaderchanges
       - alert: MezzoMemoryHigh
         expr: mezzo_process_memory_bytes / mezzo_process_memory_limit_bytes > 0.9
         for: 10m
@@ -559,7 +559,7 @@ groups:
           description: >-
             For ten minutes the operator on {{ $labels.instance }} has used {{ $value | humanizePercentage
             }} of its memory limit. At the limit the kernel kills it.
-          runbook: docs/runbooks/MezzoMemoryHigh.md
+          runbook: docs/guide/alerts.md#mezzomemoryhigh
       - alert: RestoredBackup
         expr: max(mezzo_quarantine_seconds) > 0
         labels:
@@ -569,4 +569,4 @@ groups:
           description: >-
             The API server serves an older state of the cluster. For another {{ $value | humanizeDuration }} Mezzo
             kills no task; apply again what was written since the backup.
-          runbook: docs/runbooks/RestoredBackup.md
+          runbook: docs/guide/recovery.md#a-backup-was-restored

@@ -19,7 +19,7 @@ tests:
             exp_annotations:
               summary: Role eng/web uses 10% of the CPU that it holds.
               description: "Of the CPU that role eng/web usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity. To see which jobs leave it unused, run: mezzo usage --by job --role 'eng/web' --from 1d"
-              runbook: docs/runbooks/AllocatedCpuUnused.md
+              runbook: docs/guide/alerts.md#allocatedcpuunused
     promql_expr_test:
       - expr: role:mezzo_cpu_used_per_allocated:ratio
         eval_time: 1h
@@ -87,7 +87,7 @@ tests:
             exp_annotations:
               summary: Role eng uses 10% of the CPU that it holds.
               description: "Of the CPU that role eng usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity. To see which jobs leave it unused, run: mezzo usage --by job --role 'eng' --from 1d"
-              runbook: docs/runbooks/AllocatedCpuUnused.md
+              runbook: docs/guide/alerts.md#allocatedcpuunused
 
   - name: what a standby exports does not count, and a change of leader does not start the wait again
     interval: 1m
@@ -110,7 +110,7 @@ tests:
             exp_annotations:
               summary: Role idle uses 10% of the CPU that it holds.
               description: "Of the CPU that role idle usually holds in tasks and Reservations, only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity. To see which jobs leave it unused, run: mezzo usage --by job --role 'idle' --from 1d"
-              runbook: docs/runbooks/AllocatedCpuUnused.md
+              runbook: docs/guide/alerts.md#allocatedcpuunused
 
   - name: memory counts its peak, and needs more than 4 GiB idle
     interval: 1m
@@ -131,4 +131,4 @@ tests:
             exp_annotations:
               summary: Role idle uses 25% of the memory that it holds.
               description: Of the memory that role idle usually holds in tasks and Reservations, only 25% was used at the peak of a day, and more than 4 GiB are idle.
-              runbook: docs/runbooks/AllocatedMemoryUnused.md
+              runbook: docs/guide/alerts.md#allocatedmemoryunused

@@ -49,7 +49,7 @@ tests:
             exp_annotations:
               summary: 3 tasks of role eng wait for resources that are guaranteed.
               description: For ten minutes 3 tasks of role eng, or of roles below it, have been pending although the guarantee of its quota has room for them.
-              runbook: docs/runbooks/GuaranteeUnmet.md
+              runbook: docs/guide/alerts.md#guaranteeunmet
       - {eval_time: 45m, alertname: GuaranteeUnmet, exp_alerts: []}
 
   - name: a role of which nothing runs, with production instances
@@ -67,7 +67,7 @@ tests:
             exp_annotations:
               summary: 2 production tasks of role eng are pending.
               description: For a quarter of an hour 2 tasks of tier production have been pending in role eng.
-              runbook: docs/runbooks/ProductionPending.md
+              runbook: docs/guide/alerts.md#productionpending
       - {eval_time: 29m, alertname: RoleStarved, exp_alerts: []}
       - eval_time: 35m
         alertname: RoleStarved
@@ -76,7 +76,7 @@ tests:
             exp_annotations:
               summary: Role eng has pending tasks and none that runs.
               description: For half an hour tasks of role eng have been pending and none runs.
-              runbook: docs/runbooks/RoleStarved.md
+              runbook: docs/guide/alerts.md#rolestarved
       - {eval_time: 75m, alertname: RoleStarved, exp_alerts: []}
       - {eval_time: 75m, alertname: ProductionPending, exp_alerts: []}
 
@@ -96,7 +96,7 @@ tests:
             exp_annotations:
               summary: More is guaranteed to roles than the live agents have.
               description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
-              runbook: docs/runbooks/GuaranteesAboveCapacity.md
+              runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}
 
   - name: more GPUs are guaranteed than there are, also when no agent has any
@@ -113,7 +113,7 @@ tests:
             exp_annotations:
               summary: More is guaranteed to roles than the live agents have.
               description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
-              runbook: docs/runbooks/GuaranteesAboveCapacity.md
+              runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}
 
   - name: a framework that lets every offer end
@@ -128,7 +128,7 @@ tests:
             exp_annotations:
               summary: Framework data/chronos does not answer its offers.
               description: For a quarter of an hour offers to the framework with the id f have ended without an answer. Other work may have waited for the resources in them.
-              runbook: docs/runbooks/OffersHoarded.md
+              runbook: docs/guide/alerts.md#offershoarded
       - {eval_time: 60m, alertname: OffersHoarded, exp_alerts: []}
 
   - name: preemptions without end
@@ -145,5 +145,5 @@ tests:
             exp_annotations:
               summary: 60 preemptions in 15 minutes.
               description: In 15 minutes tasks were stopped 60 times to make room for others, more than once for every ten running tasks.
-              runbook: docs/runbooks/PreemptionStorm.md
+              runbook: docs/guide/alerts.md#preemptionstorm
       - {eval_time: 50m, alertname: PreemptionStorm, exp_alerts: []}

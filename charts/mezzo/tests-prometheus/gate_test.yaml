@@ -20,7 +20,7 @@ tests:
               description: >-
                 The operator's dry runs of a Pod in an admitted namespace come back without the gate, or are refused. New Pods there
                 do not wait for their role's share or limit, or cannot be created.
-              runbook: docs/runbooks/MezzoGateFails.md
+              runbook: docs/guide/alerts.md#mezzogatefails
       - {eval_time: 22m, alertname: MezzoGateFails, exp_alerts: []}
   - name: MezzoCertificateExpires fires 14 days before the earliest expiry, once for all replicas
     interval: 1m
@@ -38,4 +38,4 @@ tests:
             exp_annotations:
               summary: The certificate of Mezzo's webhook server expires within 14 days, or has expired.
               description: Clients refuse an expired certificate. Without the webhook, new Pods miss their gate; without the API, frameworks and node agents cannot connect.
-              runbook: docs/runbooks/MezzoCertificateExpires.md
+              runbook: docs/guide/alerts.md#mezzocertificateexpires

@@ -59,7 +59,7 @@ tests:
             exp_annotations:
               summary: The API server was restored from a backup; no task is killed for now.
               description: The API server serves an older state of the cluster. For another 4m 0s Mezzo kills no task; apply again what was written since the backup.
-              runbook: docs/runbooks/RestoredBackup.md
+              runbook: docs/guide/recovery.md#a-backup-was-restored
       - {eval_time: 10m, alertname: RestoredBackup, exp_alerts: []}
       - eval_time: 30m
         alertname: CronRunsMissed
@@ -68,7 +68,7 @@ tests:
             exp_annotations:
               summary: CronJob apps/tick missed a run.
               description: CronJob apps/tick has missed a run in the last hour, or a run has been due for an hour and has not started.
-              runbook: docs/runbooks/CronRunsMissed.md
+              runbook: docs/guide/alerts.md#cronrunsmissed
       - {eval_time: 90m, alertname: CronRunsMissed, exp_alerts: []}
       - {eval_time: 130m, alertname: CronRunsMissed, exp_alerts: *missed}
       - eval_time: 30m
@@ -78,7 +78,7 @@ tests:
             exp_annotations:
               summary: 3 deleted task Pods are stuck in Terminating.
               description: 3 task Pods should have been removed ten minutes ago, but the finalizer of Mezzo blocks that. Their names cannot be reused, and their namespaces cannot be deleted.
-              runbook: docs/runbooks/TasksHeld.md
+              runbook: docs/guide/alerts.md#tasksheld
       - {eval_time: 55m, alertname: TasksHeld, exp_alerts: []}
       - eval_time: 30m
         alertname: NodeAgentSilent
@@ -87,7 +87,7 @@ tests:
             exp_annotations:
               summary: 2 node agents report nothing.
               description: 'For a quarter of an hour the operator has received nothing, or no usage, from 2 node agents: what their nodes use is unknown.'
-              runbook: docs/runbooks/NodeAgentSilent.md
+              runbook: docs/guide/alerts.md#nodeagentsilent
       - {eval_time: 55m, alertname: NodeAgentSilent, exp_alerts: []}
       - eval_time: 30m
         alertname: NodeRejectsPods
@@ -96,7 +96,7 @@ tests:
             exp_annotations:
               summary: 2 nodes reject Pods with devices.
               description: 2 nodes are Ready, but have rejected several Pods in a row. Their devices get no tasks until a trial succeeds.
-              runbook: docs/runbooks/NodeRejectsPods.md
+              runbook: docs/guide/alerts.md#noderejectspods
       - {eval_time: 55m, alertname: NodeRejectsPods, exp_alerts: []}
       - eval_time: 30m
         alertname: MezzoMemoryHigh
@@ -105,7 +105,7 @@ tests:
             exp_annotations:
               summary: The operator on a uses 95% of its memory.
               description: For ten minutes the operator on a has used 95% of its memory limit. At the limit the kernel kills it.
-              runbook: docs/runbooks/MezzoMemoryHigh.md
+              runbook: docs/guide/alerts.md#mezzomemoryhigh
       - {eval_time: 55m, alertname: MezzoMemoryHigh, exp_alerts: []}
       - eval_time: 40m
         alertname: MezzoReconcileErrors
@@ -114,7 +114,7 @@ tests:
             exp_annotations:
               summary: 50% of the reconciliations of controller role fail.
               description: For a quarter of an hour 50% of the reconciliations of controller role have failed.
-              runbook: docs/runbooks/MezzoReconcileErrors.md
+              runbook: docs/guide/alerts.md#mezzoreconcileerrors
       - {eval_time: 80m, alertname: MezzoReconcileErrors, exp_alerts: []}
       - eval_time: 30m
         alertname: MezzoUnreadableObjects
@@ -123,7 +123,7 @@ tests:
             exp_annotations:
               summary: 1 objects of kind ServiceJob cannot be read.
               description: This version of Mezzo cannot read 1 objects of kind ServiceJob. Their running tasks continue, but are neither replaced nor changed.
-              runbook: docs/runbooks/MezzoUnreadableObjects.md
+              runbook: docs/guide/alerts.md#mezzounreadableobjects
       - {eval_time: 60m, alertname: MezzoUnreadableObjects, exp_alerts: []}
       - eval_time: 70m
         alertname: MezzoLeaderChanges
@@ -132,7 +132,7 @@ tests:
             exp_annotations:
               summary: The leader of Mezzo changed 6 times in an hour.
               description: Another operator took over 6 times in an hour. Each time nothing is started or replaced for some seconds.
-              runbook: docs/runbooks/MezzoLeaderChanges.md
+              runbook: docs/guide/alerts.md#mezzoleaderchanges
       - {eval_time: 190m, alertname: MezzoLeaderChanges, exp_alerts: []}
 
   - name: the Role of a Quota is missing for half an hour, and another Quota is refused for two minutes
@@ -152,7 +152,7 @@ tests:
             exp_annotations:
               summary: 'Quota web does not apply as written: RoleNotFound.'
               description: For five minutes Quota web has not been ready, so its role may have other limits and guarantees than you intend. The message of its condition Ready says what to correct.
-              runbook: docs/runbooks/QuotaNotReady.md
+              runbook: docs/guide/alerts.md#quotanotready
       - {eval_time: 35m, alertname: QuotaNotReady, exp_alerts: []}
 
   - name: Pods name an unknown role for half an hour
@@ -171,5 +171,5 @@ tests:
             exp_annotations:
               summary: '3 Pods in namespace apps stay gated: RoleNotFound.'
               description: For ten minutes a fault has kept Pods in namespace apps behind the scheduling gate of Mezzo. They do not start until it is corrected, however much the cluster has free.
-              runbook: docs/runbooks/PodsRefused.md
+              runbook: docs/guide/alerts.md#podsrefused
       - {eval_time: 35m, alertname: PodsRefused, exp_alerts: []}

@@ -30,17 +30,17 @@ tests:
             exp_annotations:
               summary: Role full has consumed 95% of its limit of cpus.
               description: 95% of the cpus limit of role full is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
-              runbook: docs/runbooks/RoleNearLimit.md
+              runbook: docs/guide/alerts.md#rolenearlimit
           - exp_labels: {severity: info, role: roomy, resource: mem}
             exp_annotations:
               summary: Role roomy has consumed 94% of its limit of mem.
               description: 94% of the mem limit of role roomy is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
-              runbook: docs/runbooks/RoleNearLimit.md
+              runbook: docs/guide/alerts.md#rolenearlimit
           - exp_labels: {severity: info, role: roomy, resource: gpus}
             exp_annotations:
               summary: Role roomy has consumed 100% of its limit of gpus.
               description: 100% of the gpus limit of role roomy is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
-              runbook: docs/runbooks/RoleNearLimit.md
+              runbook: docs/guide/alerts.md#rolenearlimit
 
   - name: MezzoLedgerDrift fires on one difference and ends 15 min later
     interval: 1m
@@ -55,7 +55,7 @@ tests:
             exp_annotations:
               summary: Mezzo's ledger differed from the Pods it is computed from.
               description: 'The allocations the operator kept in memory differed 1 times in 15 minutes from the sum over Pods and reservations. The operator corrected it, but this is a bug: quotas may have been wrong meanwhile.'
-              runbook: docs/runbooks/MezzoLedgerDrift.md
+              runbook: docs/guide/alerts.md#mezzoledgerdrift
       - {eval_time: 45m, alertname: MezzoLedgerDrift, exp_alerts: []}
 
   - name: a restart of the operator (counter reset) and a gap are no drift
@@ -79,7 +79,7 @@ tests:
             exp_annotations:
               summary: Mezzo's ledger differed from the Pods it is computed from.
               description: 'The allocations the operator kept in memory differed 1 times in 15 minutes from the sum over Pods and reservations. The operator corrected it, but this is a bug: quotas may have been wrong meanwhile.'
-              runbook: docs/runbooks/MezzoLedgerDrift.md
+              runbook: docs/guide/alerts.md#mezzoledgerdrift
 
   - name: MezzoWatchStale needs 5 min over 120 s
     interval: 1m
@@ -97,7 +97,7 @@ tests:
             exp_annotations:
               summary: The operator on a has received no Pod events for 8m 10s.
               description: 'The watch of Pod received neither event nor bookmark for 8m 10s: the operator on a decides on stale data.'
-              runbook: docs/runbooks/MezzoWatchStale.md
+              runbook: docs/guide/alerts.md#mezzowatchstale
 
   - name: MezzoJournalBehind fires once entries have waited for over 5 min
     interval: 1m
@@ -112,7 +112,7 @@ tests:
             exp_annotations:
               summary: The journal has stored nothing from the operator on a for 7m 0s.
               description: The operator on a keeps new entries in memory until the journal stores them. They are lost when the operator stops, or when too many wait.
-              runbook: docs/runbooks/MezzoJournalBehind.md
+              runbook: docs/guide/alerts.md#mezzojournalbehind
       - {eval_time: 30m, alertname: MezzoJournalBehind, exp_alerts: []}
 
   - name: MezzoJournalLostEntries fires at once, and ends an hour later
@@ -128,7 +128,7 @@ tests:
             exp_annotations:
               summary: Mezzo's journal has lost entries.
               description: A part of the history is missing, and possibly usage for charging. The journal's entries of the kind gap give the cause.
-              runbook: docs/runbooks/MezzoJournalLostEntries.md
+              runbook: docs/guide/alerts.md#mezzojournallostentries
       - {eval_time: 75m, alertname: MezzoJournalLostEntries, exp_alerts: []}
 
   - name: MezzoNoLeader fires when nobody leads, when nobody is scraped, and not for a short election
@@ -147,7 +147,7 @@ tests:
             exp_annotations: &noLeader
               summary: Mezzo has no leader.
               description: 'For 5 minutes no operator has reported that it leads: none is running, none gets the lease, or none is scraped. Running tasks continue; nothing is started, replaced or updated.'
-              runbook: docs/runbooks/MezzoNoLeader.md
+              runbook: docs/guide/alerts.md#mezzonoleader
 
   - name: MezzoNoLeader fires on scrape loss
     interval: 1m

@@ -39,7 +39,7 @@ tests:
             exp_annotations:
               summary: Role b waits for pool h100, and runs nothing there.
               description: For half an hour tasks of role b that could run in pool h100 have been pending, and none runs there.
-              runbook: docs/runbooks/RoleStarvedInPool.md
+              runbook: docs/guide/alerts.md#rolestarved
       - {eval_time: 45m, alertname: RoleStarvedInPool, exp_alerts: []}
       - {eval_time: 14m, alertname: RoleNearPoolLimit, exp_alerts: []}
       - eval_time: 35m
@@ -49,7 +49,7 @@ tests:
             exp_annotations:
               summary: Role a has consumed 100% of its limit of gpus in pool h100.
               description: At the limit, tasks of role a and its sub-roles start in another pool, or stay pending.
-              runbook: docs/runbooks/RoleNearPoolLimit.md
+              runbook: docs/guide/alerts.md#rolenearlimit
       - {eval_time: 45m, alertname: RoleNearPoolLimit, exp_alerts: []}
       - {eval_time: 9m, alertname: PoolGuaranteeUnmet, exp_alerts: []}
       - eval_time: 35m
@@ -59,7 +59,7 @@ tests:
             exp_annotations:
               summary: Role b waits for its guarantee in pool h100.
               description: For ten minutes 8 tasks of the role, or of roles below it, have been pending although that guarantee has room for them.
-              runbook: docs/runbooks/PoolGuaranteeUnmet.md
+              runbook: docs/guide/alerts.md#guaranteeunmet
       - {eval_time: 45m, alertname: PoolGuaranteeUnmet, exp_alerts: []}
       - {eval_time: 14m, alertname: PoolGuaranteesAboveCapacity, exp_alerts: []}
       - eval_time: 35m
@@ -69,5 +69,5 @@ tests:
             exp_annotations:
               summary: More gpus is guaranteed in pool h100 than its live agents have.
               description: If all roles use their guarantees in pool h100, some get less.
-              runbook: docs/runbooks/PoolGuaranteesAboveCapacity.md
+              runbook: docs/guide/alerts.md#guaranteesabovecapacity
       - {eval_time: 45m, alertname: PoolGuaranteesAboveCapacity, exp_alerts: []}

@@ -22,7 +22,7 @@ tests:
             exp_annotations:
               summary: Production instances wait 45s for an agent.
               description: Half of the production instances that started within an hour had waited 45s or longer for an agent. The objective is 30 seconds.
-              runbook: docs/runbooks/SlowAssignment.md
+              runbook: docs/guide/alerts.md#slowassignment
       - eval_time: 50m
         alertname: SlowStart
         exp_alerts:
@@ -30,7 +30,7 @@ tests:
             exp_annotations:
               summary: Production instances take 10m 0s to run.
               description: Half of the production instances that started within an hour took 10m 0s or longer until they were ready. The objective is 5 minutes.
-              runbook: docs/runbooks/SlowStart.md
+              runbook: docs/guide/alerts.md#slowstart
       - {eval_time: 170m, alertname: SlowAssignment, exp_alerts: []}
       - {eval_time: 170m, alertname: SlowStart, exp_alerts: []}
 

@@ -24,7 +24,7 @@ tests:
             exp_annotations:
               summary: ServiceJob apps/idle requests more than twice what it needs.
               description: Measured for a whole week, ServiceJob apps/idle never used half of what it requests. More than a core, or 4 GiB, would be free for others; mezzo top sizes shows the suggested request.
-              runbook: docs/runbooks/JobOversized.md
+              runbook: docs/guide/alerts.md#joboversized
       - {eval_time: 190m, alertname: JobOversized, exp_alerts: []}
 
   - name: the owners take back what was lent
@@ -44,7 +44,7 @@ tests:
             exp_annotations:
               summary: Revocable tasks hold 2 cores more than is lent.
               description: 'For ten minutes revocable tasks have held 2 cores more than the agents lend: the owners need them back. The tasks slow down, and no new ones start.'
-              runbook: docs/runbooks/RevocableWithdrawn.md
+              runbook: docs/guide/alerts.md#revocablewithdrawn
       - {eval_time: 40m, alertname: RevocableWithdrawn, exp_alerts: []}
 
   - name: the owners take back memory that was lent
@@ -63,7 +63,7 @@ tests:
             exp_annotations:
               summary: Revocable tasks hold 2GiB of memory more than is lent.
               description: 'For ten minutes revocable tasks have held 2GiB of memory more than the agents lend: the owners need it back. Where a node runs short of memory these tasks are killed.'
-              runbook: docs/runbooks/RevocableMemoryWithdrawn.md
+              runbook: docs/guide/alerts.md#revocablememorywithdrawn
       - {eval_time: 40m, alertname: RevocableMemoryWithdrawn, exp_alerts: []}
 
   - name: an estimate that owners exceed now and then is no fault, one they exceed each minute is
@@ -81,5 +81,5 @@ tests:
             exp_annotations:
               summary: On node n1 owners needed capacity that was lent.
               description: In 5% of the samples of an hour the owners on node n1 used more CPU or memory than the estimates had kept for them.
-              runbook: docs/runbooks/EstimateViolated.md
+              runbook: docs/guide/alerts.md#estimateviolated
       - {eval_time: 190m, alertname: EstimateViolated, exp_alerts: []}

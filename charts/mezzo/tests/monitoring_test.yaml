@@ -27,7 +27,7 @@ tests:
     asserts:
       - equal: {path: 'spec.groups[1].rules[0].alert', value: AllocatedCpuUnused}
       - equal: {path: 'spec.groups[1].rules[0].for', value: 15m}
-      - equal: {path: 'spec.groups[1].rules[0].annotations.runbook', value: docs/runbooks/AllocatedCpuUnused.md}
+      - equal: {path: 'spec.groups[1].rules[0].annotations.runbook', value: docs/guide/alerts.md#allocatedcpuunused}
       - notExists: {path: 'spec.groups[1].rules[0].annotations.runbook_url'}
       - matchRegex: {path: 'spec.groups[1].rules[0].annotations.summary', pattern: '\{\{ \$labels\.role \}\}'}
   - it: changes a single alert
@@ -41,6 +41,18 @@ tests:
       - equal: {path: 'spec.groups[1].rules[0].labels', value: {severity: warning, team: capacity}}
       - equal: {path: 'spec.groups[1].rules[0].annotations.runbook_url', value: 'https://wiki.example/AllocatedCpuUnused.md'}
       - exists: {path: 'spec.groups[1].rules[0].expr'}
+  - it: links an alert to its section of the published manual, even if runbookUrlBase is set too
+    template: templates/monitoring/prometheusrule.yaml
+    set:
+      prometheusRule: {enabled: true, manualUrl: 'https://git.example/mezzo/docs/', runbookUrlBase: 'https://wiki.example/'}
+    asserts:
+      - equal: {path: 'spec.groups[1].rules[0].annotations.runbook_url', value: 'https://git.example/mezzo/docs/guide/alerts.md#allocatedcpuunused'}
+  - it: accepts the manual's address without a final slash
+    template: templates/monitoring/prometheusrule.yaml
+    set:
+      prometheusRule: {enabled: true, manualUrl: 'https://git.example/mezzo/docs'}
+    asserts:
+      - equal: {path: 'spec.groups[1].rules[0].annotations.runbook_url', value: 'https://git.example/mezzo/docs/guide/alerts.md#allocatedcpuunused'}
   - it: drops an alert
     template: templates/monitoring/prometheusrule.yaml
     set: {prometheusRule.enabled: true, prometheusRule.alerts: {AllocatedCpuUnused: {enabled: false}}}

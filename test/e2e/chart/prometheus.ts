@@ -158,7 +158,7 @@ function suite(shared: () => ChartCluster): void {
       labels: { alertname: 'AllocatedCpuUnused', role: 'idle', severity: 'info' },
     });
     expect(alert?.annotations['summary']).toMatch(/^Role idle uses [0-9.]+% of the CPU/);
-    expect(alert?.annotations['runbook']).toBe('docs/runbooks/AllocatedCpuUnused.md');
+    expect(alert?.annotations['runbook']).toBe('docs/guide/alerts.md#allocatedcpuunused');
   }, 120_000);
 
   test('AllocatedCpuUnused resolves when the job releases its unused CPU', async () => {

@@ -11,6 +11,7 @@
       {{- if not (and (hasKey $change "enabled") (not $change.enabled)) }}
         {{- $link := dict -}}
         {{- if $settings.runbookUrlBase }}{{ $link = dict "runbook_url" (printf "%s%s.md" $settings.runbookUrlBase .alert) }}{{ end -}}
+        {{- if $settings.manualUrl }}{{ $link = dict "runbook_url" (printf "%s%s" (trimSuffix "/" $settings.manualUrl) (trimPrefix "docs" .annotations.runbook)) }}{{ end -}}
         {{- $annotations := merge (deepCopy (default dict $change.annotations)) $link .annotations -}}
         {{- $labels := merge (deepCopy (default dict $change.labels)) (default dict .labels) -}}
         {{- $rule := merge (deepCopy (omit $change "enabled" "annotations" "labels")) (omit . "annotations" "labels") -}}
