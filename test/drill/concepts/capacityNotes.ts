@@ -9,8 +9,8 @@ export const CAPACITY_NOTES: { readonly [page: string]: Notes } = {
   'docs/concepts/offers.md': OUR_CLUSTER,
   'docs/concepts/mesos-on-kubernetes.md': OUR_CLUSTER,
   'docs/concepts/maintenance.md': {},
-  'docs/concepts/hardware.md': {},
-  'docs/concepts/revocable-capacity.md': {},
+  'examples/tours/hardware.md': {},
+  'examples/tours/oversubscription.md': {},
   'docs/guide/oversubscription.md': { values: { 'magent NODE': 'magent mezzo-node-1' } },
 };
 

@@ -6,17 +6,17 @@ export const POD_COURSES: readonly Course[] = [
   {
     only: 'mezzo',
     reads: [
-      ['docs/concepts/scheduling.md'],
-      ['docs/concepts/pods.md'],
+      ['examples/tours/scheduling.md'],
+      ['examples/tours/pods.md'],
       ['docs/concepts/rollouts.md'],
-      ['docs/concepts/gangs.md'],
+      ['examples/tours/gangs.md'],
     ],
   },
 ];
 
 export const POD_NOTES: { readonly [page: string]: Notes } = {
-  'docs/concepts/scheduling.md': {},
-  'docs/concepts/pods.md': {},
+  'examples/tours/scheduling.md': {},
+  'examples/tours/pods.md': {},
   'docs/concepts/rollouts.md': {},
-  'docs/concepts/gangs.md': {},
+  'examples/tours/gangs.md': {},
 };
