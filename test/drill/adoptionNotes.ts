@@ -3,15 +3,10 @@ import type { Course, Notes } from './guideSteps.ts';
 
 /** The guides that put existing workloads under Mezzo. */
 export const ADOPTION_COURSES: readonly Course[] = [
-  {
-    only: 'cluster',
-    reads: [
-      ['docs/guide/first-hour.md', '2. Get a plan'],
-      ['README.md', 'Try it on this machine'],
-      ['docs/guide/first-hour.md'],
-    ],
-  },
-  { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
+  { only: 'cluster', reads: [['docs/guide/first-hour.md']] },
+  { only: 'cluster', reads: [['examples/tours/any-pod.md']] },
+  { only: 'mezzo', reads: [['examples/tours/dividing.md']] },
+  { only: 'mezzo', reads: [['docs/guide/teams.md']] },
 ];
 
 const DATABASE = `kubectl -n shop get pod db-0 db-1 --no-headers -o custom-columns=:.metadata.uid,:.metadata.deletionTimestamp,:.status.phase,:.status.containerStatuses[0].restartCount`;
@@ -64,7 +59,10 @@ export const ADOPTION_NOTES: { readonly [page: string]: Notes } = {
       },
     },
   },
-  'docs/guide/any-pod.md': {
+  'examples/tours/any-pod.md': {
     commands: { 'kubectl create namespace shop': { first: AGENT_ADDED_LATER } },
   },
+  'examples/tours/dividing.md': {},
+  'examples/tours/idle-cpu.md': {},
+  'docs/guide/teams.md': {},
 };

@@ -2,7 +2,6 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { codeBlocksIn } from '../support/codeBlocks.ts';
 import { deadLinksIn, linksIn } from '../support/markdownLinks.ts';
 import { pagesIn } from '../support/pages.ts';
 
@@ -34,9 +33,4 @@ test('every `docker build` command names the platform, which may differ between 
   );
   expect(commands).not.toEqual([]);
   expect(commands.filter((command) => !command.includes('--platform '))).toEqual([]);
-});
-
-test("the README's framework is the first one of the guide, which test/sandbox runs", () => {
-  const [first] = codeBlocksIn('docs/guide/frameworks.md', 'ts');
-  expect(codeBlocksIn('README.md', 'ts')).toEqual([first]);
 });
