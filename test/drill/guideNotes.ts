@@ -27,7 +27,6 @@ export const COURSES: readonly Course[] = [
     reads: [
       ['README.md'],
       ['docs/guide/journal.md'],
-      ['docs/reference/journal.md'],
       ['docs/guide/troubleshooting.md'],
       ...Object.keys(RUNBOOKS).map((page) => [page] as const),
     ],
@@ -35,12 +34,12 @@ export const COURSES: readonly Course[] = [
   {
     only: 'cluster',
     reads: [
-      ['docs/guide/install.md'],
-      ['docs/guide/production.md'],
+      ['docs/guide/install.md', 'Uninstall'],
+      ['docs/guide/production.md', 'Remove gates by hand'],
       ['docs/guide/monitoring.md'],
-      ['docs/guide/gate.md'],
+      ['docs/guide/production.md'],
       ['docs/guide/upgrade.md'],
-      ['docs/guide/uninstall.md'],
+      ['docs/guide/install.md'],
     ],
   },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
@@ -78,13 +77,13 @@ export const NOTES: { readonly [page: string]: Notes } = {
   },
   'docs/guide/dividing.md': {},
   'docs/guide/install.md': {
+    values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {
       'docker build…': BUILD,
       'docker push…': PUSH,
       'helm install mezzo…': INSTALL,
     },
   },
-  'docs/guide/gate.md': {},
   'docs/guide/upgrade.md': {
     commands: {
       'kubectl delete deployment mezzo-operator…': {
@@ -99,16 +98,14 @@ export const NOTES: { readonly [page: string]: Notes } = {
     },
   },
   'docs/guide/journal.md': {
-    values: { PASSWORD: 'secret' },
-    commands: {
-      'mezzo task history hello': { first: 'kubectl scale sj/hello --replicas=2' },
-    },
-  },
-  'docs/reference/journal.md': {
     values: {
+      PASSWORD: 'secret',
       // Port 8443 may be in use.
       'service/mezzo 8443': 'service/mezzo $FREE_PORT:8443',
       '127.0.0.1:8443': "127.0.0.1:'$FREE_PORT'",
+    },
+    commands: {
+      'mezzo task history hello': { first: 'kubectl scale sj/hello --replicas=2' },
     },
   },
   'docs/guide/troubleshooting.md': {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { mkdtemp, readdir, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -8,6 +7,7 @@ import { exec } from '../../local-cluster/support/exec.ts';
 import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { endCluster } from '../../local-cluster/up/endCluster.ts';
+import { textAt } from '../support/markdownLinks.ts';
 import { CLUSTER } from './commonNotes.ts';
 import { type Drill, JOURNAL_AWAY, LEASE_LOST, none } from './drill.ts';
 import { COURSES, NOTES } from './guideNotes.ts';
@@ -26,9 +26,7 @@ type Say = (line: string) => void;
 
 /** Returns the steps to run from the manual. Exposed for tests. */
 export const planned = (): ReturnType<typeof readingsOf> =>
-  readingsOf(COURSES, (page) =>
-    stepsOf(page, readFileSync(join(REPOSITORY, page), 'utf8'), NOTES[page] ?? {}),
-  );
+  readingsOf(COURSES, (page) => stepsOf(page, textAt(join(REPOSITORY, page)), NOTES[page] ?? {}));
 
 export const guides: Drill = {
   judges:

@@ -1,12 +1,14 @@
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { anchorsOf, textAt } from '../support/markdownLinks.ts';
 import { commandsIn } from './guidePage.ts';
 import type { Notes } from './guideSteps.ts';
 
-// The runbooks are followed on a cluster with the chart and the jobs of local-cluster/examples.
+// A runbook is a section of the pages on alerts and on recovery. The runbooks are followed on a
+// cluster with the chart and the jobs of local-cluster/examples.
 
-const FOLDER = 'docs/runbooks';
+const ALERTS = 'docs/guide/alerts.md';
+const RECOVERY = 'docs/guide/recovery.md';
 const KUBECTL = 'kubectl -n mezzo-system';
 const LOGS = `${KUBECTL} logs -l…`;
 const HELLO = { NAMESPACE: 'default', NAME: 'hello' };
@@ -22,6 +24,9 @@ const ADD_FRAMEWORK = `echo '${JSON.stringify({
   spec: { principal: 'system:serviceaccount:default:render' },
 })}' | kubectl apply -f -`;
 
+/** The section whose heading is the name of an alert. */
+export const runbookOf = (alert: string): string => `${ALERTS}#${alert.toLowerCase()}`;
+
 /** A leader that loses its lease exits, and its container is restarted. */
 const DEPOSE_LEADER = [
   `leader=${LEADER}`,
@@ -33,24 +38,24 @@ const DEPOSE_LEADER = [
  * These runbooks run last, in this order, because their commands restart the operator or remove a
  * node.
  */
-const DISRUPTIVE: { readonly [name: string]: Notes } = {
-  MezzoLeaderChanges: {
+const DISRUPTIVE: { readonly [section: string]: Notes } = {
+  [runbookOf('MezzoLeaderChanges')]: {
     values: { POD: '$leader' },
     commands: { [`${KUBECTL} logs --previous…`]: { first: DEPOSE_LEADER } },
   },
-  MezzoLedgerDrift: {
+  [runbookOf('MezzoLedgerDrift')]: {
     values: { ...NODE, POD: AN_OPERATOR },
     commands: { [LOGS]: { findsNothing: 'only a bug causes drift' } },
   },
-  RestoredBackup: {},
-  MezzoMemoryHigh: {},
-  DeletedCrds: {
+  [`${RECOVERY}#a-backup-was-restored`]: {},
+  [runbookOf('MezzoMemoryHigh')]: {},
+  [`${RECOVERY}#the-crds-were-deleted`]: {
     commands: { 'helm upgrade': { why: 'the page names the command; journal.md runs it' } },
   },
-  LostNode: { values: { NODE: 'mezzo-node-2' } },
+  [`${RECOVERY}#a-node-is-lost`]: { values: { NODE: 'mezzo-node-2' } },
 };
 
-const HARMLESS: { readonly [name: string]: Notes } = {
+const HARMLESS: { readonly [alert: string]: Notes } = {
   AllocatedCpuUnused: {
     values: { ROLE: 'eng/web' },
     commands: {
@@ -97,23 +102,27 @@ const HARMLESS: { readonly [name: string]: Notes } = {
     commands: { 'kubectl get events…': { findsNothing: 'no budget refuses an eviction' } },
   },
   RoleStarved: { values: FRAMEWORK },
-  RoleStarvedInPool: { values: FRAMEWORK },
   SlowStart: { values: { NAMESPACE: 'default', POD: '-l mezzo.dev/job=hello' } },
 };
 
-const pageOf = (name: string): string => `${FOLDER}/${name}.md`;
+const NOTED: { readonly [section: string]: Notes } = {
+  ...Object.fromEntries(
+    Object.entries(HARMLESS).map(([alert, notes]) => [runbookOf(alert), notes]),
+  ),
+  ...DISRUPTIVE,
+};
 
-const hasCommands = (name: string): boolean =>
-  commandsIn(readFileSync(join(REPOSITORY, pageOf(name)), 'utf8'), { inProse: true }).length > 0;
+const hasCommands = (section: string): boolean =>
+  commandsIn(textAt(join(REPOSITORY, section)), { inProse: true }).length > 0;
 
-const others = readdirSync(join(REPOSITORY, FOLDER))
-  .map((file) => file.replace(/\.md$/, ''))
-  .filter((name) => !Object.hasOwn(DISRUPTIVE, name) && hasCommands(name));
+const others = [ALERTS, RECOVERY]
+  .flatMap((page) => anchorsOf(join(REPOSITORY, page)).map((anchor) => `${page}#${anchor}`))
+  .filter((section) => !Object.hasOwn(DISRUPTIVE, section) && hasCommands(section));
 
 /** Every runbook that has a command, in the order in which they are followed. */
-export const RUNBOOKS: { readonly [page: string]: Notes } = Object.fromEntries(
-  [...others, ...Object.keys(DISRUPTIVE)].map((name) => [
-    pageOf(name),
-    { inProse: true, ...(DISRUPTIVE[name] ?? HARMLESS[name]) },
+export const RUNBOOKS: { readonly [section: string]: Notes } = Object.fromEntries(
+  [...others, ...Object.keys(DISRUPTIVE)].map((section) => [
+    section,
+    { inProse: true, ...NOTED[section] },
   ]),
 );

@@ -2,6 +2,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { anchorsOf } from '../support/markdownLinks.ts';
 import { pagesIn } from '../support/pages.ts';
 
 // Pages and sources name each other's files outside of Markdown links, where `docs.test.ts` cannot
@@ -22,6 +23,20 @@ test('every page of the manual that a message, an alert or a comment names exist
   );
   expect(cited).not.toEqual([]);
   expect(cited.filter(({ page }) => !existsSync(join(REPOSITORY, page)))).toEqual([]);
+});
+
+test('every heading of the manual that a message, an alert or a comment names exists', () => {
+  const cited = SOURCES.flatMap((source) =>
+    [...textOf(source).matchAll(/(docs\/[\w/-]+\.md)#([\w-]+)/g)].map(
+      ([, page = '', anchor = '']) => ({ source, page, anchor }),
+    ),
+  );
+  expect(cited).not.toEqual([]);
+  const missing = cited.filter(({ page, anchor }) => {
+    const path = join(REPOSITORY, page);
+    return !existsSync(path) || !anchorsOf(path).includes(anchor);
+  });
+  expect(missing).toEqual([]);
 });
 
 /** True if the path is relative to the page, or is the end of the path of a source file. */

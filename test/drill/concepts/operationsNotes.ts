@@ -9,7 +9,4 @@ export const OPERATION_NOTES: { readonly [page: string]: Notes } = {
     // Port 8081 may be in use.
     values: { '}" 8081': '}" $FREE_PORT:8081', '127.0.0.1:8081': '127.0.0.1:$FREE_PORT' },
   },
-  'docs/guide/uninstall.md': {
-    values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
-  },
 };

@@ -10,8 +10,8 @@ export const QUOTA_NOTES: { readonly [page: string]: Notes } = {
   'docs/concepts/quota-usage.md': {},
   'docs/concepts/reservations.md': {},
   'docs/concepts/pools.md': {},
-  'docs/concepts/access.md': {},
-  'docs/concepts/scale.md': {
+  'examples/tours/access.md': {},
+  'examples/tours/scale.md': {
     values: { 'npm run status': `npm run status -- --name ${CLUSTER}` },
   },
 };

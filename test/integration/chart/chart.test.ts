@@ -9,6 +9,7 @@ import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
+import { textAt } from '../../support/markdownLinks.ts';
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const ASSETS_TIMEOUT_MS = 20 * 60_000;
@@ -176,12 +177,15 @@ describe('Prometheus rules', () => {
     expect(rules).toHaveProperty('spec', file);
   });
 
-  test('each alert has a runbook with the same name', async () => {
-    const alerts = await alertNames();
-    const runbooks = join(REPOSITORY, 'docs', 'runbooks');
-    expect(alerts.length).toBeGreaterThan(0);
-    for (const alert of alerts)
-      expect(await readFile(join(runbooks, `${alert}.md`), 'utf8')).toContain(`# ${alert}\n`);
+  test('each alert links to a section of the manual that names the alert', async () => {
+    const found = await alerts();
+    expect(found.length).toBeGreaterThan(0);
+    for (const { alert, runbook } of found) {
+      expect(runbook).toMatch(/^docs\/guide\/(alerts|recovery)\.md#/);
+      expect(textAt(join(REPOSITORY, runbook))).toMatch(
+        new RegExp(`^## ${alert}$|\`${alert}\``, 'm'),
+      );
+    }
   });
 
   test('each alert has a test in which it fires and a test in which it does not', async () => {
@@ -193,7 +197,7 @@ describe('Prometheus rules', () => {
       .flatMap((text) => (load(text) as AlertTests).tests)
       .flatMap((alertTest) => alertTest.alert_rule_test ?? [])
       .map(({ alertname, exp_alerts = [] }) => `${alertname} ${exp_alerts.length > 0}`);
-    const wanted = (await alertNames()).flatMap((alert) => [`${alert} true`, `${alert} false`]);
+    const wanted = (await alerts()).flatMap(({ alert }) => [`${alert} true`, `${alert} false`]);
     expect(wanted.filter((expectation) => !seen.includes(expectation))).toEqual([]);
   });
 });
@@ -218,9 +222,13 @@ describe('rules and dashboards', () => {
   });
 });
 
-async function alertNames(): Promise<readonly string[]> {
+async function alerts(): Promise<readonly { alert: string; runbook: string }[]> {
   const file = load(await readFile(join(CHART, 'files', 'rules.yaml'), 'utf8')) as RuleFile;
-  return file.groups.flatMap(({ rules }) => rules.flatMap(({ alert }) => alert ?? []));
+  return file.groups.flatMap(({ rules }) =>
+    rules.flatMap(({ alert, annotations }) =>
+      alert === undefined ? [] : [{ alert, runbook: annotations?.runbook ?? '' }],
+    ),
+  );
 }
 
 interface AlertTests {
@@ -233,7 +241,12 @@ interface AlertTests {
 }
 
 interface RuleFile {
-  readonly groups: readonly { readonly rules: readonly { readonly alert?: string }[] }[];
+  readonly groups: readonly {
+    readonly rules: readonly {
+      readonly alert?: string;
+      readonly annotations?: { readonly runbook?: string };
+    }[];
+  }[];
 }
 
 interface Schema {

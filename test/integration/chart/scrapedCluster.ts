@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PodUsage } from '../../../common/model/podUsage.ts';
@@ -8,8 +8,10 @@ import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { runCommand } from '../../compat/runCommand.ts';
 import { commandsIn } from '../../drill/guidePage.ts';
+import { runbookOf } from '../../drill/runbookNotes.ts';
 import { isRunning } from '../../simulation/guests/guestFacts.ts';
 import type { GuestWorld } from '../../simulation/guests/guestWorld.ts';
+import { textAt } from '../../support/markdownLinks.ts';
 import { serveOperator } from '../../support/wholeOperator.ts';
 
 const RULES = join(REPOSITORY, 'charts/mezzo/files/rules.yaml');
@@ -92,8 +94,8 @@ export class ScrapedCluster {
 }
 
 /** Returns the commands in the runbook of an alert. */
-export async function runbookCommands(alert: string): Promise<readonly string[]> {
-  const page = await readFile(join(REPOSITORY, `docs/runbooks/${alert}.md`), 'utf8');
+export function runbookCommands(alert: string): readonly string[] {
+  const page = textAt(join(REPOSITORY, runbookOf(alert)));
   return commandsIn(page, { inProse: true }).map(({ text }) => text);
 }
 

@@ -106,7 +106,7 @@ test('a team of Deployments follows the runbooks at the moment when the alerts f
     AllocatedMemoryUnused: 'firing',
   });
 
-  const [, list = '', suggest = '', ...others] = await runbookCommands('AllocatedCpuUnused');
+  const [, list = '', suggest = '', ...others] = runbookCommands('AllocatedCpuUnused');
   const remedy = others.find((command) => command.startsWith('kubectl set resources deployment/'));
   if (remedy === undefined) throw new Error('the runbook no longer resizes a Deployment');
   expect((await follow(list)).rows).toMatchObject([{ JOB: 'web' }, { JOB: 'api' }]);
@@ -123,7 +123,7 @@ test('a team of Deployments follows the runbooks at the moment when the alerts f
   expect([web.running.length, api.running.length]).toEqual([4, 2]);
   await expectAlerts('A quarter of an hour after the remedy', { AllocatedMemoryUnused: 'firing' });
 
-  const [listMemory = '', suggestMemory = ''] = await runbookCommands('AllocatedMemoryUnused');
+  const [listMemory = '', suggestMemory = ''] = runbookCommands('AllocatedMemoryUnused');
   expect((await follow(listMemory)).rows).toMatchObject([{ JOB: 'api' }, { JOB: 'web' }]);
   const memory = await follow(suggestMemory);
   expect(memory.rows).toMatchObject([
