@@ -26,6 +26,7 @@ export const COURSES: readonly Course[] = [
     only: 'cluster',
     reads: [
       ['README.md'],
+      ['examples/tours/idle-cpu.md'],
       ['docs/guide/journal.md'],
       ['docs/guide/troubleshooting.md'],
       ...Object.keys(RUNBOOKS).map((page) => [page] as const),
@@ -42,7 +43,6 @@ export const COURSES: readonly Course[] = [
       ['docs/guide/install.md'],
     ],
   },
-  { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   ...JOB_COURSES,
   ...QUOTA_COURSES,
   ...SHARING_COURSES,
@@ -75,7 +75,6 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'helm install…': INSTALL,
     },
   },
-  'docs/guide/dividing.md': {},
   'docs/guide/install.md': {
     values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {

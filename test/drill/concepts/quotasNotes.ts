@@ -6,10 +6,10 @@ import type { Course, Notes } from '../guideSteps.ts';
 export const QUOTA_NOTES: { readonly [page: string]: Notes } = {
   'docs/concepts/roles-and-quotas.md': {},
   'docs/concepts/namespace-roles.md': {},
-  'docs/concepts/job-order.md': {},
+  'examples/tours/job-order.md': {},
   'docs/concepts/quota-usage.md': {},
-  'docs/concepts/reservations.md': {},
-  'docs/concepts/pools.md': {},
+  'examples/tours/reservations.md': {},
+  'examples/tours/pools.md': {},
   'examples/tours/access.md': {},
   'examples/tours/scale.md': {
     values: { 'npm run status': `npm run status -- --name ${CLUSTER}` },
