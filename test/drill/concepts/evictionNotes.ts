@@ -35,14 +35,10 @@ YAML
 kubectl wait sj/db --for=condition=Ready --timeout=1m`;
 
 export const EVICTION_NOTES: { readonly [page: string]: Notes } = {
-  'docs/concepts/who-can-evict-whom.md': {},
-  'docs/concepts/preemption.md': {
-    leftOut: {
-      'Protect production Pods from Kubernetes': 'the class would stay for the following pages',
-    },
-  },
-  'docs/concepts/essential.md': {},
-  'docs/concepts/moves.md': {},
+  'examples/tours/who-can-evict-whom.md': {},
+  'examples/tours/preemption.md': {},
+  'examples/tours/essential.md': {},
+  'examples/tours/moves.md': {},
   'docs/guide/evicted.md': {
     commands: {
       'kubectl get events …': { first: EVICT_A_WORKER },

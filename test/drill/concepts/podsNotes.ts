@@ -8,7 +8,7 @@ export const POD_COURSES: readonly Course[] = [
     reads: [
       ['examples/tours/scheduling.md'],
       ['examples/tours/pods.md'],
-      ['docs/concepts/rollouts.md'],
+      ['examples/tours/rollouts.md'],
       ['examples/tours/gangs.md'],
     ],
   },
@@ -17,6 +17,6 @@ export const POD_COURSES: readonly Course[] = [
 export const POD_NOTES: { readonly [page: string]: Notes } = {
   'examples/tours/scheduling.md': {},
   'examples/tours/pods.md': {},
-  'docs/concepts/rollouts.md': {},
+  'examples/tours/rollouts.md': {},
   'examples/tours/gangs.md': {},
 };

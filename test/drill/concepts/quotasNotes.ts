@@ -4,10 +4,10 @@ import { CLUSTER } from '../commonNotes.ts';
 import type { Course, Notes } from '../guideSteps.ts';
 
 export const QUOTA_NOTES: { readonly [page: string]: Notes } = {
-  'docs/concepts/roles-and-quotas.md': {},
-  'docs/concepts/namespace-roles.md': {},
+  'examples/tours/roles-and-quotas.md': {},
+  'examples/tours/namespace-roles.md': {},
   'examples/tours/job-order.md': {},
-  'docs/concepts/quota-usage.md': {},
+  'examples/tours/quota-usage.md': {},
   'examples/tours/reservations.md': {},
   'examples/tours/pools.md': {},
   'examples/tours/access.md': {},

@@ -6,15 +6,15 @@ export const SHARING_COURSES: readonly Course[] = [
   {
     only: 'mezzo',
     reads: [
-      ['docs/concepts/sharing.md'],
-      ['docs/concepts/past-use.md'],
-      ['docs/concepts/large-pods.md'],
+      ['examples/tours/sharing.md'],
+      ['examples/tours/usage-history.md'],
+      ['examples/tours/large-pods.md'],
     ],
   },
 ];
 
 export const SHARING_NOTES: { readonly [page: string]: Notes } = {
-  'docs/concepts/sharing.md': {},
-  'docs/concepts/past-use.md': {},
-  'docs/concepts/large-pods.md': {},
+  'examples/tours/sharing.md': {},
+  'examples/tours/usage-history.md': {},
+  'examples/tours/large-pods.md': {},
 };
