@@ -1,4 +1,4 @@
-/** Checks every cell of the two tables in "Who can evict whom" against the search for victims. */
+/** Checks the rules in "Who can evict whom", and what holds each back, against the search for victims. */
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
@@ -146,25 +146,42 @@ const underBudget = () =>
     ],
   }) as unknown as Partial<ClusterSetting>;
 
+interface Obstacles {
+  /** Whether the rule waits for `afterSeconds` and `minRunSeconds`. */
+  readonly delays: 'yes' | 'no';
+  /** Whether it evicts essential Pods of other controllers. */
+  readonly protectedPods: 'yes' | 'no' | 'only beyond their fair share, or in its own role';
+  /** Whether it ends a burst. */
+  readonly burst: 'yes' | 'only as a last resort';
+}
+
+/** The page says this in prose, under "What prevents or delays an eviction". */
+const OBSTACLES: Record<string, Obstacles> = {
+  'higher tier': {
+    delays: 'no',
+    protectedPods: 'only beyond their fair share, or in its own role',
+    burst: 'yes',
+  },
+  guarantee: { delays: 'yes', protectedPods: 'yes', burst: 'yes' },
+  'fair share': { delays: 'yes', protectedPods: 'no', burst: 'only as a last resort' },
+  'base share': { delays: 'yes', protectedPods: 'no', burst: 'only as a last resort' },
+  'higher priority': { delays: 'no', protectedPods: 'yes', burst: 'yes' },
+  'essential task': { delays: 'no', protectedPods: 'no', burst: 'yes' },
+  'larger replacement': { delays: 'no', protectedPods: 'no', burst: 'yes' },
+};
+
 const PAGE = new URL('../../docs/concepts/who-can-evict-whom.md', import.meta.url);
-const [RULES = [], OBSTACLES = []] = readFileSync(PAGE, 'utf8')
-  .split('\n\n')
-  .filter((block) => block.startsWith('| '))
-  .map((table) =>
-    table
-      .split('\n')
-      .slice(2)
-      .map((line) => line.slice(2, -2).split(' | ')),
-  );
-const ROWS = RULES.map(([title = '', , , recorded], at) => {
-  const [, delays, protectedPods, burst] = OBSTACLES[at] ?? [];
-  return { title, delays, protectedPods, burst, recorded };
-});
+const ROWS = readFileSync(PAGE, 'utf8')
+  .split('\n')
+  .filter((line) => line.startsWith('| '))
+  .slice(1)
+  .map((line) => line.slice(2, -2).split(' | '))
+  .map(([title = '', , , recorded]) => ({ title, recorded, ...OBSTACLES[title] }));
 
 test('the page has the rows of the code, in their order', () => {
   const titles = Object.values(EVICTION_RULES).map(({ title }) => title);
   expect(ROWS.map(({ title }) => title)).toEqual(titles);
-  expect(OBSTACLES.map(([title]) => title)).toEqual(titles);
+  expect(Object.keys(OBSTACLES)).toEqual(titles);
   expect(Object.keys(SCENES)).toEqual(titles);
 });
 
