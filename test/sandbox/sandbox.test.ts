@@ -3,10 +3,9 @@ import { get, type IncomingMessage } from 'node:http';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { SchedulerClient, shellTask, take } from '../../client/index.ts';
 import { until } from '../e2e/until.ts';
-import { codeBlocksIn } from '../support/codeBlocks.ts';
+import { RIVAL } from '../support/frameworkGuide.ts';
 import { startTestSandbox, type TestSandbox } from '../support/testSandbox.ts';
 
-const [RIVAL = ''] = codeBlocksIn('docs/reference/sandbox.md', 'yaml');
 const WITHIN_MS = 60_000;
 let sandbox: TestSandbox;
 

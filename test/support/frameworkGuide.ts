@@ -10,6 +10,12 @@ export const GUIDE_FILES = {
   yaml: ['framework.yaml', 'deploy.yaml'],
 };
 
+/** The manifests that follow those of `GUIDE_FILES`, which a test applies to a running sandbox. */
+const SANDBOX_FILES = ['rival.yaml', 'urgent.yaml'];
+
+/** A competing team, and a production job that needs all of the sandbox's nodes. */
+export const [RIVAL = '', URGENT = ''] = codeBlocksIn(PAGE, 'yaml').slice(GUIDE_FILES.yaml.length);
+
 /** What the guide shows as the output of `hello.ts`. */
 export const [HELLO_OUTPUT] = codeBlocksIn(PAGE, 'text');
 
@@ -22,7 +28,8 @@ export const [RUN_HELLO = [], RUN_TEST = []] = codeBlocksIn(PAGE, 'sh')
 
 export function saveGuideFiles(folder: string): void {
   writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
-  for (const [language, names] of Object.entries(GUIDE_FILES))
+  const files = { ...GUIDE_FILES, yaml: [...GUIDE_FILES.yaml, ...SANDBOX_FILES] };
+  for (const [language, names] of Object.entries(files))
     for (const [index, code] of codeBlocksIn(PAGE, language).entries()) {
       const name = names[index];
       if (name === undefined) throw new Error(`add the new ${language} block to GUIDE_FILES`);

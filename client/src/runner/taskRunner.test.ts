@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { API_VERSION, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { until } from '../../../test/support/apiHarness.ts';
-import { codeBlocksIn } from '../../../test/support/codeBlocks.ts';
+import { RIVAL as GUIDE_RIVAL, URGENT } from '../../../test/support/frameworkGuide.ts';
 import { ReplicatedOperator } from '../../../test/support/replicatedOperator.ts';
 import { startTestSandbox } from '../../../test/support/testSandbox.ts';
 import { jsonCodec, protobufCodec, TaskRunner, type TaskRunnerOptions } from '../../index.ts';
@@ -71,7 +71,7 @@ test('refuses capabilities that are strings, and shows their form', () => {
 
 test('adds the capabilities that its tasks need, also after it has subscribed', async () => {
   const sandbox = await startTestSandbox({
-    manifests: codeBlocksIn('docs/reference/sandbox.md', 'yaml').slice(0, 1),
+    manifests: [GUIDE_RIVAL],
   });
   try {
     const ends: string[] = [];
@@ -295,7 +295,7 @@ test("the sandbox's recipe preempts a task", async () => {
     const { runner, ended } = start({ url: box.url });
     runner.want('a', LONG);
     await box.call('GET tasks?state=TASK_RUNNING&atLeast=1');
-    await box.call('POST apply', codeBlocksIn('docs/reference/sandbox.md', 'yaml')[1]);
+    await box.call('POST apply', URGENT);
     await box.call('POST end?role=urgent&atLeast=3');
     expect(await ended(1)).toEqual(['a.1 TASK_GONE']);
   } finally {

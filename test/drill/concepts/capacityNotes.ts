@@ -6,8 +6,8 @@ import type { Course, Notes } from '../guideSteps.ts';
 const OUR_CLUSTER: Notes = { values: { 'mezzo status': `mezzo status --name ${CLUSTER}` } };
 
 export const CAPACITY_NOTES: { readonly [page: string]: Notes } = {
-  'docs/concepts/offers.md': OUR_CLUSTER,
-  'docs/concepts/mesos-on-kubernetes.md': OUR_CLUSTER,
+  'examples/tours/offers.md': OUR_CLUSTER,
+  'examples/tours/mesos-on-kubernetes.md': OUR_CLUSTER,
   'docs/concepts/maintenance.md': {},
   'examples/tours/hardware.md': {},
   'examples/tours/oversubscription.md': {},
